@@ -2,6 +2,7 @@ package dev.quorate.operator.act;
 
 import dev.quorate.operator.plan.state.NodeTrouble;
 import dev.quorate.operator.plan.state.ObservedPvc.NodeState;
+import io.fabric8.kubernetes.api.model.ListOptionsBuilder;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
@@ -9,6 +10,7 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeSpec;
 import io.fabric8.kubernetes.api.model.VolumeNodeAffinity;
 import io.fabric8.kubernetes.api.model.storage.CSIDriver;
 import io.fabric8.kubernetes.api.model.storage.VolumeAttachment;
+import io.fabric8.kubernetes.api.model.storage.VolumeAttachmentList;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.net.HttpURLConnection;
@@ -25,6 +27,8 @@ public final class Nodes {
     private static final String ZONE = "topology.kubernetes.io/zone";
     private static final String HOSTNAME = "kubernetes.io/hostname";
     private static final String SELECTED_NODE = "volume.kubernetes.io/selected-node";
+
+    private static final long PAGE_SIZE = 500;
 
     private final KubernetesClient client;
     private final Map<String, Optional<String>> zones = new ConcurrentHashMap<>();
@@ -61,17 +65,35 @@ public final class Nodes {
      */
     private boolean isDetached(String volume, String node) {
         try {
-            return isAttachable(client.persistentVolumes().withName(volume).get())
-                    && client.storage().v1().volumeAttachments().list().getItems().stream()
-                            .map(VolumeAttachment::getSpec)
-                            .noneMatch(attachment -> node.equals(attachment.getNodeName())
-                                    && volume.equals(attachment.getSource().getPersistentVolumeName()));
+            return isAttachable(client.persistentVolumes().withName(volume).get()) && !isAttached(volume, node);
         } catch (KubernetesClientException e) {
             if (e.getCode() == HttpURLConnection.HTTP_FORBIDDEN) {
                 return false;
             }
             throw e;
         }
+    }
+
+    /** Reads in pages, because the API server cannot select attachments by volume and a cluster may have many. */
+    private boolean isAttached(String volume, String node) {
+        String next = null;
+        do {
+            VolumeAttachmentList page = client.storage()
+                    .v1()
+                    .volumeAttachments()
+                    .list(new ListOptionsBuilder()
+                            .withLimit(PAGE_SIZE)
+                            .withContinue(next)
+                            .build());
+            if (page.getItems().stream()
+                    .map(VolumeAttachment::getSpec)
+                    .anyMatch(attachment -> node.equals(attachment.getNodeName())
+                            && volume.equals(attachment.getSource().getPersistentVolumeName()))) {
+                return true;
+            }
+            next = page.getMetadata() == null ? null : page.getMetadata().getContinue();
+        } while (next != null && !next.isEmpty());
+        return false;
     }
 
     private boolean isAttachable(@Nullable PersistentVolume volume) {

@@ -62,6 +62,9 @@ final class MemberRules {
         if (pvc == null || pvc.owner() == PvcOwner.ANOTHER || pod.node() == null) {
             return Optional.empty();
         }
+        if (!pod.ours() && pvc.identity() == null) {
+            return Optional.empty(); // Both belong to another application, such as a StatefulSet of the same name.
+        }
         if (pod.admission() != null && waitsForAdmission(observed, pod)) {
             boolean mayRun = pod.ours() && !pod.terminal() && !pod.terminating() && !pvc.terminating();
             return mayRun && !pod.hasLost(pvc)

@@ -169,7 +169,7 @@ final class ObservedStateMapper {
         Optional<Instant> unreadySince = condition(pod, "Ready", "False")
                 .map(PodCondition::getLastTransitionTime)
                 .map(Instant::parse);
-        return pod.getStatus().getContainerStatuses().stream()
+        return allContainers(pod)
                 .filter(container -> !Boolean.TRUE.equals(container.getReady())
                         && Objects.requireNonNullElse(container.getRestartCount(), 0) >= CRASH_LOOP_RESTARTS
                         && terminations(container)
@@ -194,10 +194,20 @@ final class ObservedStateMapper {
                         .isAfter(Instant.parse(failure.getFinishedAt()));
     }
 
-    /** Returns the last exit code of a container that is not ready, or null. */
+    /** Returns the containers in the order in which they start. Sidecars are among the init containers. */
+    private static Stream<ContainerStatus> allContainers(Pod pod) {
+        return Stream.concat(
+                pod.getStatus().getInitContainerStatuses().stream(), pod.getStatus().getContainerStatuses().stream());
+    }
+
+    private static boolean isServer(ContainerStatus container) {
+        return DesiredState.CONTAINER.equals(container.getName());
+    }
+
+    /** Returns the server's last exit code if it is not ready, or null. */
     private static @Nullable Integer exitCode(Pod pod) {
         return pod.getStatus().getContainerStatuses().stream()
-                .filter(container -> !Boolean.TRUE.equals(container.getReady()))
+                .filter(container -> isServer(container) && !Boolean.TRUE.equals(container.getReady()))
                 .flatMap(ObservedStateMapper::terminations)
                 .map(ContainerStateTerminated::getExitCode)
                 .filter(Objects::nonNull)
@@ -258,16 +268,34 @@ final class ObservedStateMapper {
     private static Optional<String> trouble(Pod pod, long unreadyMs) {
         return condition(pod, "PodScheduled", "False")
                 .flatMap(scheduled -> SchedulingFailure.describe(scheduled.getMessage(), unreadyMs))
+                .or(() -> allContainers(pod)
+                        .flatMap(container -> waiting(pod, container).stream())
+                        .findFirst())
+                .or(() -> unreadyMs > STUCK_MS ? blockingInitContainer(pod) : Optional.empty())
                 .or(() -> isStuck(pod, unreadyMs)
                         ? Optional.of("node " + pod.getSpec().getNodeName() + " has not started the Pod for "
                                 + STUCK_MS / 60_000 + " minutes, often because a volume is in use elsewhere or cannot"
                                 + " be mounted. For the cause, run kubectl -n "
                                 + pod.getMetadata().getNamespace()
                                 + " describe pod " + pod.getMetadata().getName())
-                        : Optional.empty())
-                .or(() -> pod.getStatus().getContainerStatuses().stream()
-                        .flatMap(c -> waiting(pod, c).stream())
-                        .findFirst());
+                        : Optional.empty());
+    }
+
+    /** Reports the init container that the server waits for. Once one has run, the volumes are mounted. */
+    private static Optional<String> blockingInitContainer(Pod pod) {
+        return pod.getStatus().getInitContainerStatuses().stream()
+                .filter(container -> !ObservedPod.hasStarted(pod)
+                        && !Boolean.TRUE.equals(container.getReady())
+                        && container.getState() != null
+                        && container.getState().getWaiting() == null)
+                .reduce((earlier, later) -> later)
+                .map(container -> "container " + container.getName() + " has kept the server from starting for "
+                        + STUCK_MS / 60_000 + " minutes; " + logCommand(pod, container));
+    }
+
+    private static String logCommand(Pod pod, ContainerStatus container) {
+        return "see kubectl -n " + pod.getMetadata().getNamespace() + " logs "
+                + pod.getMetadata().getName() + " -c " + container.getName();
     }
 
     /** Volumes are mounted before containers start, and only Events report why a mount fails. */
@@ -300,6 +328,12 @@ final class ObservedStateMapper {
             return Optional.of("the image " + container.getImage() + " cannot be pulled");
         }
         // Kubernetes' own message contains the growing back-off, which would keep changing the status.
+        if (!isServer(container)) {
+            return Optional.of(reason + ": container " + container.getName()
+                    + (last == null
+                            ? " cannot start"
+                            : " terminated with exit code " + last.getExitCode() + "; " + logCommand(pod, container)));
+        }
         return Optional.of(last == null ? reason : reason + ": " + describeExitCode(last.getExitCode()));
     }
 

@@ -78,6 +78,13 @@ class DetachedVolumeTest {
     }
 
     @Test
+    void memberWaitsIfTheAttachmentIsOnALaterPage() {
+        responses.put(ATTACHMENTS, Reply.ok("{\"metadata\":{\"continue\":\"next\"},\"items\":[]}"));
+        responses.put(ATTACHMENTS + "/next", attachments("v", "n"));
+        assertNotStarted();
+    }
+
+    @Test
     void memberWaitsIfItsVolumeIsNeverAttached() {
         responses.put(DRIVER, Reply.ok("{\"spec\":{\"attachRequired\":false}}"));
         assertNotStarted();
@@ -116,7 +123,8 @@ class DetachedVolumeTest {
     }
 
     private Reply response(HttpExchange request) {
-        String path = request.getRequestURI().getPath();
+        boolean nextPage = String.valueOf(request.getRequestURI().getQuery()).contains("continue=next");
+        String path = request.getRequestURI().getPath() + (nextPage ? "/next" : "");
         if (request.getRequestMethod().equals("POST")) {
             created.add(path);
             return Reply.ok("{}");

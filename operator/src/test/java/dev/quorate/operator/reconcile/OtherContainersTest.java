@@ -1,0 +1,56 @@
+package dev.quorate.operator.reconcile;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.operator.desired.Owner;
+import dev.quorate.operator.plan.state.ObservedPod;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.client.utils.Serialization;
+import org.junit.jupiter.api.Test;
+
+/** Tests that the failure of an init container or a sidecar is reported at once, and not as the server's. */
+class OtherContainersTest {
+    private static final String CRASHING = """
+            {name: proxy, ready: false, restartCount: 3, state: {waiting: {reason: CrashLoopBackOff}},
+             lastState: {terminated: {exitCode: 2, startedAt: '2026-01-01T00:00:00Z',
+                                      finishedAt: '2026-01-01T00:00:01Z'}}}""";
+    private static final String WAITING = "{name: member, state: {waiting: {reason: PodInitializing}}}";
+    private static final String SERVING = "{name: member, ready: true, state: {running: {}}}";
+
+    @Test
+    void failingInitContainerIsNamed() {
+        assertProxyIsBlamed(observe(CRASHING, WAITING, 0));
+    }
+
+    @Test
+    void failingSidecarIsNamed() {
+        assertProxyIsBlamed(observe(CRASHING, SERVING, 0));
+        assertProxyIsBlamed(observe("", SERVING + ", " + CRASHING, 0));
+    }
+
+    private static void assertProxyIsBlamed(ObservedPod pod) {
+        assertThat(pod.trouble())
+                .contains("container proxy terminated with exit code 2", "kubectl -n ns logs zk-1 -c proxy")
+                .doesNotContain("the server");
+        assertThat(pod.crashing()).isTrue();
+        assertThat(pod.exitCode()).as("the server's exit code").isNull();
+    }
+
+    @Test
+    void initContainerThatNeverEndsIsNotTakenForAVolumeProblem() {
+        String running = "{name: vault, ready: false, state: {running: {}}}";
+        assertThat(observe(running, WAITING, 300_000).trouble()).isNull();
+        assertThat(observe(running, WAITING, 300_001).trouble())
+                .contains("container vault")
+                .doesNotContain("volume");
+    }
+
+    private static ObservedPod observe(String initContainers, String containers, long unreadyMs) {
+        Pod pod = Serialization.unmarshal("""
+                metadata: {name: zk-1, namespace: ns, uid: u}
+                spec: {nodeName: node}
+                status: {phase: Pending, initContainerStatuses: [%s], containerStatuses: [%s]}
+                """.formatted(initContainers, containers), Pod.class);
+        return ObservedStateMapper.pod(1, pod, new Owner("zk", "cr"), unreadyMs);
+    }
+}
