@@ -16,6 +16,8 @@
   </appender>
   <logger name="io.javaoperatorsdk" level="WARN"/>
   <logger name="io.fabric8" level="WARN"/>
+  <!-- It would log the whole spec each time a resource that cannot be decoded is copied. -->
+  <logger name="io.fabric8.kubernetes.model.jackson.BeanPropertyWriterDelegate" level="ERROR"/>
   <root level="${quorate.logback.level:-INFO}">
     <appender-ref ref="STDOUT"/>
   </root>

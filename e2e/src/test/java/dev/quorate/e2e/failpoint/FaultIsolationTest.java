@@ -132,13 +132,12 @@ class FaultIsolationTest {
     @Test
     void unusableAdminTokenIsReportedWithoutQuotingIt() {
         setAdminToken("top\nsecret");
-        cluster.change(ensemble ->
-                ensemble.setSpec(ensemble.getSpec().toBuilder().replicas(4).build()));
+        ensemble("zk").patch(MERGE, "{\"spec\": {\"levelSettleSeconds\": 0}}"); // Raising the level takes a command.
         awaitFailure("zk", "CredentialsIncomplete", "admin.token of Secret zk-credentials");
         assertThat(ready("zk").message()).doesNotContain("top");
         setAdminToken("\uFEFFtoken\r\n");
-        cluster.change(ensemble ->
-                ensemble.setSpec(ensemble.getSpec().toBuilder().replicas(3).build()));
+        ensemble("zk").patch(MERGE, "{\"metadata\": {\"annotations\": {\"reconcile\": \"now\"}}}");
+        await().atMost(ModelCluster.SETTLED_WITHIN).until(() -> ready("zk").reason().equals("AllMembersServe"));
     }
 
     private void setAdminToken(String token) {
