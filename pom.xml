@@ -415,7 +415,8 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>-XX:+UseSerialGC -XX:TieredStopAtLevel=${test.jit.level} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dquorate.full=${quorate.full} -Dquorate.test.requireTools=${quorate.test.requireTools} ${test.jvm.args}</argLine>
+            <!-- Every JDK HTTP client completes its responses on the common pool, which has one thread on two cores. -->
+            <argLine>-XX:+UseSerialGC -Djava.util.concurrent.ForkJoinPool.common.parallelism=8 -XX:TieredStopAtLevel=${test.jit.level} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dquorate.full=${quorate.full} -Dquorate.test.requireTools=${quorate.test.requireTools} ${test.jvm.args}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
           </configuration>

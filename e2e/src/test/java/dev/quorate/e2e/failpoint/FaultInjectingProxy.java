@@ -142,6 +142,7 @@ final class FaultInjectingProxy implements AutoCloseable {
     private final AtomicInteger staleListsServed = new AtomicInteger();
     private final CompletableFuture<String> lastCall = new CompletableFuture<>();
     private final Set<String> listed = ConcurrentHashMap.newKeySet();
+    private final Set<String> readsSinceChange = ConcurrentHashMap.newKeySet();
     private final AtomicInteger failures = new AtomicInteger();
     private final Map<String, Long> failed = new ConcurrentHashMap<>();
     private final AtomicLong slowestStatusRetryNs = new AtomicLong();
@@ -237,8 +238,7 @@ final class FaultInjectingProxy implements AutoCloseable {
             if (lastCall.isDone()) {
                 return;
             }
-            boolean counts = rules.countReads() || isChange(exchange);
-            int number = counts ? counted.incrementAndGet() : 0;
+            int number = counts(exchange) ? counted.incrementAndGet() : 0;
             if (number > rules.calls()) {
                 return;
             }
@@ -255,6 +255,19 @@ final class FaultInjectingProxy implements AutoCloseable {
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /**
+     * A read that is repeated with no change in between is no new point for a cut-off. An operator repeats its reads
+     * while it waits, so a slow machine would otherwise add points without limit.
+     */
+    private boolean counts(HttpExchange exchange) {
+        if (isChange(exchange)) {
+            readsSinceChange.clear();
+            return true;
+        }
+        return rules.countReads()
+                && (rules.calls() == Integer.MAX_VALUE || readsSinceChange.add(exchange.getRequestURI().toString()));
     }
 
     private void cutOffAfterCommand() {

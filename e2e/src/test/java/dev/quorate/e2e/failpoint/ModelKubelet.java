@@ -155,7 +155,7 @@ final class ModelKubelet implements AutoCloseable {
                             .withName(NODE)
                             .endTarget()
                             .build());
-        } else if ((pod.getStatus() == null || pod.getStatus().getPodIP() == null) && isAdmitted(pod)) {
+        } else if (!isReportedReady(pod) && isAdmitted(pod)) {
             var address = network + "." + env(pod).get("QUORATE_ID");
             servers.computeIfAbsent(pod.getMetadata().getUid(), uid -> serve(address, pod));
             client.resource(new PodBuilder(pod)
@@ -170,6 +170,14 @@ final class ModelKubelet implements AutoCloseable {
                             .build())
                     .updateStatus();
         }
+    }
+
+    /** A kubelet also restores the condition after the operator has marked a member as unreachable. */
+    private static boolean isReportedReady(Pod pod) {
+        return pod.getStatus() != null
+                && pod.getStatus().getPodIP() != null
+                && pod.getStatus().getConditions().stream()
+                        .noneMatch(condition -> "MemberUnreachable".equals(condition.getReason()));
     }
 
     /** Until then the container lacks a required variable. */
