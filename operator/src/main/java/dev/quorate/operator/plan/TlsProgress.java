@@ -135,9 +135,12 @@ public final class TlsProgress {
         if (used.stream().allMatch(wanted::equals)) {
             return Optional.empty();
         }
-        TlsModes next = TlsRollout.next(observed);
-        if (used.equals(List.of(next)) && ClientPortGate.isClosed(observed)) {
-            return Optional.of(waitingForClients(observed, wanted.clients()));
+        TlsModes next = TlsModes.of(Planner.applicable(observed).spec().tls());
+        if (used.equals(List.of(next))) {
+            // A missing certificate and an old release also hold the change back. They are problems of their own.
+            return next.clients() == ClientMode.Optional && ClientPortGate.isClosed(observed)
+                    ? Optional.of(waitingForClients(observed, wanted.clients()))
+                    : Optional.empty();
         }
         return observed.spec().paused() || !MaintenanceWindows.isOpen(observed)
                 ? Optional.empty()

@@ -32,7 +32,7 @@ final class TlsRollout {
     }
 
     /** Returns the modes of the current rolling update. A new ensemble starts in the modes of its spec. */
-    static TlsModes next(ObservedState observed) {
+    private static TlsModes next(ObservedState observed) {
         TlsModes wanted = TlsModes.of(observed.spec().tls());
         List<TlsModes> used = ObservedTls.modes(observed);
         if (used.isEmpty() || used.equals(List.of(wanted))) {

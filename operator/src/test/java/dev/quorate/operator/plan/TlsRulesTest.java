@@ -304,6 +304,7 @@ class TlsRulesTest {
         String key = "Certificate/" + NAMES.issuedCertificate();
 
         assertThat(problem(change(cluster, "{issuerRef: {name: ca}}")).reason()).isEqualTo(Reason.CertificatePending);
+        assertThat(Diagnosis.of(cluster.observe())).hasSize(1);
         assertThat(cluster.tls.modes()).containsExactly(TlsModes.OFF);
 
         Credential issued = request(new TestCa("ca")).issue();
