@@ -1,34 +1,39 @@
 package dev.quorate.e2e.chaos;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.admin.tls.AdminTls;
 import dev.quorate.admin.tls.Pem;
 import dev.quorate.crds.Condition;
 import dev.quorate.crds.EnsembleStatus;
+import dev.quorate.crds.TlsStatus;
 import dev.quorate.localcluster.Cluster;
 import io.fabric8.kubernetes.api.model.Secret;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
+import org.jspecify.annotations.Nullable;
 
 /** The TLS of the Ensemble {@code zk} as a client sees it: through the binding Secret and the client port. */
 final class EnsembleTls {
     private static final int HANDSHAKE_TIMEOUT_MS = 10_000;
+    private static final int MAX_STEPS = 20;
 
     private final Cluster cluster;
     private final LoadedEnsemble ensemble;
+    private volatile @Nullable TlsStatus last;
 
     EnsembleTls(Cluster cluster, LoadedEnsemble ensemble) {
         this.cluster = cluster;
@@ -77,20 +82,21 @@ final class EnsembleTls {
                 .until(this::presented, now -> now.size() == 1 && !before.containsAll(now));
     }
 
-    /** Waits for a status, and prints each step on the way. */
+    /** Waits for a status. Each TLS step on the way is printed, and has its own time limit. */
     void awaitStatus(Predicate<EnsembleStatus> reached) {
-        var last = new AtomicReference<>("");
-        ensemble.awaitStatus(status -> {
-            String now = status.tls() + " "
-                    + status.conditions().stream()
-                            .filter(condition -> condition.type().equals("Ready"))
-                            .map(condition -> condition.reason() + ": " + condition.message())
-                            .collect(Collectors.joining());
-            if (!now.equals(last.getAndSet(now))) {
-                System.out.println(now);
-            }
-            return reached.test(status);
-        });
+        var done = new AtomicBoolean();
+        for (int step = 0; !done.get(); step++) {
+            assertThat(step).as("TLS steps").isLessThan(MAX_STEPS);
+            ensemble.awaitStatus(status -> {
+                done.set(reached.test(status));
+                if (Objects.equals(status.tls(), last)) {
+                    return done.get();
+                }
+                last = status.tls();
+                System.out.println(Instant.now() + " " + last);
+                return true;
+            });
+        }
     }
 
     /** Waits until the Ensemble is not Ready for this reason. */

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * TLS is switched on, the certificate is renewed, the CA is rotated and TLS is switched off, while clients read and
- * write. The clients follow the manual: they change to TLS and back when the operator waits for them, in the same
+ * write. The clients follow the manual: they change to TLS and back while the members accept both, in the same
  * sessions.
  */
 @Tag("cluster")
@@ -69,7 +69,7 @@ class TlsUnderLoadTest {
 
             ensemble.scenario("TLS switched off", () -> {
                 ensemble.change("{\"tls\":null}");
-                tls.awaitProblem("WaitingForClients");
+                tls.awaitStatus(status -> status.tls() != null && status.tls().peers().equals("Optional"));
                 ensemble.useTls(null);
                 tls.awaitSettled(3);
             });
