@@ -1,13 +1,18 @@
 package dev.quorate.admin;
 
+import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandler;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.HttpResponse.BodySubscribers;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 
 /**
@@ -19,6 +24,7 @@ import javax.net.ssl.SSLContext;
  * response may still take effect.
  */
 public final class AdminClient implements AutoCloseable {
+    private static final int OK = 200;
     private static final int ACCEPTED = 202;
 
     private final Duration statusTimeout;
@@ -98,6 +104,20 @@ public final class AdminClient implements AutoCloseable {
         return post(member, Routes.SETTINGS, token, AdminJson.write(settings), RuntimeSettings.class);
     }
 
+    /**
+     * Requests a member's history. The future completes when the response begins. The caller must close the stream,
+     * whose reads have no timeout.
+     */
+    public CompletableFuture<InputStream> history(URI member, String token, HistoryRequest request) {
+        BodyHandler<Supplier<InputStream>> handler = response -> response.statusCode() == OK
+                ? BodySubscribers.mapping(BodySubscribers.ofInputStream(), body -> () -> body)
+                : BodySubscribers.mapping(BodySubscribers.ofString(StandardCharsets.UTF_8), text -> () -> {
+                    throw new RequestRefusedException(response.statusCode(), readError(text));
+                });
+        return http.sendAsync(command(member, Routes.HISTORY, token, AdminJson.write(request)), handler)
+                .thenApply(response -> response.body().get());
+    }
+
     private <T extends Record> CompletableFuture<T> post(
             URI member, String route, String token, String body, Class<T> responseType) {
         return post(member, route, token, body)
@@ -105,11 +125,15 @@ public final class AdminClient implements AutoCloseable {
     }
 
     private CompletableFuture<HttpResponse<String>> post(URI member, String route, String token, String body) {
-        return send(HttpRequest.newBuilder(member.resolve(route))
+        return send(command(member, route, token, body));
+    }
+
+    private HttpRequest command(URI member, String route, String token, String body) {
+        return HttpRequest.newBuilder(member.resolve(route))
                 .timeout(commandTimeout)
                 .header("Authorization", "Bearer " + token)
                 .POST(BodyPublishers.ofString(body))
-                .build());
+                .build();
     }
 
     private CompletableFuture<HttpResponse<String>> send(HttpRequest request) {

@@ -1,5 +1,10 @@
 package dev.quorate.cli;
 
+import dev.quorate.cli.backup.BackupCommand;
+import dev.quorate.cli.backup.BackupsCommand;
+import dev.quorate.cli.backup.InspectCommand;
+import dev.quorate.cli.backup.PruneCommand;
+import dev.quorate.cli.backup.RestoreCommand;
 import dev.quorate.cli.command.CliCommand;
 import dev.quorate.cli.kube.AuthorizeRecoveryCommand;
 import dev.quorate.cli.kube.EnsembleStatusCommand;
@@ -38,6 +43,11 @@ final class Commands {
         commands.add(new HandOverCommand());
         commands.add(new RaiseLevelCommand());
         commands.add(new RecoverCommand());
+        commands.add(new BackupCommand());
+        commands.add(new BackupsCommand());
+        commands.add(new PruneCommand());
+        commands.add(new RestoreCommand());
+        commands.add(new InspectCommand());
         return commands;
     }
 

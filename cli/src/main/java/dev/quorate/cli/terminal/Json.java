@@ -7,14 +7,14 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.util.HexFormat;
 
 /** Writes the output of {@code -o json}. */
-final class Json {
+public final class Json {
     private static final ObjectMapper MAPPER =
             JsonMapper.builder().disable(MapperFeature.AUTO_DETECT_IS_GETTERS).build();
 
     private Json() {}
 
     /** Returns one line. JSON allows some characters that a terminal interprets, so those are escaped too. */
-    static String write(Object value) {
+    public static String write(Object value) {
         var safe = new StringBuilder();
         try {
             MAPPER.writeValueAsString(value).chars().forEach(c -> {

@@ -25,7 +25,11 @@ public final class Segment {
     private int indexed;
 
     public Segment(String dir, LogFormat.SegmentHeader header) {
-        path = path(dir, header.number());
+        this(header, path(dir, header.number()));
+    }
+
+    Segment(LogFormat.SegmentHeader header, String path) {
+        this.path = path;
         this.header = header;
         base = header.base();
         start = Start.atBatch(header.sectorBytes());

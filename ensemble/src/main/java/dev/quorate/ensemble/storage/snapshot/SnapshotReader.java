@@ -46,6 +46,15 @@ public final class SnapshotReader implements Closeable {
         }
     }
 
+    /** Opens a file of any name, for the zxid in its header. */
+    public static SnapshotReader open(Disk disk, String path) throws IOException {
+        ByteBuffer header = ByteBuffer.allocate(SnapshotFormat.HEADER_BYTES);
+        try (DiskFile file = disk.open(path)) {
+            file.read(header, 0);
+        }
+        return new SnapshotReader(disk, path, header.getLong(Long.BYTES));
+    }
+
     private void rewind() throws IOException {
         fill(0, SnapshotFormat.HEADER_BYTES);
         if (chunk.getLong(0) != SnapshotFormat.MAGIC

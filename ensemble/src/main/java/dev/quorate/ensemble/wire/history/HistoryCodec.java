@@ -79,6 +79,7 @@ public final class HistoryCodec {
                 .put(type);
     }
 
+    @SuppressWarnings("ByteBufferBackingArray") // begin() wraps a whole array
     private static byte[] seal(ByteBuffer frame) {
         byte[] bytes = frame.array();
         frame.putInt(Integer.BYTES, checksum(bytes, PREFIX_BYTES));

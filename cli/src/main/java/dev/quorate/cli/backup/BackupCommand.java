@@ -1,0 +1,168 @@
+package dev.quorate.cli.backup;
+
+import dev.quorate.cli.backup.format.BackupHeader;
+import dev.quorate.cli.backup.format.BackupKey;
+import dev.quorate.cli.backup.format.BackupWriter;
+import dev.quorate.cli.backup.history.DirectoryHistory;
+import dev.quorate.cli.backup.history.EnsembleHistory;
+import dev.quorate.cli.backup.history.PointInTime;
+import dev.quorate.cli.backup.history.Replay;
+import dev.quorate.cli.backup.store.BackupStore;
+import dev.quorate.cli.backup.store.Location;
+import dev.quorate.cli.backup.store.S3Options;
+import dev.quorate.cli.command.Connects;
+import dev.quorate.cli.command.Examples;
+import dev.quorate.cli.terminal.CliException;
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.Progress;
+import dev.quorate.cli.terminal.Units;
+import dev.quorate.ensemble.storage.OfflineDataDir;
+import dev.quorate.ensemble.tree.DataTree;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Takes a backup from a live ensemble or from a member's files. */
+@Command(
+        name = "backup",
+        header = "Write a verified backup to a file or to S3.",
+        description = "The backup holds the tree at one committed zxid. It is as sensitive as a data directory.")
+@Examples({
+    "quorate backup /backups/ --endpoints zk1:8080 --token-file admin.token",
+    "quorate backup s3://backups/zk/ --key-file backup.key",
+    "quorate backup before.qbk --at 2026-03-01T14:30:00Z",
+    "quorate backup before.qbk --at 0x100000a2f --data-dir /var/lib/quorate"
+})
+@Connects(Connects.Port.ADMIN)
+public final class BackupCommand extends JobCommand {
+    private static final DateTimeFormatter NAME_TIME =
+            DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
+
+    @Parameters(
+            paramLabel = "LOCATION",
+            description = "A path or s3://BUCKET/KEY. In a directory, or after a slash, the name is generated.")
+    private String destination = "";
+
+    @Option(
+            names = "--at",
+            paramLabel = "TIME|ZXID",
+            converter = PointInTime.Converter.class,
+            description = "Back up the tree as it was at this time or zxid. Default: now.")
+    private PointInTime at = PointInTime.NOW;
+
+    @Option(
+            names = "--data-dir",
+            paramLabel = "DIR",
+            description = "Read a member's files instead of asking the ensemble. They are not changed.")
+    private @Nullable Path dataDir;
+
+    @Option(names = "--data-log-dir", paramLabel = "DIR", description = "The member's dataLogDir, if it has one.")
+    private @Nullable Path dataLogDir;
+
+    @Option(
+            names = "--if-absent",
+            description = "If the backup exists, verify it and succeed, so that a Job can be repeated.")
+    private boolean ifAbsent;
+
+    @Mixin
+    private KeyOption keyOption = new KeyOption();
+
+    @Mixin
+    private S3Options s3 = new S3Options();
+
+    /** A backup that is written but not verified. It does not hold the tree, so verifying needs no second heap. */
+    private record Written(Location location, BackupStore.Upload upload, BackupHeader header) {}
+
+    @Override
+    Result execute() throws IOException {
+        if (dataLogDir != null && dataDir == null) {
+            throw CliException.usage("--data-log-dir needs --data-dir");
+        }
+        BackupKey key = keyOption.read();
+        try (Location location = Location.parse(destination, s3)) {
+            // Also shows that the storage is reachable, before a member does any work.
+            if (location.store().exists(location.name()) && !location.name().isEmpty()) {
+                if (!ifAbsent) {
+                    throw alreadyExists(location);
+                }
+                return result("Verified the existing", StoredBackup.read(location, key, terminal()).summary());
+            }
+            try {
+                return result("Wrote and verified", verify(write(location, key), key));
+            } catch (FileAlreadyExistsException e) {
+                throw new CliException(ExitCode.CONFLICT, e.getFile() + " already exists", e);
+            } catch (IOException e) {
+                throw new CliException(
+                        ExitCode.FAILED, "Cannot write a backup to " + location + ": " + CliException.describe(e), e);
+            }
+        }
+    }
+
+    private static CliException alreadyExists(Location location) {
+        return new CliException(ExitCode.CONFLICT, location + " already exists, and a backup is never overwritten");
+    }
+
+    private Written write(Location given, @Nullable BackupKey key) throws IOException {
+        DataTree tree = dataDir == null
+                ? EnsembleHistory.replay(target().admin(), at.request(), terminal(), Replay.Listener.NONE)
+                : readFiles(dataDir);
+        if (tree.membership() == null) {
+            throw new CliException(ExitCode.CONFLICT, "The ensemble was not bootstrapped yet at that point");
+        }
+        Instant now = Instant.now();
+        Location location = given.name().isEmpty()
+                ? given.withName(NAME_TIME.format(now) + "-" + Long.toHexString(tree.lastZxid()) + BackupStore.SUFFIX)
+                : given;
+        BackupStore.Upload upload = location.store().create(location.name());
+        try (var progress = terminal().progress("Writing", tree.znodeCount(), Progress.Unit.ITEMS)) {
+            return new Written(
+                    location, upload, BackupWriter.write(tree, key, now, upload.output(), () -> progress.advance(1)));
+        } catch (IOException | RuntimeException | OutOfMemoryError e) {
+            try (upload) {
+                throw e;
+            }
+        }
+    }
+
+    private DataTree readFiles(Path directory) throws IOException {
+        OfflineDataDir files = DirectoryHistory.open(directory, dataLogDir);
+        DataTree tree = DirectoryHistory.replay(files, directory, at.range(), terminal(), Replay.Listener.NONE);
+        long end = files.log().end().zxid();
+        if (!files.isComplete() && at.zxid() == null && tree.lastZxid() == end) {
+            throw new CliException(
+                    ExitCode.DAMAGED,
+                    "The log in " + directory + " is damaged after zxid " + Units.hex(end)
+                            + ". Use another member, or accept that state with --at " + Units.hex(end));
+        }
+        return tree;
+    }
+
+    private BackupSummary verify(Written written, @Nullable BackupKey key) throws IOException {
+        try (BackupStore.Upload upload = written.upload();
+                InputStream in = upload.readBack()) {
+            StoredBackup stored = StoredBackup.read(in, written.location(), key, terminal());
+            if (!stored.header().equals(written.header())) {
+                throw new CliException(ExitCode.DAMAGED, written.location() + " differs from what was written");
+            }
+            upload.commit();
+            return stored.summary();
+        }
+    }
+
+    private static Result result(String verb, BackupSummary backup) {
+        return new Result(
+                backup,
+                verb + " " + backup.location() + ": " + Units.count(backup.znodes(), "znode") + " at zxid "
+                        + backup.zxid() + " (" + backup.time() + "), " + Units.bytes(backup.bytes())
+                        + (backup.encrypted() ? ", encrypted" : ""));
+    }
+}

@@ -1,0 +1,46 @@
+package dev.quorate.cli.backup;
+
+import dev.quorate.cli.backup.format.BackupHeader;
+import dev.quorate.cli.backup.store.BackupStore;
+import dev.quorate.cli.terminal.CliException;
+import dev.quorate.cli.terminal.ExitCode;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * The backups in a store, according to their headers.
+ *
+ * @param backups by the time of their trees, oldest first
+ * @param unreadable a sentence for each file that is named like a backup but has no valid header
+ */
+record Catalog(List<Listed> backups, List<String> unreadable) {
+    record Listed(BackupStore.Item item, BackupHeader header) {}
+
+    static Catalog of(BackupStore store) throws IOException {
+        var backups = new ArrayList<Listed>();
+        var unreadable = new ArrayList<String>();
+        for (BackupStore.Item item : store.list()) {
+            try {
+                backups.add(new Listed(item, header(store, item.name())));
+            } catch (CliException e) {
+                if (e.exitCode() == ExitCode.DAMAGED || e.exitCode() == ExitCode.CONFLICT) {
+                    unreadable.add(e.getMessage());
+                } else if (e.exitCode() != ExitCode.NOT_FOUND) { // deleted meanwhile
+                    throw e;
+                }
+            }
+        }
+        backups.sort(Comparator.<Listed>comparingLong(each -> each.header().timeMs())
+                .thenComparingLong(each -> each.header().zxid())
+                .thenComparingLong(each -> each.header().createdMs()));
+        return new Catalog(backups, unreadable);
+    }
+
+    static BackupHeader header(BackupStore store, String name) throws IOException {
+        byte[] start = store.readStart(name, BackupHeader.MAX_BYTES);
+        return BackupHeader.read(new ByteArrayInputStream(start), store.locate(name));
+    }
+}

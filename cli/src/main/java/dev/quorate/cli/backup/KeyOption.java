@@ -1,0 +1,23 @@
+package dev.quorate.cli.backup;
+
+import dev.quorate.cli.backup.format.BackupKey;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The mixin for {@code --key-file}. */
+final class KeyOption {
+    private static final String NAME = "--key-file";
+
+    @Option(
+            names = NAME,
+            paramLabel = "FILE",
+            description = "The file with the encryption key: one line of at least 32 random characters.")
+    private @Nullable Path file;
+
+    /** Returns null if the option is not set. */
+    @Nullable
+    BackupKey read() {
+        return file == null ? null : BackupKey.read(NAME, file);
+    }
+}

@@ -1,0 +1,187 @@
+package dev.quorate.cli.backup;
+
+import dev.quorate.cli.backup.format.BackupKey;
+import dev.quorate.cli.backup.history.PointInTime;
+import dev.quorate.cli.backup.restore.EnsembleRestore;
+import dev.quorate.cli.backup.restore.RestoreTarget;
+import dev.quorate.cli.backup.restore.SubtreeRestore;
+import dev.quorate.cli.backup.restore.TargetOptions;
+import dev.quorate.cli.backup.restore.Znodes;
+import dev.quorate.cli.backup.store.Location;
+import dev.quorate.cli.backup.store.S3Options;
+import dev.quorate.cli.command.ConfirmOption;
+import dev.quorate.cli.command.Connects;
+import dev.quorate.cli.command.Examples;
+import dev.quorate.cli.connect.ZooKeeperErrors;
+import dev.quorate.cli.terminal.CliException;
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.Progress;
+import dev.quorate.cli.terminal.Units;
+import dev.quorate.ensemble.storage.DataDirImport;
+import dev.quorate.ensemble.tree.DataTree;
+import dev.quorate.ensemble.tree.ZnodePaths;
+import dev.quorate.ensemble.zab.MemberIds;
+import java.io.IOException;
+import java.util.ArrayList;
+import org.apache.zookeeper.KeeperException;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Restores a backup as a member of a new ensemble, or copies a part of it into a live one. */
+@Command(
+        name = "restore",
+        header = "Start a new ensemble from a backup, or bring back a subtree.",
+        description = {
+            "Without --path, it fills the empty data directory of one member. Run it for each member, with the same"
+                    + " backup, members and cluster id. Sessions and ephemeral znodes are dropped.",
+            "With --path, it creates the missing znodes of that subtree in a live ensemble."
+        })
+@Examples({
+    "quorate restore zk.qbk --config zoo.cfg --cluster-id zk-2026-03",
+    "quorate restore s3://backups/zk/zk.qbk --data-dir /var/lib/quorate",
+    "quorate restore before.qbk --path /app --server zk1:2181"
+})
+@Connects(Connects.Port.CLIENT)
+public final class RestoreCommand extends JobCommand {
+    @Parameters(paramLabel = "BACKUP", description = "A path or s3://BUCKET/KEY.")
+    private String source = "";
+
+    @Mixin
+    private TargetOptions targetOptions = new TargetOptions();
+
+    @Option(
+            names = "--after-zxid",
+            paramLabel = "ZXID",
+            converter = PointInTime.ZxidConverter.class,
+            description = "Also admit clients that have seen this zxid, such as those of an earlier restore.")
+    private long seenZxid;
+
+    @Option(
+            names = "--if-absent",
+            description = "Succeed without a change if the directory already holds this member of this cluster id.")
+    private boolean ifAbsent;
+
+    @Option(names = "--path", paramLabel = "PATH", description = "The subtree to copy into the live ensemble.")
+    private @Nullable String path;
+
+    @Option(names = "--to", paramLabel = "PATH", description = "Where to put the subtree. Default: its own path.")
+    private @Nullable String to;
+
+    @Option(names = "--overwrite", description = "Give existing znodes of the subtree the backup's data and ACL.")
+    private boolean overwrite;
+
+    @Mixin
+    private ConfirmOption confirm = new ConfirmOption();
+
+    @Mixin
+    private KeyOption keyOption = new KeyOption();
+
+    @Mixin
+    private S3Options s3 = new S3Options();
+
+    /**
+     * @param zxid the new ensemble's first state; null, like {@code backup}, if the directory was already restored
+     */
+    record MemberRestored(
+            String dataDir,
+            int id,
+            String clusterId,
+            boolean restored,
+            @Nullable String zxid,
+            @Nullable BackupSummary backup) {}
+
+    record SubtreeRestored(
+            String path, long created, long overwritten, long kept, long ephemeralsSkipped, BackupSummary backup) {}
+
+    @Override
+    Result execute() throws IOException, InterruptedException {
+        boolean forMember = targetOptions.isGiven() || ifAbsent || seenZxid != 0;
+        if (forMember == (path != null) || (path == null && (to != null || overwrite))) {
+            throw CliException.usage("Use either --config or --data-dir, which fill a new member's directory, or"
+                    + " --path, which copies a subtree into a live ensemble");
+        }
+        return path == null ? restoreMember() : restoreSubtree(checked(path), checked(to == null ? path : to));
+    }
+
+    private Result restoreMember() throws IOException {
+        RestoreTarget member = targetOptions.resolve(terminal().environment());
+        String directory = member.dataDir().toString();
+        int id = MemberIds.number(member.memberId());
+        String identity = "member " + id + " of cluster " + member.clusterId();
+        if (ifAbsent && member.isWritten()) {
+            return new Result(
+                    new MemberRestored(directory, id, member.clusterId(), false, null, null),
+                    directory + " already holds " + identity);
+        }
+        BackupKey key = keyOption.read();
+        try (Location location = Location.parseBackup(source, s3);
+                DataDirImport files = member.begin()) {
+            StoredBackup backup = StoredBackup.read(location, key, terminal());
+            if (backup.header().clusterId().equals(member.clusterId())) {
+                throw CliException.usage(member.clusterId() + " is the cluster id of the backup's ensemble. Choose a new"
+                        + " one, so that the two ensembles cannot mix");
+            }
+            DataTree tree = backup.tree();
+            EnsembleRestore.write(tree, member, seenZxid, files);
+            return new Result(
+                    new MemberRestored(
+                            directory, id, member.clusterId(), true, Units.hex(tree.lastZxid()), backup.summary()),
+                    "Restored " + Units.count(tree.znodeCount(), "znode") + " of " + backup.summary().time() + " to "
+                            + directory + ": " + identity + ", at zxid " + Units.hex(tree.lastZxid()));
+        } catch (IOException e) {
+            throw new CliException(
+                    ExitCode.FAILED, "Cannot restore to " + directory + ": " + CliException.describe(e), e);
+        }
+    }
+
+    private static String checked(String znode) {
+        String trimmed = znode.length() > 1 && znode.endsWith("/") ? znode.substring(0, znode.length() - 1) : znode;
+        if (!ZnodePaths.isValid(trimmed)) {
+            throw CliException.usage("'" + znode + "' is not a znode path, such as /app");
+        }
+        if ((trimmed + "/").startsWith("/zookeeper/") && !ZnodePaths.isQuotaPath(trimmed)) {
+            throw CliException.usage(trimmed + " belongs to the ensemble itself, and cannot be restored");
+        }
+        return trimmed;
+    }
+
+    private Result restoreSubtree(String from, String destination) throws IOException, InterruptedException {
+        if (overwrite) {
+            confirm.require(terminal(), "Replace the data and ACLs under " + destination + " with the backup's?");
+        }
+        BackupKey key = keyOption.read();
+        StoredBackup backup;
+        try (Location location = Location.parseBackup(source, s3)) {
+            backup = StoredBackup.read(location, key, terminal());
+        }
+        var znodes = new Znodes(backup.tree());
+        var warnings = new ArrayList<String>();
+        SubtreeRestore.Result done;
+        try (var progress = terminal().progress("Restoring", Progress.UNKNOWN, Progress.Unit.ITEMS)) {
+            done = new SubtreeRestore(znodes, target().zooKeeper(), overwrite, progress)
+                    .run(from, destination, warnings::add);
+        } catch (KeeperException e) {
+            CliException cause = ZooKeeperErrors.explain(e);
+            throw new CliException(
+                    cause.exitCode(),
+                    cause.getMessage() + ". The subtree is incomplete: repeat the command"
+                            + (e.code() == KeeperException.Code.NOAUTH ? " as its owner or as the superuser" : ""),
+                    e);
+        }
+        warnings.forEach(terminal()::note);
+        return new Result(
+                new SubtreeRestored(
+                        destination,
+                        done.created(),
+                        done.overwritten(),
+                        done.kept(),
+                        done.ephemeralsSkipped(),
+                        backup.summary()),
+                "Restored " + destination + " as of " + backup.summary().time() + ": "
+                        + Units.count(done.created(), "znode") + " created, " + done.overwritten() + " overwritten, "
+                        + done.kept() + " kept, " + done.ephemeralsSkipped() + " ephemeral skipped");
+    }
+}

@@ -1,0 +1,43 @@
+package dev.quorate.cli.backup;
+
+import dev.quorate.cli.backup.format.BackupHeader;
+import dev.quorate.cli.backup.format.BackupKey;
+import dev.quorate.cli.backup.format.BackupReader;
+import dev.quorate.cli.backup.store.Location;
+import dev.quorate.cli.terminal.CliException;
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.Progress;
+import dev.quorate.cli.terminal.Terminal;
+import dev.quorate.cli.terminal.Units;
+import dev.quorate.ensemble.tree.DataTree;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import org.jspecify.annotations.Nullable;
+
+/** A backup that was read and verified completely. */
+record StoredBackup(BackupSummary summary, BackupHeader header, DataTree tree) {
+    static StoredBackup read(Location location, @Nullable BackupKey key, Terminal terminal) throws IOException {
+        try (InputStream in = location.open()) {
+            return read(in, location, key, terminal);
+        }
+    }
+
+    static StoredBackup read(InputStream in, Location location, @Nullable BackupKey key, Terminal terminal) {
+        try (var progress = terminal.progress("Verifying", Progress.UNKNOWN, Progress.Unit.BYTES)) {
+            var reader = new BackupReader(in, location.toString(), progress::advance);
+            DataTree tree = reader.readTree(key);
+            return new StoredBackup(
+                    BackupSummary.of(location.toString(), reader.finish(), reader.header()), reader.header(), tree);
+        } catch (IOException | UncheckedIOException e) {
+            throw new CliException(ExitCode.FAILED, "Cannot read " + location + ": " + CliException.describe(e), e);
+        }
+    }
+
+    static CliException heapTooSmall() {
+        return new CliException(
+                ExitCode.FAILED,
+                "The tree does not fit into the heap of " + Units.bytes(Runtime.getRuntime().maxMemory())
+                        + ": give this command as much as a member, as with QUORATE_CLI_JVM_FLAGS=-Xmx4g");
+    }
+}

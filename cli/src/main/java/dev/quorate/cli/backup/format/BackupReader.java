@@ -1,0 +1,85 @@
+package dev.quorate.cli.backup.format;
+
+import dev.quorate.cli.terminal.CliException;
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.ensemble.tree.DataTree;
+import dev.quorate.ensemble.tree.FeatureLevels;
+import dev.quorate.ensemble.tree.model.UnknownFeatureLevelException;
+import dev.quorate.ensemble.wire.MalformedPacketException;
+import dev.quorate.ensemble.wire.SnapshotCodec;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.function.LongConsumer;
+import java.util.zip.GZIPInputStream;
+import org.jspecify.annotations.Nullable;
+
+/** Reads and verifies what {@link BackupWriter} wrote. Every defect is reported as a {@link CliException}. */
+public final class BackupReader {
+    private static final int BLOCK_BYTES = 256 << 10;
+
+    private final String name;
+    private final BackupHeader header;
+    private final byte[] headerBytes;
+    private final Frames.Input frames;
+
+    /**
+     * Reads the header.
+     *
+     * @param name the backup's location, for messages
+     * @param onBytes receives the size of each part that is read
+     */
+    public BackupReader(InputStream source, String name, LongConsumer onBytes) throws IOException {
+        this.name = name;
+        header = BackupHeader.read(source, name);
+        headerBytes = header.encode(BackupHeader.VERSION);
+        frames = new Frames.Input(source, headerBytes, name, onBytes);
+    }
+
+    public BackupHeader header() {
+        return header;
+    }
+
+    /** Verifies the checksums that have not been read yet, which needs no key. Returns the size of the file. */
+    public long finish() {
+        return frames.finish();
+    }
+
+    /** Reads the tree, and verifies all checksums and the tree's digest. */
+    public DataTree readTree(@Nullable BackupKey key) {
+        if (header.level() > FeatureLevels.SUPPORTED.highest()) {
+            throw TreeContent.tooNew(
+                    name, new UnknownFeatureLevelException(header.level(), FeatureLevels.SUPPORTED.highest()));
+        }
+        if (header.encrypted() != (key != null)) {
+            // Accepting plain data in spite of a key would let any writer of the bucket forge a backup.
+            throw CliException.usage(
+                    name + (key == null ? " is encrypted: add --key-file" : " is not encrypted: remove --key-file"));
+        }
+        DataTree tree = decode(key);
+        finish();
+        if (!BackupHeader.of(tree, header.encrypted(), header.createdMs()).equals(header)) {
+            throw new CliException(ExitCode.DAMAGED, name + " is damaged: its tree differs from its header");
+        }
+        return tree;
+    }
+
+    private DataTree decode(@Nullable BackupKey key) {
+        SnapshotCodec.Reader reader = TreeContent.reader();
+        try (var content = new GZIPInputStream(key == null ? frames : key.decrypt(frames, headerBytes), BLOCK_BYTES)) {
+            for (byte[] block = content.readNBytes(BLOCK_BYTES);
+                    block.length > 0;
+                    block = content.readNBytes(BLOCK_BYTES)) {
+                reader.accept(block);
+            }
+            return reader.finish();
+        } catch (UnknownFeatureLevelException e) {
+            throw TreeContent.tooNew(name, e);
+        } catch (IOException | MalformedPacketException e) {
+            if (key != null && e instanceof IOException) {
+                throw new CliException(
+                        ExitCode.DENIED, "Cannot decrypt " + name + ": the key is wrong, or the backup was altered", e);
+            }
+            throw new CliException(ExitCode.DAMAGED, name + " is damaged: " + CliException.describe(e), e);
+        }
+    }
+}

@@ -1,0 +1,124 @@
+package dev.quorate.cli.backup.history;
+
+import dev.quorate.admin.HistoryRequest;
+import dev.quorate.admin.RequestRefusedException;
+import dev.quorate.cli.connect.Admin;
+import dev.quorate.cli.connect.Endpoint;
+import dev.quorate.cli.terminal.CliException;
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.Progress;
+import dev.quorate.cli.terminal.Terminal;
+import dev.quorate.ensemble.tree.DataTree;
+import dev.quorate.ensemble.wire.history.HistoryCodec;
+import dev.quorate.ensemble.wire.history.HistoryPiece;
+import dev.quorate.ensemble.wire.history.HistorySource;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** Replays the history of a live ensemble. It asks followers before the leader, and the next member if one fails. */
+public final class EnsembleHistory {
+    private EnsembleHistory() {}
+
+    /** @param listener sees transactions again if a member fails half way */
+    public static DataTree replay(Admin admin, HistoryRequest request, Terminal terminal, Replay.Listener listener) {
+        String token = admin.token();
+        var members = new ArrayDeque<>(admin.serving().reversed());
+        while (true) {
+            Admin.Member member = members.remove();
+            try {
+                return replay(admin, token, member.endpoint(), request, terminal, listener);
+            } catch (CliException failure) {
+                if (members.isEmpty() || failure.exitCode() == ExitCode.DENIED) {
+                    throw failure;
+                }
+                terminal.note(failure.getMessage() + ". Trying " + members.element().endpoint().name());
+            }
+        }
+    }
+
+    private static DataTree replay(
+            Admin admin,
+            String token,
+            Endpoint endpoint,
+            HistoryRequest request,
+            Terminal terminal,
+            Replay.Listener listener) {
+        try (var source = new Download(open(admin, token, endpoint, request), admin.timeout());
+                var progress = terminal.progress("Reading " + endpoint.name(), Progress.UNKNOWN, Progress.Unit.BYTES)) {
+            return Replay.run(source, endpoint.name(), progress, listener);
+        } catch (IOException e) {
+            throw new CliException(
+                    ExitCode.UNREACHABLE,
+                    "Cannot read the history of " + endpoint.name() + ": " + CliException.describe(e),
+                    e);
+        }
+    }
+
+    private static InputStream open(Admin admin, String token, Endpoint endpoint, HistoryRequest request) {
+        try {
+            return Admin.read(endpoint, admin.client().history(endpoint.uri(), token, request));
+        } catch (CliException e) {
+            if (e.getCause() != null
+                    && e.getCause().getCause() instanceof RequestRefusedException refused
+                    && refused.status() == 404) {
+                throw new CliException(
+                        ExitCode.CONFLICT,
+                        endpoint.name() + " runs a release that cannot send its history: upgrade it, or read its files"
+                                + " with --data-dir",
+                        e);
+            }
+            // Reading changes nothing, so a result that did not arrive is not an unknown outcome.
+            throw e.exitCode() == ExitCode.OUTCOME_UNKNOWN
+                    ? new CliException(ExitCode.UNREACHABLE, e.getMessage(), e)
+                    : e;
+        }
+    }
+
+    /** The HTTP client has no timeout for a response's body, so this closes a response that stalls. */
+    private static final class Download implements HistorySource {
+        private final InputStream body;
+        private final DataInputStream frames;
+        private final Duration timeout;
+
+        Download(InputStream body, Duration timeout) {
+            this.body = body;
+            this.frames = new DataInputStream(body);
+            this.timeout = timeout;
+        }
+
+        @Override
+        public HistoryPiece next() throws IOException {
+            var pending = new CompletableFuture<Boolean>().orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
+            var unused = pending.exceptionally(stalled -> abort());
+            try {
+                return HistoryCodec.read(frames);
+            } catch (IOException e) {
+                throw pending.isCompletedExceptionally()
+                        ? new IOException("it sent nothing for " + timeout.toMillis() + " ms")
+                        : e;
+            } finally {
+                pending.complete(true);
+            }
+        }
+
+        private boolean abort() {
+            try {
+                close();
+                return true;
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        @Override
+        public void close() throws IOException {
+            body.close();
+        }
+    }
+}

@@ -1,0 +1,100 @@
+package dev.quorate.cli.backup.inspect;
+
+import dev.quorate.cli.terminal.Units;
+import dev.quorate.ensemble.tree.model.AuthIdentity;
+import dev.quorate.ensemble.tree.model.Command;
+import dev.quorate.ensemble.tree.model.Outcome;
+import dev.quorate.ensemble.tree.model.Txn;
+import dev.quorate.ensemble.zab.Entry;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One operation of a transaction, as {@code inspect --log} shows it. It has no znode data and no credentials.
+ *
+ * @param before the zxid of the preceding transaction, which {@code backup --at} takes to go back before this one
+ * @param client the client's IP address; empty for the ensemble's own transactions
+ * @param path empty if the operation has none
+ * @param result {@code OK}, an error code, or null if the outcome is not known
+ */
+record Change(
+        String zxid,
+        String before,
+        String time,
+        String session,
+        String client,
+        String operation,
+        String path,
+        @Nullable String result) {
+    static final String OK = "OK";
+
+    /** A fixed width keeps the columns aligned. */
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSS'Z'").withZone(ZoneOffset.UTC);
+
+    /** @param outcome null if the transaction was not applied */
+    static List<Change> of(long previousZxid, Entry entry, Txn txn, @Nullable Outcome outcome) {
+        List<? extends Command> commands = txn.command() instanceof Command.Multi multi ? multi.ops() : List.of(txn.command());
+        long sessionId =
+                switch (txn.command()) {
+                    case Command.CreateSession create -> entry.zxid();
+                    case Command.AttachSession attach -> attach.sessionId();
+                    case Command.CloseSession close -> close.sessionId();
+                    default -> txn.caller().sessionId();
+                };
+        String client = txn.caller().identities().stream()
+                .filter(identity -> identity.scheme().equals("ip"))
+                .map(AuthIdentity::id)
+                .findFirst()
+                .orElse("");
+        var changes = new ArrayList<Change>();
+        for (int i = 0; i < commands.size(); i++) {
+            Outcome own = outcome instanceof Outcome.MultiDone done ? done.results().get(i) : outcome;
+            changes.add(new Change(
+                    Units.hex(entry.zxid()),
+                    Units.hex(previousZxid),
+                    TIME.format(Instant.ofEpochMilli(entry.timeMs())),
+                    Units.hex(sessionId),
+                    client,
+                    operation(commands.get(i)),
+                    own instanceof Outcome.Created created ? created.path() : path(commands.get(i)),
+                    own == null ? null : result(own)));
+        }
+        return changes;
+    }
+
+    static boolean deletes(String operation) {
+        return operation.equals("delete") || operation.equals("deleteContainer") || operation.equals("removeRecursive");
+    }
+
+    private static String operation(Command command) {
+        if (command instanceof Command.CloseSession close && close.expired()) {
+            return "expireSession";
+        }
+        String name = command.getClass().getSimpleName();
+        return Character.toLowerCase(name.charAt(0)) + name.substring(1);
+    }
+
+    private static String path(Command command) {
+        return switch (command) {
+            case Command.Op op -> op.path();
+            case Command.SetAcl set -> set.path();
+            case Command.DeleteContainer delete -> delete.path();
+            default -> "";
+        };
+    }
+
+    private static String result(Outcome outcome) {
+        return switch (outcome) {
+            case Outcome.Failed failed -> failed.error().name();
+            case Outcome.MultiFailed failed -> "ROLLED_BACK";
+            case Outcome.SessionRefused refused -> "SESSION_EXPIRED";
+            case Outcome.Skipped skipped -> "DUPLICATE";
+            default -> OK;
+        };
+    }
+}

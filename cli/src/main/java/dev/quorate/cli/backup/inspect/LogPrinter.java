@@ -1,0 +1,102 @@
+package dev.quorate.cli.backup.inspect;
+
+import dev.quorate.cli.backup.history.Replay;
+import dev.quorate.cli.terminal.Terminal;
+import dev.quorate.ensemble.tree.model.Command;
+import dev.quorate.ensemble.tree.model.Outcome;
+import dev.quorate.ensemble.tree.model.Txn;
+import dev.quorate.ensemble.zab.Entry;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Prints the transactions that match a filter, one operation a line, as they are replayed. */
+public final class LogPrinter implements Replay.Listener {
+    private static final String COLUMNS = "%-18s  %-24s  %-18s  %-15s  %-16s  %-11s  %s";
+
+    private final Terminal terminal;
+    private final boolean json;
+    private final Filter filter;
+    private long lastZxid;
+    private @Nullable Change first;
+
+    /**
+     * @param path keeps the operations that touch this subtree; null for all
+     * @param deletesOnly keeps the deletes that succeeded
+     */
+    public record Filter(@Nullable String path, boolean deletesOnly, long sinceMs) {
+        boolean matches(Change change) {
+            boolean succeeded = change.result() == null || change.result().equals(Change.OK);
+            if (deletesOnly && !(succeeded && Change.deletes(change.operation()))) {
+                return false;
+            }
+            return path == null
+                    || contains(path, change.path())
+                    || (change.operation().equals("removeRecursive") && contains(change.path(), path));
+        }
+
+        private static boolean contains(String top, String path) {
+            return path.equals(top) || path.startsWith(top.endsWith("/") ? top : top + "/");
+        }
+    }
+
+    public LogPrinter(Terminal terminal, boolean json, Filter filter) {
+        this.terminal = terminal;
+        this.json = json;
+        this.filter = filter;
+    }
+
+    @Override
+    public void onApplied(long previousZxid, Entry entry, Txn txn, Outcome outcome) {
+        print(previousZxid, entry, txn, outcome);
+    }
+
+    /** @param outcome null if it is not known */
+    void print(long previousZxid, Entry entry, Txn txn, @Nullable Outcome outcome) {
+        // Another member repeats transactions if the first one fails half way.
+        if (entry.zxid() <= lastZxid || entry.timeMs() < filter.sinceMs()) {
+            return;
+        }
+        lastZxid = entry.zxid();
+        if (txn.command() instanceof Command.Check check && check.path().isEmpty()) {
+            return; // a member's own no-op, such as the one for this request
+        }
+        for (Change change : Change.of(previousZxid, entry, txn, outcome)) {
+            if (filter.matches(change)) {
+                print(change);
+            }
+        }
+    }
+
+    private void print(Change change) {
+        if (first == null) {
+            first = change;
+            if (!json) {
+                terminal.println(COLUMNS.formatted("ZXID", "TIME", "SESSION", "CLIENT", "OPERATION", "RESULT", "PATH"));
+            }
+        }
+        if (json) {
+            terminal.printJson(change);
+        } else {
+            terminal.println(COLUMNS.formatted(
+                            change.zxid(),
+                            change.time(),
+                            change.session(),
+                            change.client().isEmpty() ? "-" : change.client(),
+                            change.operation(),
+                            Objects.requireNonNullElse(change.result(), "-"),
+                            change.path())
+                    .stripTrailing());
+        }
+    }
+
+    /** Says what to do with the result. */
+    public void finish() {
+        terminal.flush();
+        if (first == null) {
+            terminal.note("No transaction in the retained log matches");
+        } else if (filter.deletesOnly()) {
+            terminal.note("To get the tree before the first of these deletes: quorate backup before.qbk --at "
+                    + first.before());
+        }
+    }
+}

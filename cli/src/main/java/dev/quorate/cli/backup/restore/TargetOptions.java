@@ -1,0 +1,148 @@
+package dev.quorate.cli.backup.restore;
+
+import dev.quorate.cli.terminal.CliException;
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.ensemble.config.Config;
+import dev.quorate.ensemble.config.ConfigException;
+import dev.quorate.ensemble.settings.Settings;
+import dev.quorate.ensemble.tree.model.InvalidServerLineException;
+import dev.quorate.ensemble.tree.model.ServerLine;
+import dev.quorate.ensemble.tree.model.ServerLines;
+import dev.quorate.ensemble.zab.ConfigMember;
+import dev.quorate.ensemble.zab.MemberIds;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The mixin that describes a member of a new ensemble: by its zoo.cfg, or by single options. */
+public final class TargetOptions {
+    private static final String ID_VARIABLE = "QUORATE_ID";
+    private static final String CLUSTER_ID_VARIABLE = "QUORATE_CLUSTER_ID";
+
+    @Option(
+            names = "--config",
+            paramLabel = "FILE",
+            description = "The new member's zoo.cfg, which supplies its directories, its id and the members.")
+    private @Nullable Path configFile;
+
+    @Option(names = "--data-dir", paramLabel = "DIR", description = "The member's dataDir, instead of --config.")
+    private @Nullable Path dataDir;
+
+    @Option(names = "--data-log-dir", paramLabel = "DIR", description = "The member's dataLogDir, if it has one.")
+    private @Nullable Path dataLogDir;
+
+    @Option(
+            names = "--member",
+            paramLabel = "LINE",
+            description = "A server.N line of the new ensemble; repeat it for each member. Default: a standalone server.")
+    private List<String> memberLines = new ArrayList<>();
+
+    @Option(
+            names = "--id",
+            paramLabel = "N",
+            description = "The member's id. Default: " + ID_VARIABLE + ", or with --config the file myid.")
+    private @Nullable String id;
+
+    @Option(
+            names = "--cluster-id",
+            paramLabel = "ID",
+            description = "A new id for the ensemble, the same on all its members. Default: " + CLUSTER_ID_VARIABLE
+                    + ", or a random id if there is only one member.")
+    private @Nullable String clusterId;
+
+    /** Returns whether any of these options is set. */
+    public boolean isGiven() {
+        return configFile != null || hasSingleOptions() || id != null || clusterId != null;
+    }
+
+    private boolean hasSingleOptions() {
+        return dataDir != null || dataLogDir != null || !memberLines.isEmpty();
+    }
+
+    public RestoreTarget resolve(Map<String, String> processEnvironment) throws IOException {
+        var environment = new HashMap<>(processEnvironment);
+        if (id != null) {
+            environment.put(ID_VARIABLE, id);
+        }
+        String cluster = Objects.requireNonNullElse(clusterId, environment.getOrDefault(CLUSTER_ID_VARIABLE, ""))
+                .strip();
+        if (configFile != null && !hasSingleOptions()) {
+            return fromConfig(configFile, environment, cluster);
+        }
+        if (configFile != null || dataDir == null) {
+            throw CliException.usage("Describe the new member either with --config, or with --data-dir and --member");
+        }
+        List<ServerLine> lines = parseMembers();
+        boolean separateLog = dataLogDir != null
+                && !dataLogDir.toFile().getCanonicalFile().equals(dataDir.toFile().getCanonicalFile());
+        Path logDir = Objects.requireNonNullElse(separateLog ? dataLogDir : null, dataDir);
+        return target(dataDir, logDir, parseId(environment.get(ID_VARIABLE), lines), cluster, lines);
+    }
+
+    /** The environment is the member's own, so that one server line means here what it means to the member. */
+    private static RestoreTarget fromConfig(Path file, Map<String, String> environment, String cluster) {
+        try {
+            Config config = Config.load(file, environment, null);
+            return target(
+                    config.get(Settings.DATA_DIR),
+                    config.get(Settings.DATA_LOG_DIR),
+                    config.identity().id(),
+                    cluster,
+                    config.servers());
+        } catch (ConfigException e) {
+            throw new CliException(ExitCode.USAGE, String.valueOf(e.getMessage()).replaceAll("\\s*\n\\s*", " "), e);
+        }
+    }
+
+    private List<ServerLine> parseMembers() {
+        try {
+            return memberLines.isEmpty() ? List.of() : ServerLines.parseAll(String.join("\n", memberLines));
+        } catch (InvalidServerLineException e) {
+            throw new CliException(ExitCode.USAGE, "--member: " + e.getMessage(), e);
+        }
+    }
+
+    private static int parseId(@Nullable String text, List<ServerLine> lines) {
+        if (text == null && lines.size() <= 1) {
+            return lines.isEmpty() ? 1 : lines.getFirst().id();
+        }
+        if (text == null || !text.strip().matches("[0-9]{1,10}") || Long.parseLong(text.strip()) > Integer.MAX_VALUE) {
+            throw CliException.usage("Set --id to the N of this member's server.N line");
+        }
+        return MemberIds.fromNumber(Integer.parseInt(text.strip()));
+    }
+
+    private static RestoreTarget target(Path dataDir, Path logDir, int id, String cluster, List<ServerLine> lines) {
+        if (lines.size() > 1 && cluster.isEmpty()) {
+            throw CliException.usage("All members need the same new cluster id: add, for example, --cluster-id "
+                    + UUID.randomUUID() + " on each of them");
+        }
+        if (!cluster.matches("[!-~]{0,200}")) {
+            throw CliException.usage("The cluster id must be at most 200 ASCII characters without spaces");
+        }
+        if (!lines.isEmpty() && lines.stream().noneMatch(line -> line.id() == id)) {
+            throw CliException.usage("Member " + MemberIds.number(id) + " has no server.N line. Restore only the"
+                    + " initial members: a member that joins later starts empty");
+        }
+        for (ServerLine line : lines) {
+            if (ServerLine.isWildcard(line.host())) {
+                throw CliException.usage(ServerLine.key(line.id()) + " has the wildcard host " + line.host()
+                        + ". Give the host names of all members with --member, and use --data-dir instead of --config");
+            }
+        }
+        List<ConfigMember> members = lines.isEmpty()
+                ? List.of(new ConfigMember(id, 0, true, ""))
+                : lines.stream()
+                        .map(line -> new ConfigMember(line.id(), 0, !line.observer(), line.text()))
+                        .toList();
+        return new RestoreTarget(
+                dataDir, logDir, id, cluster.isEmpty() ? UUID.randomUUID().toString() : cluster, members);
+    }
+}

@@ -1,0 +1,224 @@
+package dev.quorate.cli.backup;
+
+import static dev.quorate.cli.backup.Clients.connect;
+import static dev.quorate.cli.backup.Clients.create;
+import static dev.quorate.cli.backup.Clients.line;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.quorate.admin.AdminClient;
+import dev.quorate.cli.Cli;
+import dev.quorate.ensemble.InProcessEnsemble;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.Watcher.Event.KeeperState;
+import org.apache.zookeeper.ZooDefs;
+import org.apache.zookeeper.ZooKeeper;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Backs up ensembles of three members, and restores them as new ones on the same addresses. */
+class BackupRestoreTest {
+    private static final List<Integer> IDS = List.of(1, 2, 3);
+
+    @TempDir
+    Path folder;
+
+    private Path backup() {
+        return folder.resolve("my backup.qbk");
+    }
+
+    private void destroy(InProcessEnsemble ensemble, List<Integer> running) throws IOException {
+        running.forEach(ensemble::stop);
+        for (int id : IDS) {
+            Clients.deleteContent(ensemble.dataDir(id));
+        }
+    }
+
+    private void restore(Path backup, int id) {
+        Path config = folder.resolve("zoo-" + id + ".cfg");
+        new Cli().ok(line("restore", backup, "--config", config, "--id", id, "--cluster-id", "restored"));
+    }
+
+    private void replaceWithRestored(InProcessEnsemble ensemble, List<Integer> running) throws Exception {
+        destroy(ensemble, running);
+        for (int id : IDS) {
+            restore(backup(), id);
+            ensemble.start(id);
+        }
+        ensemble.awaitServing();
+    }
+
+    private static int leader(InProcessEnsemble ensemble) {
+        return ensemble.status(1).leader();
+    }
+
+    @Test
+    void backupUnderLoadSurvivesTheLossOfItsSourceAndRestoresTheModel() throws Exception {
+        try (var ensemble = new InProcessEnsemble(folder, 3, "snapCount=100")) {
+            var lost = new AtomicInteger();
+            var relays = new ArrayList<CuttingRelay>();
+            for (int id : IDS) {
+                relays.add(new CuttingRelay(ensemble.adminAddress(id), 300_000, () -> {
+                    boolean first = lost.compareAndSet(0, id);
+                    if (first) {
+                        ensemble.stop(id);
+                    }
+                    return first;
+                }));
+            }
+            String endpoints = relays.stream().map(CuttingRelay::address).collect(Collectors.joining(","));
+            int leader = leader(ensemble);
+            SortedMap<String, String> model;
+            try (var client = connect(ensemble.clientAddress(leader));
+                    var load = new WriteLoad(client)) {
+                create(client, "/large", "x".repeat(600_000));
+                load.awaitMoreWrites();
+                long acknowledged = load.lastAcknowledgedZxid();
+                Cli.Run run = ensemble.cli().ok(line("backup", backup(), "-e", endpoints, "-o", "json"));
+                long zxid = Long.decode(run.json().get("zxid").asText());
+                load.awaitMoreWrites();
+
+                assertThat(run.err()).contains("Cannot read the history of", "Trying");
+                assertThat(lost.get()).isNotIn(0, leader);
+                assertThat(zxid).isGreaterThan(acknowledged).isLessThan(load.lastAcknowledgedZxid());
+                model = load.modelAt(zxid);
+            } finally {
+                for (var relay : relays) {
+                    relay.close();
+                }
+            }
+
+            replaceWithRestored(ensemble, IDS.stream().filter(id -> id != lost.get()).toList());
+
+            try (var client = connect(ensemble.clientAddress(1))) {
+                var restored = new TreeMap<String, @Nullable String>();
+                Clients.read(client, "/load").forEach((path, seen) -> restored.put(path, seen.data()));
+                assertThat(restored).isEqualTo(model);
+            }
+        }
+    }
+
+    @Test
+    void restoredEnsembleKeepsStatsDropsSessionsAndAdmitsClientsOfTheOriginal() throws Exception {
+        try (var ensemble = new InProcessEnsemble(folder, 3, "extendedTypesEnabled=true")) {
+            var expired = new CountDownLatch(1);
+            ZooKeeper old = connect(ensemble.clientAddress(1));
+            old.addAuthInfo("digest", Clients.bytes("app:secret"));
+            create(old, "/app", "config");
+            old.setData("/app", Clients.bytes("changed"), 0);
+            old.create("/app/private", null, ZooDefs.Ids.CREATOR_ALL_ACL, CreateMode.PERSISTENT);
+            old.create("/app/ttl", null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT_WITH_TTL, null, 3_600_000);
+            create(old, "/app/queue", "");
+            old.delete(create(old, "/app/queue/item-", "", CreateMode.PERSISTENT_SEQUENTIAL), -1);
+            create(old, "/lock", "", CreateMode.EPHEMERAL);
+            var before = Clients.read(old, "/app");
+            String original = ensemble.status(1).clusterId();
+            assertThat(ensemble.cli().ok(line("backup", backup(), "-o", "json")).json().get("sessions").asInt())
+                    .isEqualTo(1);
+            // The original goes on to later zxids and epochs, which its client sees.
+            int leader = leader(ensemble);
+            new AdminClient()
+                    .handOver(URI.create("http://" + ensemble.adminAddress(leader)), InProcessEnsemble.TOKEN)
+                    .join();
+            await().atMost(Clients.LIMIT).until(() -> leader(ensemble) != leader && leader(ensemble) != 0);
+            create(old, "/later", "");
+            old.register(event -> {
+                if (event.getState() == KeeperState.Expired) {
+                    expired.countDown();
+                }
+            });
+            long seenZxid = old.exists("/later", false).getCzxid();
+
+            replaceWithRestored(ensemble, IDS);
+
+            assertThat(expired.await(60, TimeUnit.SECONDS)).as("the old client learns of the expiry").isTrue();
+            old.close();
+            assertThat(isAdmitted(ensemble.clientAddress(2), seenZxid)).isTrue();
+            assertThat(isAdmitted(ensemble.clientAddress(2), Long.MAX_VALUE)).isFalse();
+            assertThat(ensemble.status(1).clusterId()).isEqualTo("restored").isNotEqualTo(original);
+            try (var client = connect(ensemble.clientAddress(3))) {
+                client.addAuthInfo("digest", Clients.bytes("app:secret"));
+                assertThat(Clients.read(client, "/app")).isEqualTo(before);
+                assertThat(client.getChildren("/", false)).containsExactlyInAnyOrder("app", "zookeeper");
+                assertThat(create(client, "/app/queue/item-", "", CreateMode.PERSISTENT_SEQUENTIAL))
+                        .isEqualTo("/app/queue/item-0000000001");
+            }
+        }
+    }
+
+    /** Asks for a new session as a client that has seen this zxid. */
+    private static boolean isAdmitted(String address, long seenZxid) throws IOException {
+        int port = Integer.parseInt(address.substring(address.indexOf(':') + 1));
+        try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            socket.setSoTimeout(60_000);
+            byte[] request = new byte[48];
+            ByteBuffer.wrap(request).putInt(44).putInt(0).putLong(seenZxid).putInt(30_000).putLong(0).putInt(16);
+            socket.getOutputStream().write(request);
+            byte[] response = socket.getInputStream().readNBytes(20);
+            return response.length == 20 && ByteBuffer.wrap(response).getLong(12) != 0;
+        }
+    }
+
+    @Test
+    void membersThatStartEmptyOrFromAnotherBackupNeverOutvoteTheRestoredOnes() throws Exception {
+        try (var ensemble = new InProcessEnsemble(folder, 3, "quorate.peerTimeoutMs=500")) {
+            Path other = folder.resolve("other.qbk");
+            try (var client = connect(ensemble.clientAddress(1))) {
+                create(client, "/app", "wanted");
+                ensemble.cli().ok(line("backup", backup()));
+                client.setData("/app", Clients.bytes("other"), -1);
+                ensemble.cli().ok(line("backup", other));
+            }
+            destroy(ensemble, IDS);
+            restore(backup(), 1);
+            for (int id : IDS) {
+                ensemble.start(id);
+            }
+            await().atMost(Clients.LIMIT).until(() -> ensemble.status(2).founded() && ensemble.status(3).founded());
+            await().during(Duration.ofSeconds(1))
+                    .atMost(Clients.LIMIT)
+                    .until(() -> IDS.stream().noneMatch(id -> ensemble.status(id).isServing()));
+
+            // Once a majority has the backup, the empty member receives the tree.
+            replaceData(ensemble, 2, backup());
+            assertServes(ensemble, 3, "wanted");
+
+            destroy(ensemble, IDS);
+            for (int id : IDS) {
+                restore(id == 3 ? other : backup(), id);
+                ensemble.start(id);
+            }
+            assertServes(ensemble, 3, "wanted");
+        }
+    }
+
+    private void replaceData(InProcessEnsemble ensemble, int id, Path backup) throws Exception {
+        ensemble.stop(id);
+        Clients.deleteContent(ensemble.dataDir(id));
+        restore(backup, id);
+        ensemble.start(id);
+    }
+
+    private static void assertServes(InProcessEnsemble ensemble, int id, String data) throws Exception {
+        ensemble.awaitServing();
+        try (var client = connect(ensemble.clientAddress(id))) {
+            assertThat(client.getData("/app", false, null)).isEqualTo(Clients.bytes(data));
+        }
+    }
+}

@@ -1,0 +1,124 @@
+package dev.quorate.cli.backup;
+
+import static dev.quorate.cli.backup.Clients.files;
+import static dev.quorate.cli.backup.Clients.line;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.quorate.cli.Cli;
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.ensemble.InProcessEnsemble;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.apache.zookeeper.KeeperException;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class InspectTest {
+    private final Cli cli = new Cli();
+
+    @TempDir
+    Path folder;
+
+    private Path data;
+    private String digest;
+
+    @BeforeEach
+    void writeData() throws Exception {
+        try (var ensemble = new InProcessEnsemble(folder, 1, "snapCount=10")) {
+            data = ensemble.dataDir(1);
+            try (var client = Clients.connect(ensemble.clientAddress(1))) {
+                Clients.create(client, "/app", "hidden value");
+                await().atMost(Clients.LIMIT).pollInterval(Duration.ofMillis(1)).until(() -> {
+                    client.setData("/app", Clients.bytes("hidden value"), -1);
+                    return files(data).stream().anyMatch(name -> name.contains("snapshot-"));
+                });
+                assertThatThrownBy(() -> client.delete("/app/\u202emissing", -1)).isInstanceOf(KeeperException.class);
+                client.delete("/app", -1);
+            }
+            digest = ensemble.status(1).digest();
+        }
+    }
+
+    private List<Path> find(String prefix) throws IOException {
+        return files(data).stream().filter(name -> name.contains("/" + prefix)).map(data::resolve).toList();
+    }
+
+    private Map<String, String> contents() throws IOException {
+        var contents = new TreeMap<String, String>();
+        for (String name : files(data)) {
+            Path file = data.resolve(name);
+            contents.put(name, Files.isDirectory(file) ? "" : Files.readString(file, StandardCharsets.ISO_8859_1));
+        }
+        return contents;
+    }
+
+    @Test
+    void describesTheFilesAndTransactionsWithoutChangingThem() throws IOException {
+        var before = contents();
+
+        JsonNode report = cli.ok(line("inspect", data, "-o", "json")).json();
+        assertThat(report.get("digest").asText()).isEqualTo(digest);
+        assertThat(report.get("snapshots").findValuesAsText("intact")).containsOnly("true");
+        assertThat(cli.ok(line("inspect", find("snapshot-").getFirst())).out()).containsPattern("kind: +snapshot");
+        assertThat(cli.ok(line("inspect", data, "--path", "/app")).out())
+                .containsPattern("127.0.0.1 +create +OK +/app\n")
+                .contains("NO_NODE")
+                .doesNotContain("hidden value", "\u202e", "createSession");
+        assertThat(cli.ok(line("inspect", data, "--deletes", "-o", "json")).out().lines())
+                .singleElement()
+                .asString()
+                .contains("\"path\":\"/app\"");
+        assertThat(cli.ok(line("inspect", find("log-").getLast(), "--log")).out()).containsPattern("delete +- +/app");
+        assertThat(contents().equals(before)).as("the files are unchanged").isTrue();
+    }
+
+    @Test
+    void damageIsReportedAndNeverBackedUpSilently() throws IOException {
+        for (Path snapshot : find("snapshot-")) {
+            Clients.flipBit(snapshot, 40);
+        }
+        Path segment = find("log-").getLast();
+        Clients.flipBit(segment, Files.readString(segment, StandardCharsets.ISO_8859_1).indexOf("hidden value"));
+        Path backup = folder.resolve("backup");
+
+        assertThat(cli.fails(ExitCode.DAMAGED, line("inspect", data)))
+                .contains("The snapshot at zxid", "The log lacks the transactions after zxid");
+        assertThat(cli.fails(ExitCode.DAMAGED, line("inspect", segment))).contains("is invalid from byte");
+        assertThat(cli.fails(ExitCode.DAMAGED, line("inspect", find("snapshot-").getFirst()))).contains("is damaged");
+        assertThat(cli.fails(ExitCode.DAMAGED, line("backup", backup, "--data-dir", data)))
+                .contains("accept that state with --at");
+        assertThat(backup).doesNotExist();
+        assertThat(cli.fails(ExitCode.DAMAGED, line("inspect", folder))).contains("not a member's data directory");
+    }
+
+    @Test
+    void retentionKeepsTheNewestBackupsOfEachCluster() throws IOException {
+        Path place = folder.resolve("backups");
+        cli.ok(line("backup", place.resolve("old-1.qbk"), "--data-dir", data, "--at", "0x100000003"));
+        cli.ok(line("backup", place.resolve("old-2.qbk"), "--data-dir", data));
+        Path restored = folder.resolve("restored");
+        cli.ok(line("restore", place.resolve("old-2.qbk"), "--data-dir", restored));
+        cli.ok(line("backup", place.resolve("new.qbk"), "--data-dir", restored));
+        Path notes = Files.writeString(place.resolve("notes.qbk"), "notes");
+        Files.setLastModifiedTime(Files.createFile(place.resolve(".quorate-1.partial")), FileTime.fromMillis(0));
+
+        cli.fails(ExitCode.NOT_CONFIRMED, line("prune", place, "--keep=1"));
+        cli.fails(ExitCode.DAMAGED, line("prune", notes, "--yes"));
+        assertThat(cli.ok(line("prune", place, "--keep=1", "--dry-run")).out()).contains("Would delete 1 backup");
+        assertThat(cli.ok(line("prune", place, "--older-than=1h", "--yes")).out()).contains("Deleted 0 backups");
+        cli.ok(line("prune", place, "--keep=1", "--yes"));
+
+        assertThat(files(place)).containsExactly("new.qbk", "notes.qbk", "old-2.qbk");
+    }
+}

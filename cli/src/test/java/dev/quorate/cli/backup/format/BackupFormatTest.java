@@ -1,0 +1,102 @@
+package dev.quorate.cli.backup.format;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.cli.terminal.CliException;
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.ensemble.tree.DataTree;
+import dev.quorate.ensemble.tree.FeatureLevels;
+import dev.quorate.ensemble.tree.model.Acl;
+import dev.quorate.ensemble.tree.model.Bytes;
+import dev.quorate.ensemble.tree.model.Caller;
+import dev.quorate.ensemble.tree.model.Command;
+import dev.quorate.ensemble.tree.model.CreateMode;
+import dev.quorate.ensemble.tree.model.Origin;
+import dev.quorate.ensemble.tree.model.Txn;
+import dev.quorate.ensemble.zab.ConfigMember;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class BackupFormatTest {
+    private static DataTree tree() {
+        var tree = new DataTree(event -> {}, FeatureLevels.SUPPORTED);
+        var commands = List.of(
+                new Command.Bootstrap(1, "cluster", Bytes.utf8("key"), List.of(new ConfigMember(1, 7, true, ""))),
+                new Command.Create("/app", Bytes.utf8("data"), Acl.OPEN, CreateMode.PERSISTENT));
+        for (Command command : commands) {
+            long zxid = Math.max(tree.lastZxid(), 1L << 32) + 1;
+            tree.apply(zxid, 1000, new Txn(new Origin(0, 0, 0), 0, Caller.ENSEMBLE, command));
+        }
+        return tree;
+    }
+
+    private static byte[] write(@Nullable BackupKey key) throws IOException {
+        var file = new ByteArrayOutputStream();
+        BackupWriter.write(tree(), key, Instant.ofEpochMilli(2000), file, () -> {});
+        return file.toByteArray();
+    }
+
+    private static DataTree read(byte[] file, @Nullable BackupKey key) throws IOException {
+        return new BackupReader(new ByteArrayInputStream(file), "file", bytes -> {}).readTree(key);
+    }
+
+    private static BackupKey key(Path folder) throws IOException {
+        return BackupKey.read("key", Files.writeString(folder.resolve("key"), "k".repeat(32)));
+    }
+
+    private static void assertRefused(byte[] file, @Nullable BackupKey key, ExitCode code, String text) {
+        assertThatThrownBy(() -> read(file, key))
+                .hasMessageContaining(text)
+                .isInstanceOfSatisfying(CliException.class, e -> assertThat(e.exitCode()).isEqualTo(code));
+    }
+
+    @Test
+    void everyTruncationAndEveryFlippedByteIsDamageAndNeverAWrongKey(@TempDir Path folder) throws IOException {
+        for (BackupKey key : Arrays.asList(null, key(folder))) {
+            byte[] file = write(key);
+            assertThat(read(file, key).digest()).isEqualTo(tree().digest());
+            for (int at = 1; at < file.length; at++) {
+                assertRefused(Arrays.copyOf(file, at), key, ExitCode.DAMAGED, "truncated");
+                byte[] flipped = file.clone();
+                flipped[at] ^= (byte) (1 << (at % 8));
+                assertRefused(flipped, key, ExitCode.DAMAGED, "file is ");
+            }
+            assertRefused(Arrays.copyOf(file, file.length + 1), key, ExitCode.DAMAGED, "other data follows");
+        }
+    }
+
+    @Test
+    void laterFormatAndLaterFeatureLevelAreNamed() {
+        assertRefused(BackupHeader.of(tree(), false, 0).encode(2), null, ExitCode.CONFLICT, "has backup format 2");
+        assertRefused(
+                new BackupHeader(false, 99, 1, 0, 0, 0, 0, 0, "cluster").encode(1),
+                null,
+                ExitCode.CONFLICT,
+                "needs a feature level above");
+    }
+
+    /** Users keep backups for years, so these files are never regenerated. */
+    @Test
+    void backupsOfFormatOneStayReadable(@TempDir Path folder) throws IOException {
+        assertThat(read(resource("format-1.qbk"), null).digest()).isEqualTo(tree().digest());
+        assertThat(read(resource("format-1-encrypted.qbk"), key(folder)).digest()).isEqualTo(tree().digest());
+    }
+
+    private static byte[] resource(String name) throws IOException {
+        try (InputStream in = Objects.requireNonNull(BackupFormatTest.class.getResourceAsStream(name))) {
+            return in.readAllBytes();
+        }
+    }
+}

@@ -1,0 +1,113 @@
+package dev.quorate.ensemble.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.ensemble.storage.io.LogExecutor;
+import dev.quorate.ensemble.storage.io.StorageSettings;
+import dev.quorate.ensemble.wire.history.HistoryPiece;
+import dev.quorate.ensemble.wire.history.HistoryRange;
+import dev.quorate.ensemble.wire.history.HistorySource;
+import dev.quorate.ensemble.zab.Entry;
+import dev.quorate.ensemble.zab.Zxid;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Exports ranges of a history while it is purged. The time of entry N is 1000 + N. */
+class HistoryExportTest {
+    private static final int ENTRIES_PER_SNAPSHOT = 10;
+
+    private final FakeDisk disk = new FakeDisk();
+
+    private FileStorage open(long retentionMs) throws IOException {
+        var limits = new StorageSettings.Limits(4096, 2048, 512, 64 << 10, 2, 0, 1 << 20, retentionMs);
+        var storage = FileStorage.open(
+                disk, new Immediately(), result -> {}, StorageRig.settings("cluster", "", false, limits));
+        storage.setListener(StorageRig.open(new FakeDisk()));
+        return storage;
+    }
+
+    /** Runs disk work on the calling thread, because an export waits for it. */
+    private static final class Immediately implements LogExecutor {
+        @Override
+        public void execute(Runnable task) {
+            task.run();
+        }
+
+        @Override
+        public void close() {
+            // No task is ever pending.
+        }
+    }
+
+    private static void write(FileStorage storage, int from, int to) {
+        for (Entry entry : StorageRig.entries(1, from, to)) {
+            storage.append(1, List.of(entry));
+            if (Zxid.counter(entry.zxid()) % ENTRIES_PER_SNAPSHOT == 0) {
+                storage.beginSnapshot(entry.zxid(), entry.timeMs());
+                storage.writeSnapshot(StorageRig.payload("snapshot"));
+                storage.endSnapshot();
+            }
+        }
+    }
+
+    private static HistoryRange upToTimeOf(int counter) {
+        return new HistoryRange(HistoryRange.NO_LIMIT, 1000 + counter, HistoryRange.NO_LIMIT);
+    }
+
+    private static List<Entry> readLog(HistorySource source, int lastCounter) throws IOException {
+        var entries = new ArrayList<Entry>();
+        try (source) {
+            while (true) {
+                HistoryPiece piece = source.next();
+                if (piece instanceof HistoryPiece.Log log) {
+                    entries.addAll(log.entries());
+                } else if (piece instanceof HistoryPiece.End end) {
+                    assertThat(end.zxid()).isEqualTo(Zxid.of(1, lastCounter));
+                    return entries;
+                }
+            }
+        }
+    }
+
+    @Test
+    void openExportKeepsItsLogUntilItIsClosed() throws IOException {
+        FileStorage storage = open(0);
+        write(storage, 1, 105);
+        HistorySource source = storage.exports().open(upToTimeOf(97));
+        write(storage, 106, 200);
+
+        assertThat(readLog(source, 97)).isEqualTo(StorageRig.entries(1, 91, 97));
+        write(storage, 201, 210);
+        assertThat(disk.files()).filteredOn(name -> name.contains("/log-")).hasSizeLessThan(6);
+        assertThatThrownBy(() -> storage.exports().open(upToTimeOf(97)))
+                .hasMessageContaining("The oldest retained state is zxid 0x1000000c8");
+    }
+
+    @Test
+    void retentionCoversItsWholePeriodWithFewSnapshots() throws IOException {
+        int periodMs = 200;
+        FileStorage storage = open(periodMs);
+        for (int last = 50; last <= 600; last += 50) {
+            write(storage, last - 49, last);
+            int oldest = Math.max(1, last - periodMs);
+            readLog(storage.exports().open(upToTimeOf(oldest)), oldest);
+            assertThat(disk.files()).filteredOn(name -> name.contains("/snapshot-")).hasSizeLessThanOrEqualTo(2 + 6);
+        }
+        assertThatThrownBy(() -> storage.exports().open(upToTimeOf(300))).hasMessageContaining("oldest retained state");
+    }
+
+    @Test
+    void lowDiskSpaceOverridesRetention() throws IOException {
+        FileStorage storage = open(1_000_000);
+        write(storage, 1, 100);
+        readLog(storage.exports().open(upToTimeOf(5)), 5);
+
+        disk.usableBytes(1 << 19);
+        write(storage, 101, 110);
+
+        assertThatThrownBy(() -> storage.exports().open(upToTimeOf(5))).hasMessageContaining("oldest retained state");
+    }
+}

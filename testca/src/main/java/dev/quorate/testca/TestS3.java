@@ -1,0 +1,87 @@
+package dev.quorate.testca;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** A real S3 server for tests: {@code rclone serve s3}, with one bucket that is a directory. It needs path style. */
+public final class TestS3 implements AutoCloseable {
+    public static final String BUCKET = "backups";
+    public static final String ACCESS_KEY = "test-access-key";
+    public static final String SECRET_KEY = "test-secret-key";
+
+    private static final Duration START_LIMIT = Duration.ofSeconds(60);
+
+    private final Process process;
+    private final Path bucket;
+    private final String endpoint;
+
+    /** Returns whether an rclone with this server, 1.65 or later, is installed. */
+    public static boolean isInstalled() throws InterruptedException {
+        try {
+            Process help = new ProcessBuilder("rclone", "serve", "s3", "--help")
+                    .redirectErrorStream(true)
+                    .start();
+            boolean known = help.inputReader().lines().toList().stream().anyMatch(line -> line.contains("--auth-key"));
+            return help.waitFor() == 0 && known;
+        } catch (IOException missing) {
+            return false;
+        }
+    }
+
+    /**
+     * Starts the server, and waits until it listens.
+     *
+     * @param host the IPv4 address of this machine to listen on
+     * @param certificate null for plain HTTP
+     */
+    public TestS3(Path folder, String host, @Nullable Credential certificate) throws IOException, InterruptedException {
+        Path root = folder.resolve("objects");
+        bucket = Files.createDirectories(root.resolve(BUCKET));
+        String address;
+        try (var socket = new ServerSocket(0, 1, InetAddress.getByName(host))) {
+            address = host + ":" + socket.getLocalPort();
+        }
+        endpoint = (certificate == null ? "http://" : "https://") + address;
+        var command = new ArrayList<>(List.of("rclone", "serve", "s3", root.toString(), "--addr", address));
+        command.addAll(List.of("--auth-key", ACCESS_KEY + "," + SECRET_KEY, "--dir-cache-time", "0", "--config", ""));
+        if (certificate != null) {
+            command.add("--cert=" + Files.writeString(folder.resolve("s3.crt"), certificate.certificatePem()));
+            command.add("--key=" + Files.writeString(folder.resolve("s3.key"), certificate.keyPem()));
+        }
+        Path log = folder.resolve("rclone.log");
+        process = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+        Instant deadline = Instant.now().plus(START_LIMIT);
+        while (!Files.readString(log).contains("Starting s3 server")) {
+            if (process.waitFor(20, TimeUnit.MILLISECONDS) || Instant.now().isAfter(deadline)) {
+                close();
+                throw new IOException("rclone did not start: " + Files.readString(log));
+            }
+        }
+    }
+
+    public String endpoint() {
+        return endpoint;
+    }
+
+    /** Returns the directory whose files are the bucket's objects. */
+    public Path bucket() {
+        return bucket;
+    }
+
+    @Override
+    public void close() {
+        process.destroyForcibly().onExit().join();
+    }
+}
