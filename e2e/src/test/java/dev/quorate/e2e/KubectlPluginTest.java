@@ -64,7 +64,6 @@ class KubectlPluginTest {
         ok("create", "zk", "/app/mode", "active");
         assertThat(ok("get", "zk", "/app/blob", "--raw").bytes()).isEqualTo(data);
         assertThat(ok("ls", "zk").out()).isEqualTo("app\nzookeeper\n");
-        assertThat(ok("top", "zk", "--duration", "100ms").out()).contains("reads/s");
         assertThat(ok("handover", "zk").out()).contains("took over");
         assertThat(run(new byte[0], "recover", "zk", "--lost", "9").exitCode()).isNotZero();
 

@@ -14,6 +14,9 @@ import dev.quorate.admin.ReconfigResponse;
 import dev.quorate.admin.RecoverRequest;
 import dev.quorate.admin.RecoverResponse;
 import dev.quorate.admin.Routes;
+import dev.quorate.admin.TopRequest;
+import dev.quorate.admin.TopResponse;
+import dev.quorate.cli.CliReference;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.ensemble.member.ExclusionReason;
 import dev.quorate.ensemble.settings.Settings;
@@ -98,6 +101,8 @@ final class DeclaredSurface {
         addJson("/v1/recover response ", RecoverResponse.Recovered.class);
         addJson("/v1/recover response ", RecoverResponse.Restarting.class);
         addJson("/v1/handover response ", HandOverResponse.class);
+        addJson("/v1/top request ", TopRequest.class);
+        addJson("/v1/top response ", TopResponse.class);
         addJson("error response ", ErrorResponse.class);
         for (Field role : MemberStatus.Role.class.getFields()) {
             if (role.get(null) != MemberStatus.Role.UNKNOWN) {
@@ -123,6 +128,7 @@ final class DeclaredSurface {
                 .filter(file -> !file.startsWith(ROOT.resolve("bin/lib")))
                 .forEach(script -> add("command", script.getFileName().toString()));
         addMatches("command-environment", "\\$\\{(QUORATE_[A-Z_]+)", "bin");
+        lines.addAll(new CliReference().publicNames());
         String option = "@Option\\(\\s*names = \"([^\"]+)\"";
         addMatches("benchmark-flag", option, "bench/src/main/java");
         addMatches("quickstart-flag", option, "localcluster/src/main/java");
