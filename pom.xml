@@ -461,6 +461,10 @@
         <version>${spotless.version}</version>
         <configuration>
           <java>
+            <includes>
+              <include>src/*/java/**/*.java</include>
+              <include>docs/examples/**/*.java</include>
+            </includes>
             <toggleOffOn/>
             <!-- Also orders and prunes imports. It runs on Maven's JDK, so the sources must parse as Java 17 with previews. -->
             <palantirJavaFormat>
