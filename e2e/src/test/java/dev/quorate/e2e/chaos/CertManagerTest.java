@@ -56,7 +56,7 @@ class CertManagerTest {
                         .withName("zk-issued-cert");
                 Credential issued = issue(cluster, await().atMost(LoadedEnsemble.LIMIT).until(request::get, Objects::nonNull));
                 tls.awaitSettled(2);
-                assertThat(tls.presented()).containsExactly(issued.certificate());
+                assertThat(tls.awaitOtherThan(Set.of())).containsExactly(issued.certificate());
                 assertThat(tls.publishedCas()).containsExactly(issued.issuer().certificate());
 
                 List<String> pods = ensemble.uids();
