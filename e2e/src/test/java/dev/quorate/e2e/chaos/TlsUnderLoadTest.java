@@ -15,14 +15,14 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * TLS is switched on, the certificate is renewed, the CA is rotated and TLS is switched off, while clients read and
  * write. The clients follow the manual: they change to TLS and back while the members accept both, in the same
- * sessions.
+ * sessions. The short form has one member. The long form has three, and kills the operator half way.
  */
 @Tag("cluster")
 @Tag("timed")
-@Tag("longest")
-@EnabledIfSystemProperty(named = "quorate.full", matches = "true")
 @EnabledIfSystemProperty(named = "quorate.cluster", matches = "kubernetes")
 class TlsUnderLoadTest {
+    private static final boolean FULL = Boolean.getBoolean("quorate.full");
+    private static final int MEMBERS = FULL ? 3 : 1;
     private static final int CLIENTS = 2;
 
     @Test
@@ -31,15 +31,17 @@ class TlsUnderLoadTest {
                 var ensemble = new LoadedEnsemble(cluster, "zk")) {
             var tls = new EnsembleTls(cluster, ensemble);
             cluster.startOperator();
-            ensemble.start(3, CLIENTS);
+            ensemble.start(MEMBERS, CLIENTS);
 
-            ensemble.scenario("TLS switched on, and the operator killed half way", () -> {
+            restarts(ensemble, "TLS switched on", () -> {
                 ensemble.change("{\"tls\":{}}");
                 tls.awaitStatus(status -> status.tls() != null && status.tls().peers().equals("Preferred"));
-                cluster.replaceOperator();
+                if (FULL) {
+                    cluster.replaceOperator();
+                }
                 tls.awaitProblem("WaitingForClients");
                 ensemble.useTls(tls.context());
-                tls.awaitSettled(3);
+                tls.awaitSettled(MEMBERS);
                 assertThat(tls.binding().getData()).containsKey("secure-port");
             });
 
@@ -61,21 +63,29 @@ class TlsUnderLoadTest {
                 ensemble.useTls(tls.context());
                 ensemble.change("{\"tls\":{\"caOverlapSeconds\":0}}");
                 tls.awaitOtherThan(before);
-                tls.awaitSettled(3);
+                tls.awaitSettled(MEMBERS);
                 assertThat(tls.publishedCas()).hasSize(1).doesNotContainAnyElementsOf(oldCas);
                 ensemble.useTls(tls.context());
             });
             assertThat(ensemble.uids()).as("no member was restarted").isEqualTo(pods);
 
-            ensemble.scenario("TLS switched off", () -> {
+            restarts(ensemble, "TLS switched off", () -> {
                 ensemble.change("{\"tls\":null}");
                 tls.awaitStatus(status -> status.tls() != null && status.tls().peers().equals("Optional"));
                 ensemble.useTls(null);
-                tls.awaitSettled(3);
+                tls.awaitSettled(MEMBERS);
             });
             assertThat(ensemble.status().tls()).isNull();
             assertThat(tls.binding().getData()).doesNotContainKeys("ca.crt", "secure-port");
             ensemble.finish();
+        }
+    }
+
+    private static void restarts(LoadedEnsemble ensemble, String what, LoadedEnsemble.Action action) {
+        if (MEMBERS == 1) {
+            ensemble.interruption(what, action);
+        } else {
+            ensemble.scenario(what, action);
         }
     }
 
