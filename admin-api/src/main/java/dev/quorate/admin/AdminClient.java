@@ -118,6 +118,19 @@ public final class AdminClient implements AutoCloseable {
                 .thenApply(response -> response.body().get());
     }
 
+    /** Counts the operations of one member's clients. The command timeout must exceed the request's duration. */
+    public CompletableFuture<TopResponse> top(URI member, String token, TopRequest request) {
+        return post(member, Routes.TOP, token, AdminJson.write(request), TopResponse.class);
+    }
+
+    /** Fetches the digests that a serving member has recorded lately. */
+    public CompletableFuture<RecentDigests> recentDigests(URI member) {
+        return send(HttpRequest.newBuilder(member.resolve("/commands/hash"))
+                        .timeout(statusTimeout)
+                        .build())
+                .thenApply(response -> AdminJson.readResponse(response.body(), RecentDigests.class));
+    }
+
     private <T extends Record> CompletableFuture<T> post(
             URI member, String route, String token, String body, Class<T> responseType) {
         return post(member, route, token, body)

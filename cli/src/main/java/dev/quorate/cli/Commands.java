@@ -17,6 +17,7 @@ import dev.quorate.cli.operate.MembersCommand;
 import dev.quorate.cli.operate.RaiseLevelCommand;
 import dev.quorate.cli.operate.RecoverCommand;
 import dev.quorate.cli.operate.StatusCommand;
+import dev.quorate.cli.operate.TopCommand;
 import dev.quorate.cli.znode.AclCommand;
 import dev.quorate.cli.znode.CreateCommand;
 import dev.quorate.cli.znode.DeleteCommand;
@@ -39,6 +40,7 @@ final class Commands {
     static List<CliCommand> standalone() {
         var commands = new ArrayList<>(znodeCommands());
         commands.add(new StatusCommand());
+        commands.add(new TopCommand());
         commands.add(new ChangeMembersCommand());
         commands.add(new HandOverCommand());
         commands.add(new RaiseLevelCommand());
@@ -55,6 +57,7 @@ final class Commands {
     static List<CliCommand> plugin() {
         var commands = new ArrayList<>(znodeCommands());
         commands.add(new EnsembleStatusCommand());
+        commands.add(new TopCommand());
         commands.add(new MembersCommand());
         commands.add(new HandOverCommand());
         commands.add(new LevelCommand());

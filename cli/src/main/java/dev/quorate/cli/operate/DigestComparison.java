@@ -42,7 +42,7 @@ final class DigestComparison {
 
     private static CompletableFuture<Map<Long, Long>> digests(Admin admin, Admin.Member member, boolean withRecent) {
         CompletableFuture<RecentDigests> recent = withRecent
-                ? CompletableFuture.completedFuture(new RecentDigests(List.of()))
+                ? admin.client().recentDigests(member.endpoint().uri())
                 : CompletableFuture.completedFuture(new RecentDigests(List.of()));
         return recent.handle((response, failure) -> {
             var byZxid = new HashMap<Long, Long>();
