@@ -13,8 +13,8 @@ public record HealSpec(
         @JsonPropertyDescription("How long a lost member may be down before the operator replaces it. A member is "
                 + "lost if it is not serving and cannot come back by itself: its node or volume is gone, its data is "
                 + "damaged, or it cannot reach the other members. The replacement gets a new id and an empty volume, "
-                + "and synchronizes from the ensemble. If omitted, members are replaced only on request, with the "
-                + "annotation quorate.dev/replace.")
+                + "and synchronizes from the ensemble. If omitted, members are replaced only if their PVC is deleted, "
+                + "or on request with the annotation quorate.dev/replace.")
         @Nullable
         @ValidationRule(
                 value = "self >= 60 && self <= 31536000",
