@@ -131,7 +131,7 @@ class FailoverTest {
                 assertThat(leader.stop(Duration.ofSeconds(20))).as("exit code").isZero();
                 shutdownsMs.add(Duration.ofNanos(System.nanoTime() - sinceNs).toMillis());
                 String log = Files.readString(leader.log());
-                followedSuccessor.add(log.lastIndexOf("FOLLOWING in epoch") > log.lastIndexOf("LEADING in epoch"));
+                followedSuccessor.add(log.lastIndexOf("is now FOLLOWING") > log.lastIndexOf("is now LEADING"));
             }
             case COMMAND -> {
                 assertThat(admin.handOver(leader.adminAddress(), "wrong"))

@@ -34,7 +34,7 @@ class RecoveryTest extends MembershipTestBase {
             assertThat(recover(last, "[4]")).startsWith("400").contains("Member 4 has never existed");
             await().atMost(ZooKeeperAdminClient.LIMIT)
                     .until(() -> !recover(last, "[1]").contains("leads it"));
-            assertRefused(last, "[1]", "QuorumLeft", "a quorum is left: start its members");
+            assertRefused(last, "[1]", "QuorumLeft", "not declared lost are enough for a quorum");
 
             var done = recover(last, "[1,2]");
             assertThat(done).startsWith("200").contains(last.serverLine()).doesNotContain("server.1=", "server.2=");

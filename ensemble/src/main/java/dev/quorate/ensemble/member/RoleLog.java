@@ -32,10 +32,10 @@ final class RoleLog {
             electionStartedNs = clock.monotonicNs();
         }
         if (next.role() != previous.role() || next.leader() != previous.leader()) {
+            // The epoch of the new leader is not established yet. The line at the end of the election gives it.
             log.info(
-                    "{} in epoch {}, leader {}, last logged zxid {}",
+                    "Role is now {}, leader {}, last logged zxid {}",
                     next.role(),
-                    next.epoch(),
                     next.leader() == 0 ? "unknown" : Integer.toString(MemberIds.number(next.leader())),
                     Zxid.text(next.lastLoggedZxid()));
         }

@@ -101,8 +101,8 @@ final class ForcedRecovery {
         if (context.configuration().isQuorum(this::mayCount)) {
             return refused(
                     Reason.QUORUM_LEFT,
-                    "Recovery is not needed while a quorum is left: start its members, and"
-                            + " they will elect a leader. If their data is permanently gone, declare them lost");
+                    "The voters that are not declared lost are enough for a quorum. If they have their data, start"
+                            + " them, and they will elect a leader. If it is permanently gone, declare them lost");
         }
         List<ConfigMember> survivors = context.configuration().all().stream()
                 .filter(member -> member.id() != context.id() && !lost.contains(member.id()))

@@ -98,8 +98,8 @@ class RecoveryRulesTest {
 
     @Test
     void recoveryIsRefusedWhileAQuorumMayRemain() {
-        assertRefused(leaderless(voters(3)), Reason.QUORUM_LEFT, "a quorum is left", 2);
-        assertRefused(leaderless(voters(3)), Reason.QUORUM_LEFT, "a quorum is left");
+        assertRefused(leaderless(voters(3)), Reason.QUORUM_LEFT, "enough for a quorum", 2);
+        assertRefused(leaderless(voters(3)), Reason.QUORUM_LEFT, "enough for a quorum");
         assertRefused(Rig.bootstrapped(3, 1, 1, E1).activate(2), Reason.QUORUM_LEFT, "member 1 leads it", 3);
     }
 
@@ -108,7 +108,7 @@ class RecoveryRulesTest {
         Configuration joint = voters(3).joint(List.of(voter(1), voter(4), voter(5)));
         Rig rig = hears(hears(leaderless(joint), 2, E1 - 1), 3, E1 - 1);
         assertThat(rig.peer.evaluateForcedRecovery(List.of(4, 5))).isInstanceOf(ForcedRecoveryResult.Possible.class);
-        assertRefused(rig, Reason.QUORUM_LEFT, "a quorum is left", 4);
+        assertRefused(rig, Reason.QUORUM_LEFT, "enough for a quorum", 4);
     }
 
     @Test
