@@ -1293,6 +1293,27 @@ spec:
           \ is above 100 ms"
         description: "Each write waits for a quorum of disks. Move the volumes to\
           \ a faster StorageClass."
+    - alert: "QuorateCertificateExpiring"
+      expr: "min by (namespace, pod, use) (quorate_tls_certificate_expiry_timestamp_seconds{kind!=\"\
+        trusted\"}) - time() < 7 * 86400"
+      for: "15m"
+      labels:
+        severity: "warning"
+      annotations:
+        summary: "The {{ $labels.use }} certificate of {{ $labels.namespace }}/{{\
+          \ $labels.pod }} or its CA expires within 7 days"
+        description: "New connections fail once it has expired. Renew the certificate,\
+          \ or rotate the CA."
+    - alert: "QuorateCertificateReloadFailed"
+      expr: "max by (namespace, pod, use) (quorate_tls_reload_failed) == 1"
+      for: "5m"
+      labels:
+        severity: "warning"
+      annotations:
+        summary: "Member {{ $labels.namespace }}/{{ $labels.pod }} cannot load its\
+          \ new {{ $labels.use }} certificate files"
+        description: "The member keeps its previous certificates. Its log names the\
+          \ file and the cause."
 ---
 apiVersion: "rbac.authorization.k8s.io/v1"
 kind: "Role"

@@ -52,7 +52,10 @@ public record EnsembleStatus(
         List<Condition> conditions,
 
         @JsonPropertyDescription("The state of TLS. Absent if neither the spec nor any member uses it.") @Nullable
-        TlsStatus tls) {
+        TlsStatus tls,
+
+        @JsonPropertyDescription("The ready members and the desired members, such as 2/3, for kubectl get.") @Nullable
+        String readyOfDesired) {
 
     @SuppressWarnings("NullAway") // the decoder passes null for omitted fields
     public EnsembleStatus {
@@ -86,6 +89,7 @@ public record EnsembleStatus(
                 binding,
                 members,
                 conditions,
+                null,
                 null);
     }
 }

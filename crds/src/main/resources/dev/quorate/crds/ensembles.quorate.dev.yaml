@@ -158,8 +158,8 @@ spec:
                       \ come back by itself: its node or volume is gone, its data\
                       \ is damaged, or it cannot reach the other members. The replacement\
                       \ gets a new id and an empty volume, and synchronizes from the\
-                      \ ensemble. If omitted, members are replaced only on request,\
-                      \ with the annotation quorate.dev/replace."
+                      \ ensemble. If omitted, members are replaced only if their PVC\
+                      \ is deleted, or on request with the annotation quorate.dev/replace."
                     type: "integer"
                     x-kubernetes-validations:
                     - message: "heal.replaceAfterSeconds must be from 60 to 31536000,\
@@ -1862,6 +1862,10 @@ spec:
                 maximum: 2147483647
                 minimum: -2147483648
                 type: "integer"
+              readyOfDesired:
+                description: "The ready members and the desired members, such as 2/3,\
+                  \ for kubectl get."
+                type: "string"
               replicas:
                 description: "The number of members, including those that are being\
                   \ added."

@@ -235,6 +235,14 @@ final class LoadedEnsemble implements AutoCloseable {
         resource().patch(PatchContext.of(PatchType.JSON_MERGE), "{\"spec\":" + spec + "}");
     }
 
+    /** Asks for the replacement of a member, as {@code kubectl annotate} does. */
+    void requestReplacement(int id) {
+        resource()
+                .patch(
+                        PatchContext.of(PatchType.JSON_MERGE),
+                        "{\"metadata\":{\"annotations\":{\"quorate.dev/replace\":\"" + id + "\"}}}");
+    }
+
     EnsembleStatus status() {
         return Objects.requireNonNull(resource().require().getStatus());
     }

@@ -11,8 +11,6 @@ import dev.quorate.crds.Ensemble;
 import dev.quorate.e2e.Clusters;
 import dev.quorate.localcluster.Cluster;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.dsl.base.PatchContext;
-import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -60,7 +58,7 @@ class OneMemberPerZoneTest {
     void start() throws IOException {
         assumeFalse(cluster.spareNodes().isEmpty(), "skipped: the nodes are not the test's own");
         cluster.startOperator();
-        client.resource(manifest("replace-under-required-anti-affinity.yaml"))
+        client.resource(manifest("replace-under-required-anti-affinity.yaml", cluster.image()))
                 .inNamespace(cluster.namespace())
                 .create();
         ensemble.start(3, 2);
@@ -86,7 +84,7 @@ class OneMemberPerZoneTest {
     @Test
     @Order(2)
     void ensembleInAnUnwatchedNamespaceSaysSo() throws Exception {
-        var unwatched = client.resource(manifest("unwatched-namespace.yaml")).inNamespace("default");
+        var unwatched = client.resource(manifest("unwatched-namespace.yaml", cluster.image())).inNamespace("default");
         unwatched.create();
         try {
             Ensemble live = client.resources(Ensemble.class)
@@ -109,10 +107,7 @@ class OneMemberPerZoneTest {
     @Order(3)
     void servingMemberIsReplacedOnRequest() {
         ensemble.quietScenario("a serving member replaced", () -> {
-            ensemble.resource()
-                    .patch(
-                            PatchContext.of(PatchType.JSON_MERGE),
-                            "{\"metadata\":{\"annotations\":{\"quorate.dev/replace\":\"2\"}}}");
+            ensemble.requestReplacement(2);
             awaitReplacementOf("aa-2");
         });
         assertThat(client.persistentVolumeClaims()
@@ -263,10 +258,10 @@ class OneMemberPerZoneTest {
         return cells;
     }
 
-    private String manifest(String name) throws IOException {
+    static String manifest(String name, String image) throws IOException {
         try (var in = Objects.requireNonNull(OneMemberPerZoneTest.class.getResourceAsStream(name))) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8)
-                    .replaceFirst("image: .*", "image: " + cluster.image());
+                    .replaceFirst("image: .*", "image: " + image);
         }
     }
 }

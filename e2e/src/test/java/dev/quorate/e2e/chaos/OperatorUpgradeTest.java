@@ -49,6 +49,32 @@ class OperatorUpgradeTest {
         }
     }
 
+    /** The previous release's Pods repel their successors, and a Pod's anti-affinity cannot change. */
+    @Test
+    @Tag("longest")
+    void replacementThatHungUnderRequiredAntiAffinityFinishes(@TempDir Path folder) throws Exception {
+        try (var cluster = Clusters.open(folder);
+                var ensemble = new LoadedEnsemble(cluster, "aa")) {
+            assumeTrue(cluster.startOlderOperator(), "skipped: this cluster has no chart to upgrade");
+            cluster.client()
+                    .resource(OneMemberPerZoneTest.manifest(
+                            "replace-under-required-anti-affinity.yaml", cluster.olderImage()))
+                    .inNamespace(cluster.namespace())
+                    .create();
+            ensemble.start(3, CLIENTS);
+            ensemble.requestReplacement(2);
+            ensemble.awaitStatus(status -> status.conditions().stream()
+                    .anyMatch(condition -> condition.message().contains("anti-affinity")));
+            ensemble.scenario("a replacement that hung, finished by the new operator", () -> {
+                cluster.upgradeOperator();
+                ensemble.awaitStatus(status -> status.members().stream().noneMatch(member -> member.id() == 2));
+                ensemble.awaitSettled(3);
+            });
+            assertThat(ensemble.voters()).containsExactly(1, 3, 4);
+            ensemble.finish();
+        }
+    }
+
     /** Sets only fields that the previous release's CRD has. */
     private static void create(Cluster cluster) {
         var ensemble = new GenericKubernetesResource();

@@ -18,6 +18,9 @@ public final class UnreachableMembers {
      */
     public record Suspects(List<ObservedPod> pods, Contact leader) {}
 
+    /** A Pod that has only just become Ready may not have been polled yet. */
+    private static final long FIRST_REPORT_MS = 5_000;
+
     private UnreachableMembers() {}
 
     /** Returns empty unless a leader and a Ready member respond, so that a Service is never left without endpoints. */
@@ -25,6 +28,7 @@ public final class UnreachableMembers {
         List<ObservedPod> silent = observed.pods().values().stream()
                 .filter(pod -> pod.ours() && pod.ready() && !pod.terminating())
                 .filter(pod -> observed.report(pod.id()).isEmpty() && !observed.hasUnsupportedApi(pod.id()))
+                .filter(pod -> observed.planningInputs().steadyMs(pod.id()) >= FIRST_REPORT_MS)
                 .toList();
         boolean othersServe = observed.pods().keySet().stream()
                 .anyMatch(id -> observed.hasRecentReport(id) && Diagnosis.isReady(observed, id));

@@ -93,7 +93,8 @@ final class StatusWriter {
                 binding(),
                 members,
                 List.of(available(leader), ready(ready, ids.size()), progressing(), degraded(), initialized()),
-                TlsProgress.status(observed));
+                TlsProgress.status(observed),
+                ready + "/" + observed.spec().replicas());
     }
 
     private Optional<ClusterIdentity> identity() {

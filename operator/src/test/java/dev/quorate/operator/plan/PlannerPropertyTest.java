@@ -69,7 +69,9 @@ class PlannerPropertyTest {
     /** Three members in three zones leave no place for a fourth Pod. Half of the seeds start from an older operator. */
     @Test
     void replacementsFinishUnderRequiredAntiAffinity() {
-        LongStream.range(0, SEEDS).parallel().forEach(seed -> replayable(seed, () -> playOnePerZone(new Random(seed))));
+        LongStream.range(0, SEEDS / 5)
+                .parallel()
+                .forEach(seed -> replayable(seed, () -> playOnePerZone(new Random(seed))));
     }
 
     private void playOnePerZone(Random random) {

@@ -110,6 +110,10 @@ class StatusMessagesTest {
     @Test
     void silentMemberIsSuspectedOnlyWhileOthersRespond() {
         operator.rounds();
+        assertThat(UnreachableMembers.of(withReportsOf(1, 3).with(ObservedState.PlanningInputs.NONE)))
+                .as("only just Ready")
+                .isEmpty();
+        cluster.nowMs += 5_000;
         assertThat(UnreachableMembers.of(cluster.observe())).isEmpty();
         assertThat(UnreachableMembers.of(withReportsOf(1, 3)).orElseThrow().pods())
                 .extracting(ObservedPod::id)
@@ -132,7 +136,8 @@ class StatusMessagesTest {
                 all.pvcs(),
                 all.pods(),
                 reports,
-                all.objects());
+                all.objects(),
+                all.planningInputs());
     }
 
     private Problem first() {

@@ -91,6 +91,7 @@ class StatusWriterTest {
         assertCondition(status, "Available", Status.True, "QuorumServes");
         assertCondition(status, "Ready", Status.False, "MemberNotReady");
         assertCondition(status, "Degraded", Status.True, "MemberNotReady");
+        assertThat(status.readyOfDesired()).isEqualTo("2/3");
     }
 
     @Test

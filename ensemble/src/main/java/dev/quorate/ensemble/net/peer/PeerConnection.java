@@ -240,7 +240,8 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         if (idle.state() == IdleState.WRITER_IDLE && phase == Phase.OPEN) {
             send(PeerFrames.Kind.KEEPALIVE, new byte[0]);
         } else if (idle.state() == IdleState.READER_IDLE && channel.config().isAutoRead()) {
-            close("nothing was received for " + 2 * timeoutMs + " ms");
+            close("nothing was received for " + 2 * timeoutMs
+                    + " ms (this member, that member or the network stalled)");
         }
     }
 
