@@ -35,6 +35,8 @@ import org.jspecify.annotations.Nullable;
  * @param writesRefused whether writes that grow the data are refused because no quorum has free space
  * @param treeSize the tree's size and its limit; null if the member's release has no limit
  * @param tls the TLS modes and the loaded certificates; null if the member's release has no TLS
+ * @param peerKeyIds the {@link PeerKeyId} of the peer key and then of its alternate; null if the member's release cannot
+ *     rotate keys
  * @param settings the runtime settings that are set, by zoo.cfg key
  */
 public record MemberStatus(
@@ -76,6 +78,7 @@ public record MemberStatus(
         boolean writesRefused,
         @MayBeAbsent @Nullable TreeSize treeSize,
         @MayBeAbsent @Nullable TlsStatus tls,
+        @MayBeAbsent @Nullable List<String> peerKeyIds,
         SortedMap<String, String> settings) {
 
     /** The version of the admin API. */

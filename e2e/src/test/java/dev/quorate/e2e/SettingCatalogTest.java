@@ -30,7 +30,8 @@ class SettingCatalogTest {
 
     /** Settings that would cut the operator off from the members, or take over what it or another field manages. */
     private static final Pattern MANAGED = Pattern.compile("admin\\..*|metricsProvider\\..*|quorate\\.peerAuth"
-            + "|reconfigEnabled|standaloneEnabled|multiAddress\\.enabled|peerType|datadir\\.autocreate|ssl.*|.*portUnification");
+            + "|reconfigEnabled|standaloneEnabled|multiAddress\\.enabled|peerType|datadir\\.autocreate|ssl.*"
+            + "|enforce\\.auth\\..*|sessionRequireClientSASLAuth|sasl\\.serverconfig|quorate\\.kerberosRealm|.*portUnification");
 
     private static final Pattern NEEDS_LEVEL = Pattern.compile("Needs feature level (\\d+)");
 

@@ -316,7 +316,7 @@ public final class Server implements AutoCloseable {
                 security::droppedAuditEvents);
         TlsMetrics.addTo(metrics, tls.contexts());
         return new AdminPages(
-                ask, metrics, live::overrides, this::tlsStatus, build.version(), FeatureLevels.SUPPORTED.highest());
+                ask, metrics, live::overrides, this::tlsStatus, transport::keyIds, build.version(), FeatureLevels.SUPPORTED.highest());
     }
 
     private HttpServer.Handler adminRoutes(

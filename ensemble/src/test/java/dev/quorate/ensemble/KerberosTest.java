@@ -94,6 +94,19 @@ class KerberosTest {
     }
 
     @Test
+    void keytabAloneTurnsKerberosOnAndIsReadAgainWhenItChanges() throws Exception {
+        Path keytab = folder.resolve("server.keytab");
+        String address = servers.start("member", "clientPort=" + servers.freePort(), "quorate.kerberosKeytab=" + keytab)
+                .awaitServing()
+                .config()
+                .clientAddress();
+        assertThat(identities(connect(address, ALICE, SERVICE))).containsExactly("sasl:" + ALICE);
+
+        kdc.exportPrincipal(OTHER_HOST, keytab.toFile());
+        assertThat(identities(connect(address, ALICE, OTHER_HOST))).containsExactly("sasl:" + ALICE);
+    }
+
+    @Test
     void principalThatTheKeytabLacksIsRefusedAtStart() {
         assertThatThrownBy(() -> start(OTHER_HOST)).hasMessageContaining("has no usable key for " + OTHER_HOST);
     }

@@ -204,6 +204,7 @@ final class ModelMembers {
                 false,
                 null,
                 null,
+                null,
                 new TreeMap<>()));
     }
 }

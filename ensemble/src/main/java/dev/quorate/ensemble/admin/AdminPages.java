@@ -2,6 +2,7 @@ package dev.quorate.ensemble.admin;
 
 import dev.quorate.admin.Routes;
 import dev.quorate.admin.TlsStatus;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -24,6 +25,7 @@ public final class AdminPages {
     /**
      * @param settings the runtime settings that are set, by zoo.cfg key; called from any thread
      * @param tls called from any thread
+     * @param peerKeyIds called from any thread
      * @param version the release that this member runs
      * @param supportedLevel the highest feature level that this release supports
      */
@@ -32,11 +34,12 @@ public final class AdminPages {
             MetricsPage metricsPage,
             Supplier<SortedMap<String, String>> settings,
             Supplier<TlsStatus> tls,
+            Supplier<List<String>> peerKeyIds,
             String version,
             int supportedLevel) {
         this.loop = loop;
         this.metricsPage = metricsPage;
-        this.statusPage = new StatusPage(version, supportedLevel, settings, tls);
+        this.statusPage = new StatusPage(version, supportedLevel, settings, tls, peerKeyIds);
     }
 
     /** Handles one request. The reply may be sent later and from another thread. */

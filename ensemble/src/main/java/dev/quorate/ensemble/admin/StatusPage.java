@@ -20,9 +20,15 @@ final class StatusPage {
     private final int supportedLevel;
     private final Supplier<SortedMap<String, String>> settings;
     private final Supplier<TlsStatus> tls;
+    private final Supplier<List<String>> peerKeyIds;
 
     StatusPage(
-            String version, int supportedLevel, Supplier<SortedMap<String, String>> settings, Supplier<TlsStatus> tls) {
+            String version,
+            int supportedLevel,
+            Supplier<SortedMap<String, String>> settings,
+            Supplier<TlsStatus> tls,
+            Supplier<List<String>> peerKeyIds) {
+        this.peerKeyIds = peerKeyIds;
         this.tls = tls;
         this.version = version;
         this.supportedLevel = supportedLevel;
@@ -84,6 +90,7 @@ final class StatusPage {
                         tree.size().limitBytes(),
                         tree.size().isFull()),
                 tls.get(),
+                peerKeyIds.get(),
                 settings.get());
     }
 

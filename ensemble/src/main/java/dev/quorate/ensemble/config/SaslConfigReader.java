@@ -47,6 +47,9 @@ final class SaslConfigReader {
     @Nullable
     SaslSettings read(Supplier<String> superPassword) {
         readJaasSection().forEach(this::addModule);
+        if (file.has(Settings.KERBEROS_KEYTAB)) {
+            addKerberos(values.get(Settings.KERBEROS_KEYTAB).toString(), KerberosService.ANY_PRINCIPAL);
+        }
         Path usersDir = usersDir();
         boolean hasSuperPassword = file.has(Settings.SUPER_PASSWORD_FILE);
         boolean hasPasswords = hasPasswordModule || usersDir != null || hasSuperPassword;
@@ -100,7 +103,7 @@ final class SaslConfigReader {
                 }
             });
         } else if (module.className().equals(KERBEROS_MODULE)) {
-            addKerberos(module.options());
+            addKerberos(module.options().get("keyTab"), module.options().get("principal"));
         } else {
             file.problem("The JAAS login module " + module.className() + " is not supported: use"
                     + " org.apache.zookeeper.server.auth.DigestLoginModule, " + KERBEROS_MODULE + " or "
@@ -108,11 +111,13 @@ final class SaslConfigReader {
         }
     }
 
-    private void addKerberos(Map<String, String> options) {
-        String keytab = options.get("keyTab");
-        String principal = options.get("principal");
-        if (keytab == null || principal == null || kerberos != null) {
-            file.problem("The JAAS section needs one Krb5LoginModule with the options keyTab and principal");
+    private void addKerberos(@Nullable String keytab, @Nullable String principal) {
+        if (keytab == null || principal == null) {
+            file.problem("The Krb5LoginModule of the JAAS file needs the options keyTab and principal");
+            return;
+        }
+        if (kerberos != null) {
+            file.problem("Kerberos is configured twice: keep one Krb5LoginModule, or only " + Settings.KERBEROS_KEYTAB);
             return;
         }
         try {

@@ -241,6 +241,11 @@ public final class Settings {
             PATH,
             Path.of(""),
             "Directory with a password file for each DIGEST-MD5 user, named after the user. It turns SASL on.");
+    public static final Setting<Path> KERBEROS_KEYTAB = optional(
+            "quorate.kerberosKeytab",
+            PATH,
+            Path.of(""),
+            "Keytab with the keys of `zookeeper/HOST` principals. It turns Kerberos on without a JAAS file.");
     public static final Setting<String> SASL_SUPER_USER = optional(
             "superUser", SettingType.TEXT, "", "The `sasl` id that bypasses all ACLs. `superUser.N` names further ones.");
     public static final Setting<String> SASL_SUPER_PASSWORD = optional(

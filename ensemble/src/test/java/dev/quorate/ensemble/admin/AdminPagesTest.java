@@ -239,6 +239,7 @@ class AdminPagesTest {
                         metrics,
                         () -> new TreeMap<>(Map.of("snapCount", "500")),
                         () -> new TlsStatus(0, "plain", "plain", "plain", false, 1, 0, null, null),
+                        List::of,
                         "1.2.3",
                         2)
                 .get(path, (code, type, body) -> response.complete(code + " " + type + " " + body));

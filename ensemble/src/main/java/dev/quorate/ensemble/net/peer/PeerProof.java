@@ -1,8 +1,8 @@
 package dev.quorate.ensemble.net.peer;
 
+import dev.quorate.admin.PeerKeyId;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
-import java.util.HexFormat;
 import java.util.List;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
@@ -19,8 +19,6 @@ final class PeerProof {
     static final int BYTES = 32;
 
     private static final String ALGORITHM = "HmacSHA256";
-
-    private static final int KEY_ID_BYTES = 4;
 
     private final List<byte[]> keys;
 
@@ -43,16 +41,8 @@ final class PeerProof {
                         MessageDigest.isEqual(compute(key, dialer, evidence, proverHello, verifierHello), given));
     }
 
-    /** Returns a fingerprint of each key: the start of its SHA-256 hash, in hex. */
     List<String> keyIds() {
-        try {
-            var hash = MessageDigest.getInstance("SHA-256");
-            return keys.stream()
-                    .map(key -> HexFormat.of().formatHex(hash.digest(key), 0, KEY_ID_BYTES))
-                    .toList();
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("The JDK does not provide SHA-256", e);
-        }
+        return keys.stream().map(PeerKeyId::of).toList();
     }
 
     private static byte[] compute(

@@ -102,7 +102,7 @@ public final class PeerTransport implements Transport, WatermarkSender, AutoClos
         admission.setKeys(keys);
     }
 
-    /** Returns a fingerprint of each key, which reveals nothing useful about a random key. Any thread may call this. */
+    /** Returns a fingerprint of each key, for the status. Any thread may call this. */
     public List<String> keyIds() {
         var proof = admission.proof();
         return proof == null ? List.of() : proof.keyIds();

@@ -1,0 +1,102 @@
+package dev.quorate.ensemble;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.quorate.admin.AdminJson;
+import dev.quorate.admin.MemberStatus;
+import dev.quorate.ensemble.ConfiguredServers.Running;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Replaces the peer key and the admin token of running members, as the manual describes it for plain hosts. */
+class SecretRotationTest {
+    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final String OLD_KEY = "the old key of the ensemble";
+    private static final String NEW_KEY = "the new key of the ensemble";
+
+    @TempDir
+    Path folder;
+
+    /** With two members, the quorum returns after a restart only if each accepts the other's key. */
+    @Test
+    void membersOneStepApartAuthenticateEachOther() throws Exception {
+        try (var servers = new ConfiguredServers(folder);
+                var log = new CapturedLog()) {
+            String lines = servers.serverLine(1) + "\n" + servers.serverLine(2);
+            write("1.key", OLD_KEY);
+            write("2.key", OLD_KEY);
+            var first = start(servers, 1, lines);
+            var second = start(servers, 2, lines).awaitServing();
+            String oldId = keyIds(first).getFirst();
+
+            write("1.key.alt", NEW_KEY);
+            await().atMost(LIMIT).until(() -> keyIds(first).size() == 2);
+            String newId = keyIds(first).getLast();
+
+            servers.stop(second);
+            write("2.key", NEW_KEY);
+            write("2.key.alt", OLD_KEY);
+            second = start(servers, 2, lines).awaitServing();
+            assertThat(keyIds(second)).containsExactly(newId, oldId);
+
+            write("1.key", NEW_KEY);
+            Files.delete(folder.resolve("1.key.alt"));
+            await().atMost(LIMIT).until(() -> keyIds(first).equals(List.of(newId)));
+            assertThat(first.observe().isServing()).isTrue();
+            assertThat(log.contains("the peer keys differ")).isFalse();
+
+            servers.stop(second);
+            write("2.key", OLD_KEY);
+            write("2.key.alt", NEW_KEY);
+            second = start(servers, 2, lines);
+            await().atMost(LIMIT).until(() -> log.contains("the peer keys differ"));
+            assertThat(second.observe().isServing()).isFalse();
+        }
+    }
+
+    @Test
+    void tokenWorksAsLongAsAFileHoldsItAndABrokenFileChangesNothing() throws Exception {
+        try (var servers = new ConfiguredServers(folder);
+                var log = new CapturedLog()) {
+            var member = servers.start("member", "clientPort=" + servers.freePort()).awaitServing();
+            write("token", "another");
+            await().atMost(LIMIT).until(() -> commandStatus(member) == 401);
+
+            write("token.alt", "token");
+            await().atMost(LIMIT).until(() -> commandStatus(member) == 200);
+
+            write("token.alt", "");
+            await().atMost(LIMIT).until(() -> log.contains("Keeping the previous secrets"));
+            assertThat(commandStatus(member)).isEqualTo(200);
+
+            Files.delete(folder.resolve("token.alt"));
+            await().atMost(LIMIT).until(() -> commandStatus(member) == 401);
+        }
+    }
+
+    private static int commandStatus(Running member) throws Exception {
+        return member.post("/v1/settings", "{}").statusCode();
+    }
+
+    private Running start(ConfiguredServers servers, int id, String lines) throws Exception {
+        servers.writeMyId("member" + id, id);
+        return servers.start("member" + id, lines, "quorate.peerKeyFile=" + folder.resolve(id + ".key"));
+    }
+
+    private static List<String> keyIds(Running member) throws Exception {
+        return Objects.requireNonNull(
+                AdminJson.readResponse(member.get("/v1/status"), MemberStatus.class).peerKeyIds());
+    }
+
+    private void write(String name, String secret) throws Exception {
+        Path temporary = Files.writeString(folder.resolve("temporary"), secret + "\n");
+        Files.move(temporary, folder.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+    }
+}
