@@ -58,6 +58,9 @@ class AdminPagesTest {
                         + "\"setAside\":null,\"clientAddress\":\"h:2181\",\"sessions\":6,\"connections\":5,\"znodes\":40,\"watches\":7,"
                         + "\"digest\":\"abc\",\"diskUsableBytes\":4096,\"diskShort\":false,\"writesRefused\":false,"
                         + "\"treeSize\":{\"bytes\":1000,\"limitBytes\":0,\"full\":false},"
+                        + "\"tls\":{\"secureClientPort\":0,\"clientPort\":\"plain\",\"peerPort\":\"plain\","
+                        + "\"adminPort\":\"plain\",\"dialsWithTls\":false,\"plainSessions\":1,\"tlsSessions\":0,"
+                        + "\"client\":null,\"quorum\":null},\"peerKeyIds\":[],"
                         + "\"settings\":{\"snapCount\":\"500\"}}\n");
         assertThat(fields(page.substring(page.indexOf('{')))).contains("stayOutReason", "digest");
     }
