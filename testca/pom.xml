@@ -9,7 +9,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>testca</artifactId>
-  <description>A certificate authority for tests and for the benchmark.</description>
+  <description>Fixtures for tests and for the benchmark: a certificate authority, an S3 server and a relay.</description>
 
   <dependencies>
     <dependency>

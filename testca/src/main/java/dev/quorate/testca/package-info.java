@@ -1,3 +1,3 @@
-/** Issues throwaway certificates for tests and for the benchmark. No released artifact contains this package. */
+/** Fixtures for tests and for the benchmark, such as throwaway certificates. No released artifact contains them. */
 @org.jspecify.annotations.NullMarked
 package dev.quorate.testca;

@@ -1,4 +1,4 @@
-package dev.quorate.cli.backup;
+package dev.quorate.testca;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -7,11 +7,11 @@ import java.net.Socket;
 import java.util.concurrent.Callable;
 
 /** Forwards connections to a loopback port, and stops a response that has reached a given size. */
-final class CuttingRelay implements AutoCloseable {
+public final class CuttingRelay implements AutoCloseable {
     private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
 
     /** @param cut decides whether to stop the response; it may block before the connection is closed */
-    CuttingRelay(String target, long limitBytes, Callable<Boolean> cut) throws IOException {
+    public CuttingRelay(String target, long limitBytes, Callable<Boolean> cut) throws IOException {
         int port = Integer.parseInt(target.substring(target.indexOf(':') + 1));
         Thread.startVirtualThread(() -> {
             try {
@@ -55,7 +55,7 @@ final class CuttingRelay implements AutoCloseable {
         }
     }
 
-    String address() {
+    public String address() {
         return "127.0.0.1:" + listener.getLocalPort();
     }
 

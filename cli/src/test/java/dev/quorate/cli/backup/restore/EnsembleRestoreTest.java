@@ -1,0 +1,25 @@
+package dev.quorate.cli.backup.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.ensemble.zab.Zxid;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class EnsembleRestoreTest {
+    @Test
+    void epochSkipsForcedRecoveriesAndKeepsZxidsPositiveOverManyRestores() {
+        assertThat(EnsembleRestore.epochAfter(7, 0)).isEqualTo(4L << 24);
+        for (long random : List.of(0L, -1L, Long.MAX_VALUE)) {
+            long epoch = 1;
+            for (int restores = 0; restores < 40; restores++) {
+                long next = EnsembleRestore.epochAfter(epoch, random);
+                assertThat(next).isGreaterThan(epoch + (restores < 25 ? 3L << 24 : 0));
+                assertThat(Zxid.of(next, Zxid.MAX_COUNTER)).isPositive();
+                epoch = next;
+            }
+        }
+        assertThatThrownBy(() -> EnsembleRestore.epochAfter(Integer.MAX_VALUE, 0)).hasMessageContaining("No zxids");
+    }
+}

@@ -1,0 +1,254 @@
+package dev.quorate.e2e.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.quorate.testca.CuttingRelay;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.Op;
+import org.apache.zookeeper.OpResult;
+import org.apache.zookeeper.ZooDefs;
+import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.data.Stat;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Backs up and restores real processes with the tool as a process, and prints the times. The tree has 1,000,000 znodes
+ * under {@code quorate.full}.
+ */
+class BackupProcessesTest {
+    private static final int ZNODES = Boolean.getBoolean("quorate.full") ? 1_000_000 : 10_000;
+    private static final int DATA_BYTES = 100;
+    private static final int PER_REQUEST = 1000;
+    private static final int WRITES_IN_FLIGHT = 32;
+    private static final Duration LIMIT = Duration.ofMinutes(5);
+
+    @TempDir
+    Path folder;
+
+    private record Finished(int exitCode, String output, double seconds) {}
+
+    /** Keeps setting {@code /counter}, and remembers the version that each zxid gave it. */
+    private static final class Counter {
+        final ConcurrentSkipListMap<Long, Integer> versions = new ConcurrentSkipListMap<>();
+        final AtomicLong writes = new AtomicLong();
+
+        void start(ZooKeeper client) {
+            for (int i = 0; i < WRITES_IN_FLIGHT; i++) {
+                write(client);
+            }
+        }
+
+        /** Stops when the client is closed. */
+        private void write(ZooKeeper client) {
+            client.setData(
+                    "/counter",
+                    data(0),
+                    -1,
+                    (code, path, context, stat) -> {
+                        if (code == KeeperException.Code.OK.intValue()) {
+                            versions.put(stat.getMzxid(), stat.getVersion());
+                            writes.incrementAndGet();
+                            write(client);
+                        }
+                    },
+                    null);
+        }
+
+        double measureRate(int count) {
+            long startNs = System.nanoTime();
+            long before = writes.get();
+            await().atMost(LIMIT).until(() -> writes.get() > before + count);
+            return (writes.get() - before) / secondsSince(startNs);
+        }
+    }
+
+    private static double secondsSince(long startNs) {
+        return (System.nanoTime() - startNs) / 1e9;
+    }
+
+    /** Random bytes do not compress, which is the slowest case. */
+    private static byte[] data(int index) {
+        byte[] data = new byte[DATA_BYTES];
+        new Random(index).nextBytes(data);
+        return data;
+    }
+
+    private static ZooKeeper connect(MemberProcess member) throws IOException {
+        var client = new ZooKeeper(member.clientAddress(), 40_000, event -> {});
+        await().atMost(LIMIT).until(() -> client.getState().isConnected());
+        return client;
+    }
+
+    private static void fill(ZooKeeper client, int from, int to) throws KeeperException, InterruptedException {
+        for (int first = from; first < to; first += PER_REQUEST) {
+            client.multi(IntStream.range(first, first + PER_REQUEST)
+                    .mapToObj(i -> Op.create("/n" + i, data(i), ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT))
+                    .toList());
+        }
+    }
+
+    /** @param shellPrefix runs before the tool, in the same shell */
+    private Finished run(String shellPrefix, Object... arguments) throws IOException, InterruptedException {
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        var command = new ArrayList<>(List.of("bash", "-c", shellPrefix + "exec \"$@\"", "quorate", java));
+        command.addAll(List.of("-XX:+UseSerialGC", "-XX:-UsePerfData", "-XX:+UseCompactObjectHeaders", "-Xmx1g"));
+        command.addAll(List.of("-cp", System.getProperty("java.class.path"), "dev.quorate.cli.Main"));
+        Stream.of(arguments).map(String::valueOf).forEach(command::add);
+        var builder = new ProcessBuilder(command).redirectErrorStream(true);
+        builder.environment().put("QUORATE_TOKEN_FILE", folder.resolve("token").toString());
+        builder.environment().put("QUORATE_TIMEOUT", "60s");
+        long startNs = System.nanoTime();
+        Process process = builder.start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        return new Finished(process.waitFor(), output, secondsSince(startNs));
+    }
+
+    private Finished succeed(Object... arguments) throws IOException, InterruptedException {
+        Finished finished = run("", arguments);
+        assertThat(finished.exitCode()).as(finished.output()).isZero();
+        return finished;
+    }
+
+    private EnsembleProcesses.Options options(String name) throws IOException {
+        Path token = Files.writeString(folder.resolve("token"), "token-of-the-backup-test");
+        return new EnsembleProcesses.Options(
+                ServerKind.QUORATE,
+                folder.resolve(name),
+                3,
+                Map.of("quorate.adminTokenFile", token.toString(), "quorate.peerTimeoutMs", "15000"),
+                List.of("-XX:+UseSerialGC", "-Xmx1g"),
+                EnsembleProcesses.ownClassPath());
+    }
+
+    @Test
+    void backupUnderLoadWhoseSourceIsKilledRestoresTheModel() throws Exception {
+        Path backup = folder.resolve("backup.qbk");
+        var counter = new Counter();
+        long zxid;
+        try (var ensemble = EnsembleProcesses.start(options("original"));
+                var client = connect(ensemble.awaitLeader(LIMIT))) {
+            client.create("/counter", data(0), ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+            measure(ensemble, client, counter);
+            zxid = backUpAndKillTheSource(ensemble, backup);
+            counter.measureRate(WRITES_IN_FLIGHT);
+            assertFullDiskLeavesNothing(ensemble, backup);
+        }
+        try (var restored = EnsembleProcesses.prepare(options("restored"))) {
+            for (MemberProcess member : restored.members()) {
+                succeed("restore", backup, "--config", member.folder().resolve("zoo.cfg"), "--cluster-id=restored");
+                member.start();
+            }
+            restored.awaitServing(LIMIT);
+            try (var client = connect(restored.member(1))) {
+                Stat stat = client.exists("/counter", false);
+                assertThat(Map.entry(stat.getMzxid(), stat.getVersion())).isEqualTo(counter.versions.floorEntry(zxid));
+                assertHasAllZnodes(client);
+            }
+        }
+    }
+
+    /** Fills the tree and starts the load. */
+    private void measure(EnsembleProcesses ensemble, ZooKeeper client, Counter counter) throws Exception {
+        String endpoints = ensemble.members().stream()
+                .map(member -> member.adminAddress().toString())
+                .collect(Collectors.joining(","));
+        fill(client, 0, ZNODES / 10);
+        if (Boolean.getBoolean("quorate.full")) {
+            printTimes(ZNODES / 10, succeed("backup", folder.resolve("small.qbk"), "-e", endpoints), "small");
+        }
+        fill(client, ZNODES / 10, ZNODES);
+        counter.start(client);
+        counter.measureRate(ZNODES / 50); // warms the members up
+        double rate = counter.measureRate(ZNODES / 50);
+        long before = counter.writes.get();
+        Finished backup = succeed("backup", folder.resolve("large.qbk"), "-e", endpoints);
+        double rateMeanwhile = (counter.writes.get() - before) / backup.seconds();
+        System.out.printf("Writes a second: %.0f before the backup, %.0f during it%n", rate, rateMeanwhile);
+        assertThat(rateMeanwhile).isPositive();
+        if (Boolean.getBoolean("quorate.full")) {
+            printTimes(ZNODES, backup, "large");
+        }
+    }
+
+    private void printTimes(int znodes, Finished backup, String name) throws Exception {
+        Path file = folder.resolve(name + ".qbk");
+        Finished restore = succeed("restore", file, "--data-dir", folder.resolve(name));
+        System.out.printf(
+                "%,d znodes: backup %.1f s, restore %.1f s, %,d bytes%n",
+                znodes, backup.seconds(), restore.seconds(), Files.size(file));
+    }
+
+    /** Returns the zxid of the backup. */
+    private long backUpAndKillTheSource(EnsembleProcesses ensemble, Path backup) throws Exception {
+        var killed = new AtomicBoolean();
+        var relays = new ArrayList<CuttingRelay>();
+        try {
+            for (MemberProcess member : ensemble.members()) {
+                relays.add(new CuttingRelay(member.adminAddress().getAuthority(), ZNODES * 80L, () -> {
+                    boolean first = killed.compareAndSet(false, true);
+                    if (first) {
+                        member.kill();
+                    }
+                    return first;
+                }));
+            }
+            String endpoints = relays.stream().map(CuttingRelay::address).collect(Collectors.joining(","));
+            Path result = folder.resolve("result.json");
+            assertThat(succeed("backup", backup, "-e", endpoints, "--result-file", result).output())
+                    .contains("Cannot read the history of");
+            assertThat(killed).isTrue();
+            return Long.decode(new ObjectMapper().readTree(result.toFile()).get("zxid").asText());
+        } finally {
+            for (CuttingRelay relay : relays) {
+                relay.close();
+            }
+        }
+    }
+
+    /** A limit on the size of files makes a write fail half way, as on a full disk, and needs no privileges. */
+    private void assertFullDiskLeavesNothing(EnsembleProcesses ensemble, Path backup) throws Exception {
+        String limit = "ulimit -f 200; ";
+        Path place = Files.createDirectory(folder.resolve("full"));
+
+        Finished write = run(limit, "backup", place, "-e", ensemble.awaitLeader(LIMIT).adminAddress());
+        assertThat(write.exitCode()).isEqualTo(1);
+        assertThat(write.output()).contains("Cannot write a backup to " + place, "File too large");
+        assertThat(place).isEmptyDirectory();
+
+        Finished restore = run(limit, "restore", backup, "--data-dir", place);
+        assertThat(restore.exitCode()).isEqualTo(1);
+        assertThat(restore.output()).contains("Cannot restore to " + place, "File too large");
+        assertThat(place.toFile().list()).containsExactly("lock");
+    }
+
+    private static void assertHasAllZnodes(ZooKeeper client) throws KeeperException, InterruptedException {
+        assertThat(client.exists("/", false).getNumChildren()).isEqualTo(ZNODES + 2);
+        for (int first = 0; first < ZNODES; first += PER_REQUEST) {
+            var results = client.multi(IntStream.range(first, first + PER_REQUEST)
+                    .mapToObj(i -> Op.getData("/n" + i))
+                    .toList());
+            for (int i = 0; i < PER_REQUEST; i++) {
+                assertThat(((OpResult.GetDataResult) results.get(i)).getData()).isEqualTo(data(first + i));
+            }
+        }
+    }
+}
