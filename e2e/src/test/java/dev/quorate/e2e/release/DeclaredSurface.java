@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import dev.quorate.admin.ErrorResponse;
 import dev.quorate.admin.HandOverResponse;
+import dev.quorate.admin.HistoryRequest;
 import dev.quorate.admin.LevelRequest;
 import dev.quorate.admin.MemberStatus;
 import dev.quorate.admin.ReconfigRequest;
@@ -103,6 +104,7 @@ final class DeclaredSurface {
         addJson("/v1/handover response ", HandOverResponse.class);
         addJson("/v1/top request ", TopRequest.class);
         addJson("/v1/top response ", TopResponse.class);
+        addJson("/v1/history request ", HistoryRequest.class);
         addJson("error response ", ErrorResponse.class);
         for (Field role : MemberStatus.Role.class.getFields()) {
             if (role.get(null) != MemberStatus.Role.UNKNOWN) {
