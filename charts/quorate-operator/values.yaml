@@ -5,6 +5,10 @@ image:
   tag: ""
   digest: ""
   pullPolicy: IfNotPresent
+serverImage:
+  repository: ""
+  tag: ""
+  digest: ""
 imagePullSecrets: []
 nameOverride: ""
 fullnameOverride: ""

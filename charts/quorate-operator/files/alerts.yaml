@@ -6,6 +6,7 @@ groups:
         expr: >-
           max by (namespace, ensemble) (quorate_ensemble_condition{condition="Available"}) < 1
           and max by (namespace, ensemble) (quorate_ensemble_condition{condition="Initialized"}) == 1
+          unless max by (namespace, ensemble) (quorate_ensemble_desired_members) == 0
         for: 1m
         labels:
           severity: critical
@@ -39,7 +40,9 @@ groups:
           summary: Ensemble {{ $labels.namespace }}/{{ $labels.ensemble }} is degraded
           description: Something is broken or a member is missing. The Ensemble's Degraded condition gives the cause and the next step.
       - alert: QuorateNotReady
-        expr: max by (namespace, ensemble) (quorate_ensemble_condition{condition="Ready"}) < 1
+        expr: >-
+          max by (namespace, ensemble) (quorate_ensemble_condition{condition="Ready"}) < 1
+          unless max by (namespace, ensemble) (quorate_ensemble_desired_members) == 0
         for: 15m
         labels:
           severity: warning

@@ -46,6 +46,17 @@ app.kubernetes.io/component: operator
 {{- end -}}
 {{- end -}}
 
+{{- /* The value of QUORATE_SERVER_IMAGE. serverImage is absent after helm upgrade --reuse-values from an older chart. */ -}}
+{{- define "operator.serverImage" -}}
+{{- $image := .Values.serverImage | default dict -}}
+{{- $repository := $image.repository | default (printf "%sensemble" (regexFind "^.*/" .Values.image.repository)) -}}
+{{- if $image.digest -}}
+{{- printf "%s@%s" $repository $image.digest -}}
+{{- else -}}
+{{- printf "%s:%s" $repository ($image.tag | default .Values.image.tag | default .Chart.AppVersion) -}}
+{{- end -}}
+{{- end -}}
+
 {{- /* The value of QUORATE_NAMESPACES. */ -}}
 {{- define "operator.namespaces" -}}
 {{- if .Values.watch.allNamespaces -}}

@@ -47,6 +47,8 @@ spec:
               value: {{ .Values.poll.busyMs | quote }}
             - name: QUORATE_SETTLED_POLL_MS
               value: {{ .Values.poll.settledMs | quote }}
+            - name: QUORATE_SERVER_IMAGE
+              value: {{ include "operator.serverImage" . | quote }}
             {{- /* The defaults apply to helm upgrade --reuse-values from a chart without these values. */}}
             - name: QUORATE_LOG_LEVEL
               value: {{ .Values.logLevel | default "INFO" | upper | quote }}

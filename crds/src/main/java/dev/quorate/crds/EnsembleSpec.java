@@ -4,7 +4,6 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.fabric8.generator.annotation.Default;
-import io.fabric8.generator.annotation.Required;
 import io.fabric8.generator.annotation.ValidationRule;
 import java.util.List;
 import java.util.Map;
@@ -37,8 +36,10 @@ public record EnsembleSpec(
                 message = "maxVoters must be from 1 to 7, because each write waits for a majority of the " + "voters")
         Integer maxVoters,
 
-        @JsonPropertyDescription("The members' container image, for example quorate/ensemble:0.1.0.")
-        @Required
+        @JsonPropertyDescription("The members' container image, for example quorate/ensemble:0.1.0. If omitted, a new "
+                + "ensemble gets the server image of the operator's release, and an existing one keeps the image that "
+                + "its members last ran. An operator upgrade never changes it: set this field to upgrade the members.")
+        @JsonInclude(JsonInclude.Include.NON_EMPTY)
         @ValidationRule(
                 value = "self.size() > 0 && self.size() <= 1024",
                 message = "image must name a container image of at most 1024 characters, for example "
@@ -169,6 +170,7 @@ public record EnsembleSpec(
     public EnsembleSpec {
         replicas = replicas == null ? DEFAULT_REPLICAS : replicas;
         maxVoters = maxVoters == null ? DEFAULT_MAX_VOTERS : maxVoters;
+        image = image == null ? "" : image;
         storage = storage == null ? StorageSpec.defaults() : storage;
         paused = paused != null && paused;
         readyTimeoutSeconds = readyTimeoutSeconds == null ? DEFAULT_READY_TIMEOUT_SECONDS : readyTimeoutSeconds;

@@ -2,6 +2,7 @@ package dev.quorate.crds;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.crd.generator.annotation.AdditionalPrinterColumn;
 import io.fabric8.crdv2.generator.CRDGenerator;
@@ -104,7 +105,7 @@ final class DefinitionGenerator {
         property(root, "spec").setDescription("The desired state of the ensemble.");
         property(root, "status")
                 .setDescription("The state that the operator observes. The operator never bases a decision on it.");
-        root.setRequired(new ArrayList<>(List.of("spec")));
+        property(root, "spec").setDefault(JsonNodeFactory.instance.objectNode());
 
         property(root, "status").setDefault(notPickedUp());
 

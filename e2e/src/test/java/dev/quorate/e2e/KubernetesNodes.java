@@ -290,6 +290,11 @@ final class KubernetesNodes {
         run(agent(node), "mkdir", "-m", "777", path);
     }
 
+    /** Creates a folder that only root may write, like the root of a new file system. */
+    void makeRootFolder(String node, String path) {
+        run(agent(node), "mkdir", "-m", "755", path);
+    }
+
     /** Sends SIGKILL to a container's process. Skips the test on an existing cluster. */
     void kill(String node, String containerId) {
         run(

@@ -64,7 +64,7 @@ public final class Operator implements AutoCloseable {
         var registry = new CollectorRegistry();
         var framework = new io.javaoperatorsdk.operator.Operator(
                 overrider -> configure(overrider, client, election, onRestartNeeded));
-        var reconciler = new EnsembleReconciler(client, registry, settings.busyPoll(), settings.settledPoll());
+        var reconciler = new EnsembleReconciler(client, registry, settings.busyPoll(), settings.settledPoll(), settings.serverImage());
         RegisteredController<Ensemble> controller =
                 framework.register(reconciler, overrider -> configure(overrider, readable));
         Optional<OperatorHttp> http = Optional.empty();

@@ -19,13 +19,15 @@ import java.util.stream.Stream;
  * @param http the address for health checks and metrics, or empty for none; port 0 selects a free port
  * @param busyPoll how often members are polled while an ensemble is changing
  * @param settledPoll how often members are polled while an ensemble is settled
+ * @param serverImage the image of new ensembles whose spec names none, or empty if there is no default
  */
 public record Settings(
         Set<String> namespaces,
         Optional<Lease> lease,
         Optional<InetSocketAddress> http,
         Duration busyPoll,
-        Duration settledPoll) {
+        Duration settledPoll,
+        String serverImage) {
     private static final int HTTP_PORT = 8081;
 
     /**
@@ -37,6 +39,16 @@ public record Settings(
 
     public Settings {
         namespaces = Set.copyOf(namespaces);
+    }
+
+    /** Creates settings without a default image. */
+    public Settings(
+            Set<String> namespaces,
+            Optional<Lease> lease,
+            Optional<InetSocketAddress> http,
+            Duration busyPoll,
+            Duration settledPoll) {
+        this(namespaces, lease, http, busyPoll, settledPoll, "");
     }
 
     /** Returns the settings of a single operator for these namespaces, without an HTTP port. */
@@ -53,6 +65,7 @@ public record Settings(
      * <li>{@code QUORATE_HTTP}: {@code host:port} or {@code :port} for health checks and metrics; default: {@code
      * :8081}
      * <li>{@code QUORATE_BUSY_POLL_MS}, {@code QUORATE_SETTLED_POLL_MS}: the polling periods; defaults: 200 and 5000
+     * <li>{@code QUORATE_SERVER_IMAGE}: the image of new ensembles whose spec names none; default: none
      * </ul>
      *
      * @param ownNamespace the namespace that the operator runs in
@@ -83,7 +96,8 @@ public record Settings(
                 lease,
                 Optional.of(address(environment.getOrDefault("QUORATE_HTTP", ":" + HTTP_PORT))),
                 millis(environment, "QUORATE_BUSY_POLL_MS", 200),
-                millis(environment, "QUORATE_SETTLED_POLL_MS", 5000));
+                millis(environment, "QUORATE_SETTLED_POLL_MS", 5000),
+                environment.getOrDefault("QUORATE_SERVER_IMAGE", "").strip());
     }
 
     private static InetSocketAddress address(String text) {

@@ -3,6 +3,7 @@ package dev.quorate.e2e.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.quorate.crds.Condition;
 import dev.quorate.e2e.Clusters;
 import dev.quorate.localcluster.Cluster;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
@@ -39,6 +40,17 @@ class OperatorUpgradeTest {
                 ensemble.awaitSettled(3);
             });
             assertThat(ensemble.uids()).isEqualTo(before);
+            ensemble.scenario("the image and the empty template removed from the spec", () -> {
+                ensemble.change("{\"image\":null,\"podTemplate\":null}");
+                ensemble.awaitSettled(3);
+            });
+            ensemble.scenario("a setting that the previous release lacks", () -> {
+                ensemble.change("{\"config\":{\"quorate.logFormat\":\"json\"}}");
+                ensemble.awaitStatus(
+                        status -> LoadedEnsemble.is(status, "Ready", Condition.Status.False, "UpgradeRequired"));
+            });
+            assertThat(ensemble.uids()).isEqualTo(before);
+
             ensemble.scenario("members upgraded from the previous release", () -> {
                 // The ensemble settles only after the operator has raised its feature level.
                 ensemble.change("{\"image\":\"" + cluster.image() + "\",\"levelSettleSeconds\":0}");
@@ -84,7 +96,7 @@ class OperatorUpgradeTest {
                 .withName("zk")
                 .withNamespace(cluster.namespace())
                 .build());
-        ensemble.setAdditionalProperty("spec", Map.of("replicas", 3, "image", cluster.olderImage()));
+        ensemble.setAdditionalProperty("spec", Map.of("replicas", 3, "image", cluster.olderImage(), "podTemplate", Map.of()));
         cluster.client().resource(ensemble).create();
     }
 }

@@ -96,9 +96,11 @@ public final class Actuator {
             case Step.CreateObject create -> api.create(create.object());
             case Step.DeleteObject delete -> delete(delete, names);
             case Step.MarkBootstrapped mark -> markBootstrapped(mark, names, owner);
-            case Step.RecordNodes recording -> pvcAnnotations.recordNodes(recording, names);
+            case Step.RecordNodes recording -> pvcAnnotations.recordNodes(recording, names, owner);
             case Step.RecordInputs recording -> pvcAnnotations.recordInputs(recording, names, owner);
             case Step.SetPvcOwners own -> setOwners(own.pvcs(), names);
+            case Step.UpdateMetadata update -> new MetadataPatches(client).update(update, names);
+            case Step.StopMembers stop -> members.stopAll(stop, names, owner);
             case Step.LabelPods label -> label(label, names);
             case Step.AddLearners add -> members.addLearners(add, names, owner);
             case Step.ChangeMembers change -> members.changeMembers(change, names);

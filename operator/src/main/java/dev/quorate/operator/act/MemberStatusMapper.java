@@ -61,7 +61,11 @@ public final class MemberStatusMapper {
                 status.voters(),
                 status.observers(),
                 change != null,
-                nextIds);
+                nextIds,
+                status.members().stream()
+                        .filter(member -> !member.address().contains(";"))
+                        .map(MemberStatus.Member::id)
+                        .toList());
     }
 
     private static @Nullable QuarantinedData quarantinedData(MemberStatus.@Nullable Quarantine data) {

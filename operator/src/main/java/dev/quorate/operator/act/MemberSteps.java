@@ -1,6 +1,8 @@
 package dev.quorate.operator.act;
 
+import dev.quorate.crds.EnsembleSpec;
 import dev.quorate.operator.desired.ClusterIdentity;
+import dev.quorate.operator.desired.CommonMetadata;
 import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.Labels;
 import dev.quorate.operator.desired.Owner;
@@ -9,8 +11,9 @@ import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.NodeTrouble;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.state.VoterBudget;
-import dev.quorate.operator.plan.step.Step.Contact;
 import dev.quorate.operator.plan.step.Step;
+import dev.quorate.operator.plan.step.Step.Contact;
+import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.DeleteOptionsBuilder;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
@@ -252,10 +255,10 @@ final class MemberSteps {
      */
     private void validateReplacement(Pod next, Pod current, ResourceNames names) {
         validate(next, current);
-        validate(
-                DesiredState.admission(
-                        names, names.admission("next"), next.getMetadata().getName(), "next"),
-                current);
+        ConfigMap admission = DesiredState.admission(
+                names, names.admission("next"), next.getMetadata().getName(), "next");
+        admission.setMetadata(CommonMetadata.givenTo(next.getMetadata()).addTo(admission.getMetadata()));
+        validate(admission, current);
     }
 
     private void validate(HasMetadata object, Pod current) {
@@ -326,6 +329,16 @@ final class MemberSteps {
     boolean deleteRemovedPod(Step.DeleteRemovedPod step, ResourceNames names) {
         checkNotMembers(List.of(step.id()), step.leader());
         delete(requirePod(names, step.pod(), step.uid()));
+        return true;
+    }
+
+    /** A stale request must not stop an ensemble that was woken up in the meantime. */
+    boolean stopAll(Step.StopMembers step, ResourceNames names, Owner owner) {
+        EnsembleSpec spec = api.liveEnsemble(names, owner).getSpec();
+        if (spec == null || !Boolean.TRUE.equals(spec.hibernated())) {
+            throw new StaleViewException("The Ensemble no longer asks for hibernation");
+        }
+        step.uidsByPod().forEach((pod, uid) -> delete(requirePod(names, pod, uid)));
         return true;
     }
 

@@ -4,8 +4,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.Labels;
 import dev.quorate.operator.desired.Owner;
+import dev.quorate.operator.desired.PodInputs;
 import dev.quorate.operator.desired.ResourceNames;
 import dev.quorate.operator.plan.step.Step;
+import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -22,11 +24,11 @@ final class PvcAnnotations {
     }
 
     /** Records the nodes. A rejected patch does not block the others. */
-    boolean recordNodes(Step.RecordNodes step, ResourceNames names) {
+    boolean recordNodes(Step.RecordNodes step, ResourceNames names, Owner owner) {
         KubernetesClientException refusal = null;
         for (Step.RecordNodes.Note note : step.notes()) {
             try {
-                recordNode(note, names);
+                recordNode(note, names, owner);
             } catch (KubernetesClientException e) {
                 refusal = e;
             }
@@ -37,7 +39,7 @@ final class PvcAnnotations {
         return true;
     }
 
-    private void recordNode(Step.RecordNodes.Note note, ResourceNames names) {
+    private void recordNode(Step.RecordNodes.Note note, ResourceNames names, Owner owner) {
         ObjectNode patch = patch(Labels.NODE, note.node(), Labels.NODE_CLAIM, note.pvcUid());
         ApiCalls.metadata(patch).put("uid", note.pvcUid()); // The UID is a precondition.
         // The Pod is scheduled, so a PVC that is not terminating now exists at least as long as the Pod.
@@ -45,12 +47,14 @@ final class PvcAnnotations {
                 .filter(pvc -> pvc.getMetadata().getDeletionTimestamp() == null)
                 .isPresent();
         if (note.waiting() != null && pvcIsLive) {
-            admit(note.waiting(), names);
+            admit(note.waiting(), names, owner);
         }
     }
 
-    private void admit(Step.RecordNodes.Waiting pod, ResourceNames names) {
-        api.create(DesiredState.admission(names, pod.admission(), pod.pod(), pod.podUid()));
+    private void admit(Step.RecordNodes.Waiting pod, ResourceNames names, Owner owner) {
+        ConfigMap admission = DesiredState.admission(names, pod.admission(), pod.pod(), pod.podUid());
+        admission.setMetadata(owner.common().addTo(admission.getMetadata()));
+        api.create(admission);
         // A kubelet that missed the ConfigMap retries after 10 seconds, or as soon as the Pod changes.
         ObjectNode patch = api.annotationPatch(Labels.ADMITTED, "true");
         ApiCalls.metadata(patch).put("uid", pod.podUid());
@@ -66,15 +70,15 @@ final class PvcAnnotations {
     }
 
     boolean recordInputs(Step.RecordInputs step, ResourceNames names, Owner owner) {
-        step.notes()
-                .forEach(note -> api.patchPvc(
-                        names,
-                        note.pvc(),
-                        patch(
-                                Labels.INPUTS,
-                                note.inputs() == null ? null : note.inputs().text(),
-                                Labels.INPUTS_OF,
-                                owner.uid())));
+        for (Step.RecordInputs.ReadyWith note : step.notes()) {
+            PodInputs inputs = note.inputs();
+            ObjectNode patch =
+                    patch(Labels.INPUTS, inputs == null ? null : inputs.text(), Labels.INPUTS_OF, owner.uid());
+            if (inputs != null) {
+                ApiCalls.metadata(patch).withObjectProperty("annotations").put(Labels.IMAGE, inputs.image());
+            }
+            api.patchPvc(names, note.pvc(), patch);
+        }
         return true;
     }
 

@@ -1,10 +1,9 @@
 package dev.quorate.operator.desired;
 
-import dev.quorate.crds.EnsembleSpec;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
-import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * Builds the ConfigMap with zoo.cfg. It is immutable and named after its content. A Pod keeps the ConfigMap with which
@@ -15,12 +14,18 @@ final class ConfigMaps {
 
     private ConfigMaps() {}
 
-    static ConfigMap config(ResourceNames names, Owner owner, EnsembleSpec spec, List<Integer> seeds) {
-        String text = ServerConfig.text(names, spec, seeds);
+    static ConfigMap config(DesiredState desired) {
+        ResourceNames names = desired.names();
+        String text = ServerConfig.text(names, desired.spec(), desired.seeds());
+        var data = new TreeMap<>(Map.of(KEY, text));
+        if (desired.spec().storage().log() != null || !desired.separateLogs().isEmpty()) {
+            data.put(LogVolumes.CONFIG_KEY, text + LogVolumes.configLine(desired.identity()));
+        }
+        String name = names.config(InputHash.ofText(String.join("", data.values())));
         return new ConfigMapBuilder()
-                .withMetadata(Services.metadata(names, owner, names.config(InputHash.ofText(text))))
+                .withMetadata(Services.metadata(names, desired.owner(), name))
                 .withImmutable(true)
-                .withData(Map.of(KEY, text))
+                .withData(data)
                 .build();
     }
 }

@@ -18,12 +18,7 @@ public final class Credentials {
     /** Builds the Secret from a key and a token that the caller has generated. */
     public static Secret secret(ResourceNames names, Owner owner, String peerKey, String adminToken) {
         return new SecretBuilder()
-                .withNewMetadata()
-                .withName(names.credentials())
-                .withNamespace(names.namespace())
-                .withLabels(Labels.common(names))
-                .withOwnerReferences(owner.reference())
-                .endMetadata()
+                .withMetadata(Services.metadata(names, owner, names.credentials()))
                 .withType("Opaque")
                 .withStringData(new TreeMap<>(Map.of(PEER_KEY, peerKey, ADMIN_TOKEN, adminToken)))
                 .build();

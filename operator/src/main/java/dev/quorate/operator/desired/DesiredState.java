@@ -1,6 +1,7 @@
 package dev.quorate.operator.desired;
 
 import dev.quorate.crds.EnsembleSpec;
+import dev.quorate.crds.LogVolumeSpec;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
@@ -8,6 +9,7 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Secret;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,24 +17,38 @@ import org.jspecify.annotations.Nullable;
  *
  * @param seeds the member ids listed in zoo.cfg: the initial members before bootstrap, and afterwards the members
  *     through which a new member finds the ensemble
+ * @param separateLogs the ids of the members that have a volume for their transaction log
  */
 public record DesiredState(
-        ResourceNames names, Owner owner, EnsembleSpec spec, ClusterIdentity identity, List<Integer> seeds) {
+        ResourceNames names,
+        Owner owner,
+        EnsembleSpec spec,
+        ClusterIdentity identity,
+        List<Integer> seeds,
+        List<Integer> separateLogs) {
     /** The name of the member's container. Admission webhooks may add other containers. */
     public static final String CONTAINER = Pods.CONTAINER;
 
     public DesiredState {
         seeds = List.copyOf(seeds);
+        separateLogs = List.copyOf(separateLogs);
+    }
+
+    /** Creates the state of an ensemble in which no member has a log volume. */
+    public DesiredState(
+            ResourceNames names, Owner owner, EnsembleSpec spec, ClusterIdentity identity, List<Integer> seeds) {
+        this(names, owner, spec, identity, seeds, List.of());
     }
 
     /** Returns a copy that builds Pods from the given inputs. */
     public DesiredState with(PodInputs inputs) {
-        return new DesiredState(names, owner, inputs.into(spec), identity, seeds);
+        return new DesiredState(names, owner, inputs.into(spec), identity, seeds, separateLogs);
     }
 
     /** Returns the objects that must exist before a Pod starts, except for the credentials Secret. */
     public List<HasMetadata> prerequisites() {
-        return List.of(Services.serviceAccount(names, owner), Services.members(names, owner), config());
+        return ServiceTemplates.apply(
+                names, spec, List.of(Services.serviceAccount(names, owner), Services.members(names, owner), config()));
     }
 
     /**
@@ -41,11 +57,12 @@ public record DesiredState(
      * @param voters the number of voters that the budget covers
      */
     public List<HasMetadata> supportingObjects(int voters) {
-        return List.of(
+        List<HasMetadata> objects = List.of(
                 Services.client(names, owner),
                 Services.leader(names, owner),
                 Services.metrics(names, owner),
                 DisruptionBudgets.budget(names, owner, voters));
+        return ServiceTemplates.apply(names, spec, objects);
     }
 
     /** Returns the immutable Secret that tells applications how to connect. */
@@ -55,12 +72,21 @@ public record DesiredState(
 
     /** Returns the ConfigMap with the members' zoo.cfg. */
     public ConfigMap config() {
-        return ConfigMaps.config(names, owner, spec, seeds);
+        return ConfigMaps.config(this);
     }
 
     /** Returns the PVC of a member. */
     public PersistentVolumeClaim pvc(int id) {
         return Pvcs.pvc(names, owner, spec, identity, id);
+    }
+
+    /**
+     * Returns a new member's PVCs in the order of their creation. The data PVC comes last, so a data PVC without its
+     * log PVC means that the log was lost.
+     */
+    public Stream<PersistentVolumeClaim> withLogPvc(int id, PersistentVolumeClaim data) {
+        LogVolumeSpec log = spec.storage().log();
+        return log == null ? Stream.of(data) : Stream.of(LogVolumes.pvc(names.logPvc(id), data, log), data);
     }
 
     /** Returns the PVC of a joining member. It is marked as bootstrapped from the start. */
@@ -82,6 +108,14 @@ public record DesiredState(
      */
     public Pod pod(int id, String pvcUid, boolean bootstrapped, List<Integer> leaving) {
         return Pods.pod(this, id, pvcUid, bootstrapped, leaving);
+    }
+
+    /** Returns the part of the common metadata that the Pod's own template does not override. */
+    public static CommonMetadata commonMetadata(CommonMetadata common, Pod pod) {
+        return PodInputs.parse(pod.getMetadata().getAnnotations().get(Labels.INPUTS))
+                .map(PodInputs::podTemplate)
+                .map(template -> common.without(template.labels(), template.annotations()))
+                .orElse(common);
     }
 
     /** Returns the uid of the PVC for which the Pod was created, or null if it is not recorded. */
@@ -110,7 +144,7 @@ public record DesiredState(
 
     /** Returns the member's {@code server.N} line for a reconfiguration. */
     public String memberLine(int id, boolean voter) {
-        return ServerConfig.memberLine(names, id, voter);
+        return ServerConfig.memberLine(names, id, voter, ServiceTemplates.advertisesMembers(spec));
     }
 
     /** Returns the address at which clients reach a member. */

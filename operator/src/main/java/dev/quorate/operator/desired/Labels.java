@@ -96,6 +96,24 @@ public final class Labels {
      */
     public static final String INPUTS_OF = "quorate.dev/inputs-of";
 
+    /**
+     * Annotation on PVCs: the image with which the member was last Ready. Unlike {@link #INPUTS}, it also counts for
+     * another Ensemble that adopts the PVC.
+     */
+    public static final String IMAGE = "quorate.dev/image";
+
+    /** Annotation on data PVCs: the member keeps its transaction log on a second PVC. It never changes. */
+    public static final String SEPARATE_LOG = "quorate.dev/separate-log";
+
+    /** Annotation on all objects: the keys of the common labels that they were given, separated by commas. */
+    public static final String COMMON_LABELS = "quorate.dev/common-labels";
+
+    /** Annotation on all objects: the keys of the common annotations that they were given, separated by commas. */
+    public static final String COMMON_ANNOTATIONS = "quorate.dev/common-annotations";
+
+    /** Annotation on Services: the hash of their entry in {@code spec.services}, which reveals a removed field. */
+    public static final String SERVICE_HASH = "quorate.dev/service-hash";
+
     /** Annotation on Pods: the revision of the operator's own Pod template. A new revision restarts no member. */
     public static final String TEMPLATE_REVISION = "quorate.dev/template-revision";
 

@@ -5,8 +5,13 @@ import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
 
-/** The name and uid of the Ensemble that owns the generated objects. */
-public record Owner(String name, String uid) {
+/** The name and uid of the Ensemble that owns the generated objects, and the metadata that they inherit from it. */
+public record Owner(String name, String uid, CommonMetadata common) {
+    /** Creates an owner without common labels or annotations. */
+    public Owner(String name, String uid) {
+        this(name, uid, CommonMetadata.NONE);
+    }
+
     /** Returns a controller reference. A drain requires one, and an object can have at most one. */
     public OwnerReference reference() {
         return new OwnerReferenceBuilder()

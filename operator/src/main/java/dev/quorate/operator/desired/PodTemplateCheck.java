@@ -62,7 +62,7 @@ final class PodTemplateCheck {
     }
 
     private void names(PodTemplate template, PodParts parts) {
-        List<VolumeMount> mounts = Stream.of(Pods.mounts(), parts.mounts, List.of(LogVolumes.mount()))
+        List<VolumeMount> mounts = Stream.of(Pods.mounts(ConfigMaps.KEY), parts.mounts, List.of(LogVolumes.mount()))
                 .flatMap(List::stream)
                 .toList();
         Set<String> volumes = Stream.concat(

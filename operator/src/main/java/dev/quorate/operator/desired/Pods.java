@@ -15,6 +15,8 @@ import io.fabric8.kubernetes.api.model.EnvVarBuilder;
 import io.fabric8.kubernetes.api.model.HostAlias;
 import io.fabric8.kubernetes.api.model.LabelSelector;
 import io.fabric8.kubernetes.api.model.LabelSelectorBuilder;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodDNSConfig;
@@ -71,15 +73,21 @@ final class Pods {
         EnsembleSpec spec = desired.spec();
         PodTemplate template = Objects.requireNonNullElse(spec.podTemplate(), PodTemplate.empty());
         PodParts parts = PodParts.of(names, spec);
-        return new PodBuilder()
-                .withNewMetadata()
+        if (desired.separateLogs().contains(id)) {
+            parts.volumes.add(LogVolumes.volume(names, id));
+            parts.mounts.add(LogVolumes.mount());
+        }
+        ObjectMeta metadata = new ObjectMetaBuilder()
                 .withName(names.pod(id))
                 .withNamespace(names.namespace())
                 .withLabels(labels(names, template, id))
                 .withAnnotations(annotations(spec, template, bootstrapped))
                 .addToAnnotations(parts.annotations)
                 .withOwnerReferences(desired.owner().reference())
-                .endMetadata()
+                .build();
+        CommonMetadata common = desired.owner().common().without(template.labels(), template.annotations());
+        return new PodBuilder()
+                .withMetadata(common.addTo(metadata))
                 .withNewSpec()
                 .withHostname(names.pod(id))
                 .withSubdomain(names.members())
@@ -212,7 +220,7 @@ final class Pods {
                 .addAllToPorts(parts.ports)
                 .withResources(resources(desired.spec().resources()))
                 .withSecurityContext(SecurityContexts.ofContainer(template))
-                .withVolumeMounts(mounts())
+                .withVolumeMounts(mounts(desired.separateLogs().contains(id) ? LogVolumes.CONFIG_KEY : ConfigMaps.KEY))
                 .addAllToVolumeMounts(parts.mounts)
                 .addAllToVolumeMounts(PodApi.readAll(template.volumeMounts(), VolumeMount.class))
                 .withStartupProbe(probe("/livez", 1, 2, STARTUP_PROBES))
@@ -288,7 +296,7 @@ final class Pods {
                 .build();
     }
 
-    static List<VolumeMount> mounts() {
+    static List<VolumeMount> mounts(String configKey) {
         return List.of(
                 new VolumeMountBuilder()
                         .withName("data")
@@ -297,7 +305,7 @@ final class Pods {
                 new VolumeMountBuilder()
                         .withName("config")
                         .withMountPath(ServerConfig.CONFIG_FILE)
-                        .withSubPath(ConfigMaps.KEY)
+                        .withSubPath(configKey)
                         .withReadOnly(true)
                         .build(),
                 new VolumeMountBuilder()

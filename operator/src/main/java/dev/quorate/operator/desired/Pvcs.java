@@ -3,6 +3,8 @@ package dev.quorate.operator.desired;
 import dev.quorate.crds.EnsembleSpec;
 import dev.quorate.crds.StorageSpec.AccessMode;
 import dev.quorate.crds.StorageSpec.ClaimPolicy;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
@@ -25,16 +27,20 @@ final class Pvcs {
         if (spec.storage().className() != null) {
             annotations.put(Labels.STORAGE_CLASS, spec.storage().className());
         }
+        if (spec.storage().log() != null) {
+            annotations.put(Labels.SEPARATE_LOG, "true");
+        }
         var labels = new TreeMap<>(Map.of(Labels.ENSEMBLE, names.ensemble(), Labels.MEMBER_ID, Integer.toString(id)));
         AccessMode accessMode = Objects.requireNonNullElse(spec.storage().accessMode(), AccessMode.ReadWriteOnce);
-        return new PersistentVolumeClaimBuilder()
-                .withNewMetadata()
+        ObjectMeta metadata = new ObjectMetaBuilder()
                 .withName(names.pvc(id))
                 .withNamespace(names.namespace())
                 .withLabels(labels)
                 .withAnnotations(annotations)
                 .withOwnerReferences(owners)
-                .endMetadata()
+                .build();
+        return new PersistentVolumeClaimBuilder()
+                .withMetadata(owner.common().addTo(metadata))
                 .withNewSpec()
                 .withAccessModes(accessMode.name())
                 .withStorageClassName(spec.storage().className())

@@ -82,6 +82,11 @@ public record ResourceNames(String namespace, String ensemble) {
         return "data-" + ensemble + "-" + id;
     }
 
+    /** The PVC for a member's transaction log, if it has a separate one. */
+    public String logPvc(int id) {
+        return "log-" + ensemble + "-" + id;
+    }
+
     /** The DNS name of the Service for clients. */
     public String clientHost() {
         return client() + "." + namespace + ".svc";

@@ -38,8 +38,9 @@ final class ServerConfig {
     }
 
     /** Returns the member's {@code server.N} line for a reconfiguration. */
-    static String memberLine(ResourceNames names, int id, boolean voter) {
-        return "server." + id + "=" + address(names, id) + (voter ? ":participant;" : ":observer;") + CLIENT_PORT;
+    static String memberLine(ResourceNames names, int id, boolean voter, boolean advertised) {
+        return "server." + id + "=" + address(names, id) + (voter ? ":participant" : ":observer")
+                + (advertised ? ";" + CLIENT_PORT : "");
     }
 
     private static String address(ResourceNames names, int id) {

@@ -17,12 +17,13 @@ final class Services {
     private Services() {}
 
     static ObjectMeta metadata(ResourceNames names, Owner owner, String name) {
-        return new ObjectMetaBuilder()
-                .withName(name)
-                .withNamespace(names.namespace())
-                .withLabels(Labels.common(names))
-                .withOwnerReferences(owner.reference())
-                .build();
+        return owner.common()
+                .addTo(new ObjectMetaBuilder()
+                        .withName(name)
+                        .withNamespace(names.namespace())
+                        .withLabels(Labels.common(names))
+                        .withOwnerReferences(owner.reference())
+                        .build());
     }
 
     /**

@@ -25,6 +25,10 @@ public final class SpecCheck {
     /** Returns the validation errors in a stable order. The list is empty for a valid spec. */
     public static List<String> problems(EnsembleSpec spec) {
         var problems = new ArrayList<String>();
+        if (spec.image().isEmpty()) {
+            problems.add("spec.image is not set, and the operator has no default image: set spec.image, or the "
+                    + "operator's variable QUORATE_SERVER_IMAGE");
+        }
         var config = spec.config();
         if (config != null) {
             problems.addAll(ServerSettings.problems(config));

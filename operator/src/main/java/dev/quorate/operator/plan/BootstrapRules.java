@@ -16,6 +16,7 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Rules that bootstrap an ensemble exactly once and keep the ownership of its PVCs in line with the spec. */
 final class BootstrapRules {
@@ -34,7 +35,7 @@ final class BootstrapRules {
         }
         List<PersistentVolumeClaim> missing = desired.identity().initialMembers().stream()
                 .filter(id -> !observed.pvcs().containsKey(id))
-                .map(desired::pvc)
+                .flatMap(id -> desired.withLogPvc(id, desired.pvc(id)))
                 .toList();
         return missing.isEmpty() ? Optional.empty() : Optional.of(new Step.Bootstrap(desired.identity(), missing));
     }
@@ -109,7 +110,8 @@ final class BootstrapRules {
     static Optional<Step> ownPvcs(ObservedState observed, DesiredState desired, Membership membership) {
         boolean delete = observed.spec().storage().claimPolicy() == ClaimPolicy.Delete;
         PvcOwner wanted = delete ? PvcOwner.THIS_ENSEMBLE : PvcOwner.NONE;
-        List<Step.SetPvcOwners.Ownership> changes = observed.memberPvcs().stream()
+        List<Step.SetPvcOwners.Ownership> changes = Stream.concat(
+                        observed.memberPvcs().stream(), LogVolumeRules.ofMembers(observed))
                 .filter(pvc -> pvc.owner() != wanted && !pvc.terminating())
                 .map(pvc -> new Step.SetPvcOwners.Ownership(
                         pvc.name(),

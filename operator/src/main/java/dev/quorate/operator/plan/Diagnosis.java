@@ -40,6 +40,11 @@ public final class Diagnosis {
         ObservedState observed = Planner.applicable(requested);
         var problems = new ArrayList<Problem>();
         Planner.blockingProblem(observed).ifPresent(problems::add);
+        MetadataRules.problem(observed).ifPresent(problems::add);
+        if (Hibernation.isRequested(observed)) {
+            problems.add(Hibernation.problem(observed));
+            return problems;
+        }
         UpgradeGate.problem(requested).ifPresent(problems::add);
         Optional<ClusterIdentity> identity = IdentityResolver.of(observed);
         if (identity.isPresent()) {
@@ -54,6 +59,7 @@ public final class Diagnosis {
             OptionalObjects.foreign(requested).ifPresent(problems::add);
             problems.addAll(TlsProgress.problems(requested));
             problems.addAll(PendingChanges.of(observed, membership));
+            AddressRules.problem(observed, membership).ifPresent(problems::add);
             Set<Integer> replaced = Replacements.of(observed, membership).keySet();
             int halting = problems.stream().anyMatch(problem -> problem.reason() == Reason.RollHalted)
                     ? RollingUpdate.haltingPod(observed, membership)
@@ -135,6 +141,10 @@ public final class Diagnosis {
             return isBootstrapped(observed)
                     ? Optional.of(pvcLost(observed, id))
                     : Optional.of(notReady(observed, id, "is being created"));
+        }
+        Optional<Problem> logLost = LogVolumeRules.problem(observed, id);
+        if (logLost.isPresent()) {
+            return logLost;
         }
         if (pvc.terminating()) {
             return Optional.of(new Problem(
@@ -314,6 +324,7 @@ public final class Diagnosis {
                 observed.owner(),
                 observed.spec(),
                 identity,
-                isBootstrapped(observed) ? membership.all() : identity.initialMembers());
+                isBootstrapped(observed) ? membership.all() : identity.initialMembers(),
+                LogVolumeRules.members(observed));
     }
 }

@@ -2,7 +2,10 @@ package dev.quorate.operator.plan;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.quorate.operator.desired.Labels;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -13,6 +16,10 @@ public final class Drift {
     /** Maps and lists that must match exactly, because an additional entry changes their meaning. */
     private static final Set<String> EXACT = Set.of("selector", "data", "ingress", "dnsNames");
 
+    /** Annotations that stand for optional fields. One that is left over shows that those fields must be removed. */
+    private static final List<String> SUMMARIES =
+            List.of(Labels.COMMON_LABELS, Labels.COMMON_ANNOTATIONS, Labels.SERVICE_HASH);
+
     private Drift() {}
 
     static boolean between(HasMetadata desired, HasMetadata live) {
@@ -21,7 +28,17 @@ public final class Drift {
 
     /** Returns the first field that differs from the desired state, such as {@code spec.ports}. */
     public static Optional<String> field(HasMetadata desired, HasMetadata live) {
-        return path(MAPPER.valueToTree(desired), MAPPER.valueToTree(live)).map(path -> path.substring(1));
+        return path(MAPPER.valueToTree(desired), MAPPER.valueToTree(live))
+                .map(path -> path.substring(1))
+                .or(() -> SUMMARIES.stream()
+                        .filter(key -> has(live, key) && !has(desired, key))
+                        .findFirst()
+                        .map(key -> "metadata.annotations." + key));
+    }
+
+    private static boolean has(HasMetadata object, String annotation) {
+        Map<String, String> annotations = object.getMetadata().getAnnotations();
+        return annotations != null && annotations.containsKey(annotation);
     }
 
     /** Returns the relative path of the first difference, with a dot before each field name. */

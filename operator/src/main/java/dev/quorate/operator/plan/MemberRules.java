@@ -5,8 +5,8 @@ import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.Labels;
 import dev.quorate.operator.plan.state.Membership;
 import dev.quorate.operator.plan.state.ObservedPod;
-import dev.quorate.operator.plan.state.ObservedPvc.PvcOwner;
 import dev.quorate.operator.plan.state.ObservedPvc;
+import dev.quorate.operator.plan.state.ObservedPvc.PvcOwner;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.step.Step;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -144,6 +144,7 @@ final class MemberRules {
                 .map(id -> Objects.requireNonNull(observed.pvcs().get(id)))
                 .filter(pvc -> !pvc.removed()
                         && !pvc.terminating()
+                        && !LogVolumeRules.isLost(observed, pvc.id())
                         && Diagnosis.oldProcess(observed, pvc).isEmpty())
                 .toList();
     }

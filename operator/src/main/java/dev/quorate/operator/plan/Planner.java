@@ -2,7 +2,6 @@ package dev.quorate.operator.plan;
 
 import static dev.quorate.operator.plan.Rule.podRule;
 import static dev.quorate.operator.plan.Rule.rule;
-
 import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.SpecCheck;
 import dev.quorate.operator.plan.state.IdentityResolver;
@@ -105,9 +104,11 @@ public final class Planner {
      * removed. The group precedes the rolling update, which then does not restart members that are about to leave.
      */
     private static final List<Rule<Rule.Input>> MEMBERSHIP = List.of(
+            rule("retire-log", LogVolumeRules::retire).dispensable(),
             rule("retire", ScaleRules::retire),
             rule("hand-over-first", ScaleRules::handOverBefore),
             rule("change-members", ScaleRules::changeMembers),
+            rule("advertise", AddressRules::change).dispensable(),
             rule("add-learners", ScaleRules::addLearners).dispensable(),
             rule("unblock-placement", PlacementRules::unblock).dispensable());
 
@@ -120,12 +121,18 @@ public final class Planner {
 
     /** No rule depends on these. Expansion is last because the storage provider may refuse it indefinitely. */
     private static final List<Rule<Rule.Input>> HOUSEKEEPING = List.of(
-            rule("prune-config", ObjectRules::pruneConfig).dispensable(), rule("grow-volumes", VolumeRules::grow));
+            rule("prune-config", ObjectRules::pruneConfig).dispensable(),
+            rule("metadata", MetadataRules::update).dispensable(),
+            rule("grow-volumes", VolumeRules::grow));
 
     private static final List<Rule<Rule.Input>> RULES = Stream.of(
                     IDENTITY, AVAILABILITY, SAFEGUARDS, REPAIR, MEMBERSHIP, UPDATE, HOUSEKEEPING)
             .flatMap(List::stream)
             .toList();
+
+    /** What must be recorded before the members stop, and what must stay current while they are stopped. */
+    private static final Set<String> ALSO_IN_HIBERNATION =
+            Set.of("mark-founded", "note-inputs", "claim-owners", "objects", "metadata");
 
     /** A named check for a problem that stops the rules. */
     private record Blocker(String name, Function<ObservedState, Optional<Problem>> check) {}
@@ -145,6 +152,7 @@ public final class Planner {
     public static Decision plan(ObservedState requested, Set<String> refused) {
         ObservedState observed = applicable(requested);
         return firstDecision(POD_ADMISSION.stream().filter(rule -> !refused.contains(rule.name())), observed)
+                .or(() -> planHibernation(observed, refused))
                 .or(() -> planCertificates(requested, refused))
                 .or(() -> planWithLastValidSpec(observed, refused))
                 .or(() -> planWhileBlocked(observed, refused))
@@ -176,6 +184,18 @@ public final class Planner {
         return BLOCKERS.stream()
                 .flatMap(blocker -> blocker.check().apply(observed).stream())
                 .findFirst();
+    }
+
+    /** No blocker keeps the members from stopping, and no other rule may start them. */
+    private static Optional<Decision> planHibernation(ObservedState observed, Set<String> refused) {
+        if (!Hibernation.isRequested(observed)) {
+            return Optional.empty();
+        }
+        Optional<Decision> upkeep = blockingProblem(observed).isPresent()
+                ? Optional.empty()
+                : evaluate(observed, refused, rule -> ALSO_IN_HIBERNATION.contains(rule.name()));
+        return upkeep.or(() -> Hibernation.stop(observed).map(step -> new Decision("hibernate", step)))
+                .or(() -> Optional.of(waitOrDone(observed)));
     }
 
     /** An invalid spec is never applied and stops no member. Lost members restart with the last valid spec. */

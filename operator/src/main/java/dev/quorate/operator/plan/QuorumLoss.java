@@ -63,6 +63,9 @@ final class QuorumLoss {
         if (pvc.terminating() && (pod == null || pod.terminating())) {
             return "its PVC " + pvc.name() + " is being deleted";
         }
+        if (LogVolumeRules.isLost(observed, id) && (pod == null || pod.terminating())) {
+            return "its log PVC " + observed.names().logPvc(id) + " is gone or being deleted";
+        }
         if (pod == null) {
             return nodeProblem(pvc);
         }

@@ -147,10 +147,10 @@ final class Replacements {
                 && (MaintenanceWindows.isOpen(observed) || losesVolume(observed, id));
     }
 
-    /** Whether the member's PVC is being deleted. It disappears as soon as no Pod uses it. */
+    /** Whether a PVC of the member is being deleted, or its log PVC is gone. A PVC goes as soon as no Pod uses it. */
     static boolean losesVolume(ObservedState observed, int id) {
         ObservedPvc pvc = observed.pvcs().get(id);
-        return pvc != null && pvc.terminating();
+        return pvc != null && (pvc.terminating() || LogVolumeRules.isLost(observed, id));
     }
 
     private static Optional<String> requestReason(ObservedState observed, int id) {
@@ -164,7 +164,7 @@ final class Replacements {
         String wanted = observed.spec().storage().className();
         String present = pvc == null ? null : pvc.className();
         return wanted == null || present == null || present.equals(wanted)
-                ? Optional.empty()
+                ? LogVolumeRules.replacementReason(observed, id)
                 : Optional.of("its PVC has StorageClass " + present + ", but the spec asks for " + wanted);
     }
 }

@@ -36,7 +36,9 @@ final class ScaleRules {
                 ? Optional.empty()
                 : Optional.of(new Step.AddLearners(
                         desired.identity(),
-                        newcomers.stream().map(desired::learnerPvc).toList()));
+                        newcomers.stream()
+                                .flatMap(id -> desired.withLogPvc(id, desired.learnerPvc(id)))
+                                .toList()));
     }
 
     /**

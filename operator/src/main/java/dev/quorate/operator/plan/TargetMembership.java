@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -162,6 +163,10 @@ record TargetMembership(List<Integer> voters, List<Integer> observers, List<Inte
                         observed.pods().isEmpty() ? 0 : observed.pods().lastKey()));
         return IntStream.iterate(highest + 1, id -> id + 1)
                 .filter(id -> !observed.planningInputs().replace().contains(id))
+                .filter(id -> Optional.ofNullable(
+                                observed.planningInputs().logPvcs().get(id))
+                        .filter(log -> log.removed() || log.terminating())
+                        .isEmpty())
                 .limit(Math.max(0, count))
                 .boxed()
                 .toList();

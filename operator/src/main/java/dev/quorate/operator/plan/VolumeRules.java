@@ -1,19 +1,21 @@
 package dev.quorate.operator.plan;
 
+import dev.quorate.crds.StorageSpec;
 import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.plan.state.Membership;
 import dev.quorate.operator.plan.state.ObservedPod;
-import dev.quorate.operator.plan.state.ObservedPvc.StalledExpansion;
 import dev.quorate.operator.plan.state.ObservedPvc;
+import dev.quorate.operator.plan.state.ObservedPvc.StalledExpansion;
 import dev.quorate.operator.plan.state.ObservedState;
-import dev.quorate.operator.plan.state.Problem.Reason;
 import dev.quorate.operator.plan.state.Problem;
+import dev.quorate.operator.plan.state.Problem.Reason;
 import dev.quorate.operator.plan.step.Step;
 import io.fabric8.kubernetes.api.model.Quantity;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -40,7 +42,7 @@ final class VolumeRules {
                 .min(Comparator.<ObservedPvc>comparingInt(pvc -> isUrgent(observed, pvc.id()) ? 0 : 1)
                         .thenComparingInt(ObservedPvc::id))
                 .map(pvc -> new Step.ExpandPvc(
-                        pvc.name(), pvc.uid(), observed.spec().storage().size()));
+                        pvc.name(), pvc.uid(), LogVolumeRules.wantedSize(observed, pvc)));
     }
 
     /** Restarts a member whose file system grows only when it is mounted again. Each expansion gets one restart. */
@@ -52,7 +54,7 @@ final class VolumeRules {
                 .filter(pvc -> MaintenanceWindows.isOpen(observed) || isLowOnSpace(observed, pvc.id()))
                 .flatMap(pvc -> Stream.ofNullable(observed.pods().get(pvc.id()))
                         .filter(pod -> needsRemount(observed, pvc, pod))
-                        .flatMap(pod -> restart(observed, desired, membership, pvc, pod).stream()))
+                        .flatMap(pod -> restart(observed, desired, membership, pod).stream()))
                 .findFirst();
     }
 
@@ -65,7 +67,8 @@ final class VolumeRules {
     }
 
     private static Optional<Step> restart(
-            ObservedState observed, DesiredState desired, Membership membership, ObservedPvc pvc, ObservedPod pod) {
+            ObservedState observed, DesiredState desired, Membership membership, ObservedPod pod) {
+        ObservedPvc pvc = Objects.requireNonNull(observed.pvcs().get(pod.id()));
         return MemberContacts.isLeader(observed, pod.id()) && membership.voters().size() > 1
                 ? MemberContacts.leader(observed).map(Step.HandOverLeader::new)
                 : Optional.of(new Step.EvictMember(
@@ -75,7 +78,7 @@ final class VolumeRules {
     /** Returns the member PVCs that request less than the spec. */
     static List<ObservedPvc> undersized(ObservedState observed, Membership membership) {
         return pvcs(observed, membership).stream()
-                .filter(pvc -> isLess(pvc.size(), observed.spec().storage().size()))
+                .filter(pvc -> isLess(pvc.size(), LogVolumeRules.wantedSize(observed, pvc)))
                 .toList();
     }
 
@@ -114,7 +117,7 @@ final class VolumeRules {
                 Reason.DiskShort,
                 "Disk space is low on " + members + (refused ? ", and writes that grow the data are rejected" : "")
                         + ". Raise spec.storage.size (now "
-                        + observed.spec().storage().size() + "), or delete data that is not needed"));
+                        + sizes(observed) + "), or delete data that is not needed"));
     }
 
     /** Returns the member PVCs whose capacity is still below their request. */
@@ -125,9 +128,20 @@ final class VolumeRules {
     }
 
     private static List<ObservedPvc> pvcs(ObservedState observed, Membership membership) {
-        return observed.memberPvcs().stream()
+        return all(observed)
                 .filter(pvc -> membership.running().contains(pvc.id()) && !pvc.terminating())
                 .toList();
+    }
+
+    private static Stream<ObservedPvc> all(ObservedState observed) {
+        return Stream.concat(observed.memberPvcs().stream(), LogVolumeRules.ofMembers(observed));
+    }
+
+    /** Names the sizes that the spec asks for. */
+    private static String sizes(ObservedState observed) {
+        StorageSpec storage = observed.spec().storage();
+        return storage.size()
+                + (storage.log() == null ? "" : ", for logs " + storage.log().size());
     }
 
     /** Reports the expansions that are in progress or pending. */
@@ -150,7 +164,7 @@ final class VolumeRules {
                 .collect(Collectors.joining(", "));
         return Optional.of(new Problem(
                 Reason.VolumesGrowing,
-                "Expanding PVCs to " + observed.spec().storage().size()
+                "Expanding PVCs to " + sizes(observed)
                         + ", one at a time"
                         + (now.isEmpty() ? "" : ". Waiting for the storage provider to expand " + now)
                         + (due.isEmpty() ? "" : ". Remaining: " + names(due))));
@@ -173,15 +187,14 @@ final class VolumeRules {
 
     /** Reports PVCs that are larger than the spec. */
     static Optional<Problem> oversized(ObservedState observed) {
-        String size = observed.spec().storage().size();
-        List<ObservedPvc> larger = observed.memberPvcs().stream()
-                .filter(pvc -> isLess(size, pvc.size()))
+        List<ObservedPvc> larger = all(observed)
+                .filter(pvc -> isLess(LogVolumeRules.wantedSize(observed, pvc), pvc.size()))
                 .toList();
         return larger.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Problem(
                         Reason.StorageDiffers,
-                        "spec.storage.size is " + size
+                        "spec.storage.size is " + sizes(observed)
                                 + ", but these PVCs are larger: "
                                 + larger.stream()
                                         .map(pvc -> pvc.name() + " (" + pvc.size() + ")")

@@ -4,7 +4,9 @@ import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.StorageSpec.ClaimPolicy;
 import dev.quorate.operator.act.Nodes;
 import dev.quorate.operator.desired.ClusterIdentity;
+import dev.quorate.operator.desired.CommonMetadata;
 import dev.quorate.operator.desired.DesiredState;
+import dev.quorate.operator.desired.ImagePin;
 import dev.quorate.operator.desired.Labels;
 import dev.quorate.operator.desired.Owner;
 import dev.quorate.operator.desired.ResourceNames;
@@ -14,8 +16,8 @@ import dev.quorate.operator.plan.state.Membership;
 import dev.quorate.operator.plan.state.NodeTrouble;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedPvc;
-import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.ObservedState.PlanningInputs;
+import dev.quorate.operator.plan.state.ObservedState;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
@@ -49,10 +51,12 @@ final class EnsembleObserver {
     private final MemberStateTimers timers;
     private final LongSupplier clockMs;
     private final LongSupplier wallMs;
+    private final String serverImage;
 
     /**
      * @param clockMs the monotonic clock that timestamps reports
      * @param wallMs the wall clock, for maintenance windows
+     * @param serverImage the image of new ensembles whose spec names none, or empty
      */
     EnsembleObserver(
             KubernetesClient client,
@@ -61,7 +65,9 @@ final class EnsembleObserver {
             MemberPoller poller,
             MemberStateTimers timers,
             LongSupplier clockMs,
-            LongSupplier wallMs) {
+            LongSupplier wallMs,
+            String serverImage) {
+        this.serverImage = serverImage;
         this.secrets = secrets;
         this.timers = timers;
         this.wallMs = wallMs;
@@ -75,7 +81,10 @@ final class EnsembleObserver {
     ObservedState observe(Ensemble ensemble) {
         var names = new ResourceNames(
                 ensemble.getMetadata().getNamespace(), ensemble.getMetadata().getName());
-        var owner = new Owner(names.ensemble(), ensemble.getMetadata().getUid());
+        var owner = new Owner(names.ensemble(), ensemble.getMetadata().getUid(), CommonMetadata.of(ensemble.getSpec()));
+        if (Boolean.TRUE.equals(ensemble.getSpec().hibernated())) {
+            timers.forget(ResourceID.fromResource(ensemble)); // Time in hibernation does not make a member lost.
+        }
         String rebootstrapToken = ObservedStateMapper.annotation(ensemble, Labels.FOUND_AGAIN);
         SortedMap<Integer, ObservedPvc> pvcs = pvcs(ensemble, names, owner);
         Optional<ClusterIdentity> identity =
@@ -92,7 +101,7 @@ final class EnsembleObserver {
                 clockMs.getAsLong(),
                 names,
                 owner,
-                ensemble.getSpec(),
+                ImagePin.apply(ensemble.getSpec(), dataPvcs(ensemble, names), serverImage),
                 ObservedStateMapper.annotation(ensemble, Labels.FOUNDED),
                 rebootstrapToken,
                 pvcs,
@@ -117,7 +126,23 @@ final class EnsembleObserver {
                 zones(observed),
                 nodeTroubles(observed),
                 Objects.requireNonNullElse(ensemble.getMetadata().getAnnotations(), Map.of()),
-                operatorNamespace);
+                operatorNamespace,
+                logPvcs(observed, ensemble));
+    }
+
+    private List<PersistentVolumeClaim> dataPvcs(Ensemble ensemble, ResourceNames names) {
+        return caches.all(PersistentVolumeClaim.class, ensemble).stream()
+                .filter(pvc -> Labels.memberId(pvc, names::pvc).isPresent())
+                .toList();
+    }
+
+    private SortedMap<Integer, ObservedPvc> logPvcs(ObservedState observed, Ensemble ensemble) {
+        var pvcs = new TreeMap<Integer, ObservedPvc>();
+        for (PersistentVolumeClaim pvc : caches.all(PersistentVolumeClaim.class, ensemble)) {
+            Labels.memberId(pvc, observed.names()::logPvc)
+                    .ifPresent(id -> pvcs.put(id, pvc(id, pvc, observed.owner())));
+        }
+        return pvcs;
     }
 
     /** Reads the nodes of members that are not Ready. A cordon matters only to a Pod that has no node yet. */
@@ -288,6 +313,8 @@ final class EnsembleObserver {
         boolean settled = !observed.pods().isEmpty()
                 && observed.pods().size() >= observed.memberPvcs().size()
                 && observed.pods().values().stream().allMatch(ObservedPod::ready);
+        objects.addAll(caches.all(Pod.class, ensemble));
+        objects.addAll(caches.all(PersistentVolumeClaim.class, ensemble));
         objects.addAll(secrets.of(ensemble, observed.names(), settled));
         return objects;
     }

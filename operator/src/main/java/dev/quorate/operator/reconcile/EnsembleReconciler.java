@@ -80,14 +80,17 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
     private final OptionalObjectReader optionalObjects;
     private final AdminClients admin = new AdminClients(new AdminClient());
     private final KubernetesClient client;
+    private final String serverImage;
     private @Nullable EnsembleObserver observer;
 
     /**
      * @param busyPoll how often members are polled while an ensemble is changing
      * @param settledPoll how often they are polled otherwise
+     * @param serverImage the image of new ensembles whose spec names none, or empty
      */
     public EnsembleReconciler(
-            KubernetesClient client, CollectorRegistry registry, Duration busyPoll, Duration settledPoll) {
+            KubernetesClient client, CollectorRegistry registry, Duration busyPoll, Duration settledPoll, String serverImage) {
+        this.serverImage = serverImage;
         this.client = client;
         this.secrets = new SecretCache(
                 (namespace, name) -> Optional.ofNullable(
@@ -133,7 +136,7 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
     public List<EventSource<?, Ensemble>> prepareEventSources(EventSourceContext<Ensemble> context) {
         var caches = new Caches(context);
         observer = new EnsembleObserver(
-                client, caches, secrets, poller, timers, EnsembleReconciler::monotonicMs, System::currentTimeMillis);
+                client, caches, secrets, poller, timers, EnsembleReconciler::monotonicMs, System::currentTimeMillis, serverImage);
         var sources = new ArrayList<>(caches.eventSources());
         sources.add(poller);
         return sources;
@@ -163,6 +166,9 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
             removedPvcs.write(Objects.requireNonNull(observer).cachedPvcs(ensemble), observed.names());
             boolean labeled = roles.write(RoleLabelPlanner.changes(observed), observed.names());
             Outcome outcome = steps.runNext(observed);
+            if (outcome.decision().step() instanceof Step.UpdateMetadata) {
+                secrets.forget(id); // No watch reports the change of a Secret.
+            }
             Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
             EnsembleStatus status = StatusWriter.status(
                     observed,

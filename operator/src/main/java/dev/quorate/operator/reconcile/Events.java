@@ -30,7 +30,11 @@ final class Events {
     private static final Logger LOG = LoggerFactory.getLogger(Events.class);
     private static final Set<String> EXPECTED_REASONS = Stream.concat(
                     Stream.of(Reason.values()).filter(reason -> reason.severity() == Severity.PLANNED),
-                    Stream.of(Reason.MaintenanceWindow, Reason.LevelSettling, Reason.CaOverlap))
+                    Stream.of(Reason.MaintenanceWindow, Reason.UpgradePending,
+                    Reason.AddressesChanging,
+                    Reason.Hibernating,
+                    Reason.Hibernated,
+                    Reason.LevelSettling, Reason.CaOverlap))
             .map(Reason::name)
             .collect(Collectors.toUnmodifiableSet());
 

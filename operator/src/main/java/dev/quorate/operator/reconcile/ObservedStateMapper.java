@@ -82,7 +82,8 @@ final class ObservedStateMapper {
                 owner.uid().equals(annotation(pvc, Labels.INPUTS_OF))
                         ? PodInputs.parse(annotation(pvc, Labels.INPUTS)).orElse(null)
                         : null,
-                PvcExpansion.stalled(pvc).orElse(null));
+                PvcExpansion.stalled(pvc).orElse(null),
+                annotation(pvc, Labels.SEPARATE_LOG) != null);
     }
 
     private static @Nullable String className(PersistentVolumeClaim pvc) {
@@ -114,7 +115,8 @@ final class ObservedStateMapper {
                 pvc.capacity(),
                 pvc.className(),
                 pvc.inputs(),
-                pvc.stalledExpansion());
+                pvc.stalledExpansion(),
+                pvc.separateLog());
     }
 
     private static PvcOwner pvcOwner(PersistentVolumeClaim pvc, Owner owner) {

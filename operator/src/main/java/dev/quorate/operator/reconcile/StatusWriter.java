@@ -153,6 +153,10 @@ final class StatusWriter {
                             "A quorum is in sync, but no member's Pod is Ready, so Service "
                                     + observed.names().client() + " has no endpoints");
         }
+        if (Boolean.TRUE.equals(observed.spec().hibernated())) {
+            return condition(
+                    "Available", Status.False, Problem.Reason.Hibernated.name(), "spec.hibernated is true");
+        }
         Membership membership = membership().orElse(null);
         if (membership == null) {
             return condition(

@@ -24,7 +24,9 @@ public final class SpecYaml {
 
     static DesiredState desired(String fields) {
         var identity = new ClusterIdentity("cluster", List.of(1, 2, 3));
-        return new DesiredState(NAMES, new Owner("zk", "uid"), spec(fields), identity, identity.initialMembers());
+        EnsembleSpec spec = spec(fields);
+        var owner = new Owner("zk", "uid", CommonMetadata.of(spec));
+        return new DesiredState(NAMES, owner, spec, identity, identity.initialMembers());
     }
 
     static Pod pod(String fields) {

@@ -94,6 +94,9 @@ final class ClusterModel {
     String bootstrapped;
 
     final SortedMap<Integer, ModelPvc> pvcs = new TreeMap<>();
+    final SortedMap<Integer, ModelPvc> logPvcs = new TreeMap<>();
+    /** Members whose line in the configuration has no client address. */
+    final SortedSet<Integer> unadvertised = new TreeSet<>();
     /** The inputs with which members were last Ready, keyed by the uids of the Ensemble and the PVC. */
     final Map<String, String> inputs = new TreeMap<>();
 
@@ -150,6 +153,7 @@ final class ClusterModel {
             }
         });
         pvcs.values().stream().filter(pvc -> pvc.stalledExpansion == null).forEach(pvc -> pvc.capacity = pvc.size);
+        logPvcs.values().forEach(pvc -> pvc.capacity = pvc.size);
         tls.settle();
         bootstrap();
         learn();
@@ -259,6 +263,7 @@ final class ClusterModel {
                                         .get(Labels.FOUNDED)));
         if (unanimous) {
             bootstraps.add(any.identity.clusterId());
+            unadvertised.clear();
             any.identity
                     .initialMembers()
                     .forEach(id -> Objects.requireNonNull(pvcs.get(id)).diskOf = any.identity.clusterId());
@@ -460,7 +465,17 @@ final class ClusterModel {
         removeUnusedPvcs();
     }
 
+    /** Deletes the log PVC of a member of a bootstrapped ensemble. */
+    void logPvcDeleted(int id) {
+        ModelPvc log = logPvcs.get(id);
+        if (log != null && isMember(id)) {
+            log.terminating = true;
+            lostPvcs.add(log.uid);
+        }
+    }
+
     private void removeUnusedPvcs() {
+        logPvcs.entrySet().removeIf(log -> log.getValue().terminating && !pods.containsKey(log.getKey()));
         pvcs.entrySet().removeIf(pvc -> {
             Member user = pods.get(pvc.getKey());
             boolean goes = pvc.getValue().terminating && (user == null || user.node == null);
@@ -500,6 +515,7 @@ final class ClusterModel {
         List.copyOf(pods.keySet()).forEach(this::deletePod);
         objects.clear();
         pvcs.values().forEach(pvc -> pvc.owned = false);
+        logPvcs.values().forEach(pvc -> pvc.owned = false);
         owner = new Owner("zk", uid());
         bootstrapped = null;
         if (pvcs.isEmpty()) { // no trace of the previous cluster remains
@@ -547,8 +563,10 @@ final class ClusterModel {
 
     @Nullable
     ModelPvc findPvc(String name) {
-        return pvcs.entrySet().stream()
-                .filter(entry -> NAMES.pvc(entry.getKey()).equals(name))
+        boolean isLog = name.startsWith("log-");
+        return (isLog ? logPvcs : pvcs)
+                .entrySet().stream()
+                .filter(entry -> (isLog ? NAMES.logPvc(entry.getKey()) : NAMES.pvc(entry.getKey())).equals(name))
                 .map(Map.Entry::getValue)
                 .findFirst()
                 .orElse(null);

@@ -15,6 +15,7 @@ import dev.quorate.operator.plan.step.Step.ChangeMembers;
 import dev.quorate.operator.plan.step.Step.Contact;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import java.util.ArrayList;
@@ -106,6 +107,13 @@ final class ModelActuator {
             case Step.RecordNodes note -> note.notes().forEach(this::note);
             case Step.RecordInputs note -> note.notes().forEach(each -> note(each.pvc(), each.inputs(), decidedFor));
             case Step.SetPvcOwners own -> own.pvcs().forEach(this::own);
+            case Step.UpdateMetadata update -> update.changes().forEach(this::patch);
+            case Step.StopMembers stop -> {
+                if (sameEnsemble && Boolean.TRUE.equals(cluster.spec.hibernated())) {
+                    List.copyOf(cluster.pods.keySet()).forEach(cluster::deletePod);
+                    return;
+                }
+            }
             case Step.LabelPods label -> label(label);
             case Step.AddLearners add -> {
                 if (sameEnsemble
@@ -199,6 +207,18 @@ final class ModelActuator {
         }
     }
 
+    private void patch(Step.UpdateMetadata.Change change) {
+        HasMetadata object = cluster.objects.get(change.kind() + "/" + change.name());
+        if (object != null) {
+            var metadata = new ObjectMetaBuilder(object.getMetadata()).build();
+            change.patch().labels().forEach((key, value) -> metadata.getLabels().compute(key, (k, old) -> value));
+            change.patch()
+                    .annotations()
+                    .forEach((key, value) -> metadata.getAnnotations().compute(key, (k, old) -> value));
+            object.setMetadata(metadata);
+        }
+    }
+
     private boolean has(int id, String podUid) {
         ClusterModel.Member member = cluster.pods.get(id);
         return member != null && member.uid.equals(podUid);
@@ -239,6 +259,12 @@ final class ModelActuator {
             cluster.voters.addAll(nextVoters);
             cluster.observers.clear();
             cluster.observers.addAll(nextObservers);
+            for (String line : step.add()) {
+                cluster.unadvertised.remove(memberId(line));
+                if (!line.contains(";")) {
+                    cluster.unadvertised.add(memberId(line));
+                }
+            }
             cluster.highestId = Math.max(
                     cluster.highestId,
                     cluster.members().stream().max(Integer::compare).orElse(0));
@@ -294,7 +320,8 @@ final class ModelActuator {
     }
 
     private void deletePvc(Step.DeletePvc step) {
-        ModelPvc pvc = cluster.pvcs.get(step.id());
+        var pvcs = step.pvc().startsWith("log-") ? cluster.logPvcs : cluster.pvcs;
+        ModelPvc pvc = pvcs.get(step.id());
         if (isLeader(step.leader())
                 && pvc != null
                 && pvc.uid.equals(step.uid())
@@ -302,16 +329,18 @@ final class ModelActuator {
                 && !cluster.isMember(step.id())) {
             ClusterModel.check(!cluster.runs(step.id()), "The PVC of a running member is deleted");
             ClusterModel.check(pvc.toDelete, "A retained PVC is deleted");
-            cluster.pvcs.remove(step.id());
+            pvcs.remove(step.id());
         }
     }
 
     private void add(PersistentVolumeClaim wanted, ClusterIdentity identity) {
-        cluster.pvcs.computeIfAbsent(id(wanted), free -> {
+        var pvcs = wanted.getMetadata().getName().startsWith("log-") ? cluster.logPvcs : cluster.pvcs;
+        pvcs.computeIfAbsent(id(wanted), free -> {
             var pvc = new ModelPvc(cluster.uid(), identity, false);
             pvc.size = Objects.toString(
                     wanted.getSpec().getResources().getRequests().get("storage"));
             pvc.className = wanted.getSpec().getStorageClassName();
+            pvc.separateLog = wanted.getMetadata().getAnnotations().containsKey(Labels.SEPARATE_LOG);
             pvc.bootstrapMark = wanted.getMetadata().getAnnotations().get(Labels.FOUNDED);
             return pvc;
         });
@@ -351,6 +380,11 @@ final class ModelActuator {
                 && (pvc.node == null || cluster.nodeState(pvc.node) == NodeState.READY)
                 && !cluster.pods.containsKey(id)) {
             ClusterModel.check(pvc.processNode == null, "Member " + id + " is started while its old process runs");
+            ClusterModel.check(
+                    pvc.separateLog
+                            == start.pod().getSpec().getVolumes().stream()
+                                    .anyMatch(volume -> volume.getName().equals("txnlog")),
+                    "Member " + id + " is started with its log on another volume");
             if (!pvc.removed) {
                 var member = new ClusterModel.Member(
                         cluster.uid(),

@@ -12,7 +12,6 @@ import dev.quorate.operator.plan.state.Membership;
 import dev.quorate.operator.plan.state.NodeTrouble;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedPvc.NodeState;
-import dev.quorate.operator.plan.state.ObservedPvc.PvcOwner;
 import dev.quorate.operator.plan.state.ObservedPvc;
 import dev.quorate.operator.plan.state.ObservedState;
 import java.time.Instant;
@@ -40,27 +39,9 @@ final class ModelObserver {
 
     ObservedState take() {
         var pvcs = new TreeMap<Integer, ObservedPvc>();
-        cluster.pvcs.forEach((id, pvc) -> pvcs.put(
-                id,
-                new ObservedPvc(
-                        id,
-                        ClusterModel.NAMES.pvc(id),
-                        pvc.uid,
-                        Integer.toString(pvc.version),
-                        pvc.identity,
-                        pvc.bootstrapMark,
-                        pvc.removed,
-                        pvc.toDelete,
-                        pvc.terminating,
-                        pvc.owned ? PvcOwner.THIS_ENSEMBLE : PvcOwner.NONE,
-                        pvc.node,
-                        cluster.nodeState(pvc.node),
-                        pvc.size,
-                        pvc.capacity,
-                        pvc.className,
-                        PodInputs.parse(cluster.inputs.get(cluster.owner.uid() + pvc.uid))
-                                .orElse(null),
-                        pvc.stalledExpansion)));
+        cluster.pvcs.forEach((id, pvc) -> pvcs.put(id, pvc(id, ClusterModel.NAMES.pvc(id), pvc)));
+        var logPvcs = new TreeMap<Integer, ObservedPvc>();
+        cluster.logPvcs.forEach((id, pvc) -> logPvcs.put(id, pvc(id, ClusterModel.NAMES.logPvc(id), pvc)));
         var pods = new TreeMap<Integer, ObservedPod>();
         var reports = new TreeMap<Integer, MemberReport>();
         cluster.pods.forEach((id, member) -> {
@@ -88,7 +69,31 @@ final class ModelObserver {
                 cluster.zones,
                 nodeTroubles(),
                 cluster.annotations,
-                "operators"));
+                "operators",
+                logPvcs));
+    }
+
+    private ObservedPvc pvc(int id, String name, ModelPvc pvc) {
+        return new ObservedPvc(
+                id,
+                name,
+                pvc.uid,
+                Integer.toString(pvc.version),
+                pvc.identity,
+                pvc.bootstrapMark,
+                pvc.removed,
+                pvc.toDelete,
+                pvc.terminating,
+                pvc.owned ? PvcOwner.THIS_ENSEMBLE : PvcOwner.NONE,
+                pvc.node,
+                cluster.nodeState(pvc.node),
+                pvc.size,
+                pvc.capacity,
+                pvc.className,
+                PodInputs.parse(cluster.inputs.get(cluster.owner.uid() + pvc.uid))
+                        .orElse(null),
+                pvc.stalledExpansion,
+                pvc.separateLog);
     }
 
     private SortedMap<Integer, NodeTrouble> nodeTroubles() {
@@ -198,7 +203,8 @@ final class ModelObserver {
                         List.copyOf(cluster.voters),
                         List.copyOf(cluster.observers),
                         false,
-                        List.of())
+                        List.of(),
+                        List.copyOf(cluster.unadvertised))
                 : Committed.NONE;
         String exclusion = pvc.diskOf == null && !cluster.voters.isEmpty() ? "its disk is empty" : null;
         return new MemberReport(

@@ -13,6 +13,7 @@ final class ModelPvc {
     String bootstrapMark;
 
     boolean owned;
+    boolean separateLog;
     boolean removed;
     boolean toDelete;
     boolean terminating;

@@ -182,6 +182,7 @@ public record MemberReport(
      * @param highestId the highest member id ever assigned; ids are never reused
      * @param changing whether a reconfiguration is in progress
      * @param coming the member ids after that reconfiguration, or empty if there is none
+     * @param unadvertised the ids of the members whose {@code server.N} line has no client address
      */
     public record Committed(
             long version,
@@ -190,7 +191,8 @@ public record MemberReport(
             List<Integer> voters,
             List<Integer> observers,
             boolean changing,
-            List<Integer> coming) {
+            List<Integer> coming,
+            List<Integer> unadvertised) {
         /** The configuration of a member that has not joined an ensemble yet. */
         public static final Committed NONE = new Committed(0, 0, 0, List.of(), List.of(), false, List.of());
 
@@ -198,6 +200,19 @@ public record MemberReport(
             voters = List.copyOf(voters);
             observers = List.copyOf(observers);
             coming = List.copyOf(coming);
+            unadvertised = List.copyOf(unadvertised);
+        }
+
+        /** Creates a configuration that lists the client address of every member. */
+        public Committed(
+                long version,
+                int level,
+                int highestId,
+                List<Integer> voters,
+                List<Integer> observers,
+                boolean changing,
+                List<Integer> coming) {
+            this(version, level, highestId, voters, observers, changing, coming, List.of());
         }
 
         /** Whether the id is a member now or after the reconfiguration in progress. */

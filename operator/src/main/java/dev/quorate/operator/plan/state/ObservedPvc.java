@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param inputs the spec fields with which its member was last Ready; null if it never was, or can no longer run with
  *     them
  * @param stalledExpansion why the volume has not reached the requested size, or null if Kubernetes reports no cause
+ * @param separateLog whether its member keeps the transaction log on a second PVC
  */
 public record ObservedPvc(
         int id,
@@ -39,7 +40,8 @@ public record ObservedPvc(
         @Nullable String capacity,
         @Nullable String className,
         @Nullable PodInputs inputs,
-        @Nullable StalledExpansion stalledExpansion) {
+        @Nullable StalledExpansion stalledExpansion,
+        boolean separateLog) {
     /** Creates a PVC whose member has never been Ready. */
     public ObservedPvc(
             int id,
@@ -74,7 +76,8 @@ public record ObservedPvc(
                 capacity,
                 className,
                 null,
-                null);
+                null,
+                false);
     }
 
     /**

@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * @param pvcs by member id
  * @param pods by member id
  * @param reports by member id, from the current Pods only
- * @param objects all other objects with one of the ensemble's names, regardless of owner, and all its ConfigMaps
+ * @param objects all other objects with one of the ensemble's names, regardless of owner, and all its ConfigMaps,
+ *     Pods and PVCs
  * @param planningInputs additional inputs that only some rules use
  */
 public record ObservedState(
@@ -62,6 +63,7 @@ public record ObservedState(
      * @param nodeTroubles what is wrong with the node of a member that is not Ready, by member id
      * @param annotations the annotations of the Ensemble
      * @param operatorNamespace the namespace in which the operator runs
+     * @param logPvcs the PVCs for transaction logs, by member id
      */
     public record PlanningInputs(
             Instant time,
@@ -71,7 +73,8 @@ public record ObservedState(
             SortedMap<String, String> zones,
             SortedMap<Integer, NodeTrouble> nodeTroubles,
             Map<String, String> annotations,
-            String operatorNamespace) {
+            String operatorNamespace,
+            SortedMap<Integer, ObservedPvc> logPvcs) {
         /** No requested replacements and no history. */
         public static final PlanningInputs NONE = new PlanningInputs(
                 Instant.EPOCH,
@@ -81,7 +84,8 @@ public record ObservedState(
                 new TreeMap<>(),
                 new TreeMap<>(),
                 Map.of(),
-                "default");
+                "default",
+                new TreeMap<>());
 
         public PlanningInputs {
             replace = Collections.unmodifiableSortedSet(new TreeSet<>(replace));

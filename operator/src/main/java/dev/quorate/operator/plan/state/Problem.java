@@ -66,6 +66,8 @@ public record Problem(Reason reason, String message) {
         Rolling(PLANNED),
         Replacing(PLANNED),
         UpgradePending(PLANNED),
+        Hibernating(PLANNED),
+        AddressesChanging(PLANNED),
         VolumesGrowing(PLANNED),
         CertificatePending(PLANNED),
         LoadingCertificates(PLANNED),
@@ -73,6 +75,7 @@ public record Problem(Reason reason, String message) {
         CaOverlap(DEFERRED),
         MaintenanceWindow(DEFERRED),
         LevelSettling(DEFERRED),
+        Hibernated(DEFERRED),
         TreeTooLargeForLevel(DEFERRED),
         FieldHeld(DEFERRED);
 

@@ -1,6 +1,7 @@
 package dev.quorate.operator.plan.step;
 
 import dev.quorate.operator.desired.ClusterIdentity;
+import dev.quorate.operator.desired.CommonMetadata;
 import dev.quorate.operator.desired.Labels;
 import dev.quorate.operator.desired.PodInputs;
 import dev.quorate.operator.plan.state.Problem;
@@ -44,6 +45,8 @@ public sealed interface Step {
                 case RecordNodes unused -> StepReason.NoteNodes;
                 case RecordInputs unused -> StepReason.NoteInputs;
                 case SetPvcOwners unused -> StepReason.OwnClaims;
+                case UpdateMetadata unused -> StepReason.UpdateMetadata;
+                case StopMembers unused -> StepReason.StopMembers;
                 case LabelPods unused -> StepReason.LabelPods;
                 case AddLearners unused -> StepReason.AddLearners;
                 case ChangeMembers unused -> StepReason.ChangeMembers;
@@ -419,6 +422,29 @@ public sealed interface Step {
         @Override
         public String summary() {
             return "Deleting PVC " + pvc + " of a removed member because spec.storage.claimPolicy is Delete";
+        }
+    }
+
+    /** Sets and removes the common labels and annotations of existing objects. */
+    record UpdateMetadata(List<Change> changes) implements Action {
+        /** The change to one object. */
+        public record Change(String kind, String name, String uid, CommonMetadata.Patch patch) {}
+
+        @Override
+        public String summary() {
+            return "Applying spec.commonLabels and spec.commonAnnotations";
+        }
+    }
+
+    /**
+     * Deletes the Pods of all members if the Ensemble still asks for hibernation.
+     *
+     * @param uidsByPod the uid of each Pod, by name
+     */
+    record StopMembers(SortedMap<String, String> uidsByPod) implements Action {
+        @Override
+        public String summary() {
+            return "Stopping " + String.join(", ", uidsByPod.keySet()) + " because spec.hibernated is true";
         }
     }
 

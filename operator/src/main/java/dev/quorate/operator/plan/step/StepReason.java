@@ -31,6 +31,10 @@ public enum StepReason {
     NoteInputs,
     /** The operator sets or removes the owner references of PVCs. */
     OwnClaims,
+    /** The operator updates the common labels and annotations of objects. */
+    UpdateMetadata,
+    /** The operator stops all members for hibernation. */
+    StopMembers,
     /** The operator updates the labels of member Pods. */
     LabelPods,
     /** The operator creates the PVCs of new members. */
