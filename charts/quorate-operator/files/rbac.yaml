@@ -44,7 +44,7 @@ rules:
   # so it can read and change any Secret in a watched namespace by name.
   - apiGroups: [""]
     resources: [secrets]
-    verbs: [get, create, update, delete]
+    verbs: [get, create, update, patch, delete]
   # Needed only for spec.tls.issuerRef.
   - apiGroups: [cert-manager.io]
     resources: [certificates]

@@ -59,6 +59,16 @@ tests:
             exp_annotations:
               summary: Ensemble a/unknown is not serving clients
               description: There is no quorum, no member Pod is Ready, or no member responds to the operator. Run kubectl describe ens unknown to see which.
+  - name: a hibernated ensemble
+    interval: 1m
+    input_series:
+      - {series: 'quorate_ensemble_condition{namespace="a", ensemble="zk", condition="Available"}', values: '0x30'}
+      - {series: 'quorate_ensemble_condition{namespace="a", ensemble="zk", condition="Ready"}', values: '0x30'}
+      - {series: 'quorate_ensemble_condition{namespace="a", ensemble="zk", condition="Initialized"}', values: '1x30'}
+      - {series: 'quorate_ensemble_desired_members{namespace="a", ensemble="zk"}', values: '0x30'}
+    alert_rule_test:
+      - {eval_time: 25m, alertname: QuorateUnavailable}
+      - {eval_time: 25m, alertname: QuorateNotReady}
   - name: a lost quorum while the operator is down
     interval: 1m
     input_series:

@@ -183,6 +183,14 @@ class RenderingTest {
     }
 
     @Test
+    void serverImageFollowsTheOperatorsRegistryAndTag() {
+        assertThat(Chart.render("image.repository=localhost:5000/team/operator", "image.tag=v7"))
+                .contains("value: \"localhost:5000/team/ensemble:v7\"");
+        assertThat(Chart.render("serverImage.repository=own", "serverImage.tag=v8"))
+                .contains("value: \"own:v8\"");
+    }
+
+    @Test
     void chartAndApplicationHaveTheVersionOfTheBuild() throws IOException {
         var pom = Files.readString(Path.of("pom.xml"));
         var version = pom.substring(pom.indexOf("<version>") + 9, pom.indexOf("</version>"));

@@ -1,7 +1,6 @@
 package dev.quorate.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
-
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.quorate.crds.ServerSetting;
 import dev.quorate.ensemble.settings.Setting;
@@ -30,7 +29,8 @@ class SettingCatalogTest {
 
     /** Settings that would cut the operator off from the members, or take over what it or another field manages. */
     private static final Pattern MANAGED = Pattern.compile("admin\\..*|metricsProvider\\..*|quorate\\.peerAuth"
-            + "|reconfigEnabled|standaloneEnabled|multiAddress\\.enabled|peerType|datadir\\.autocreate|ssl.*"
+            + "|reconfigEnabled|standaloneEnabled|multiAddress\\.enabled|peerType|datadir\\.autocreate"
+            + "|ssl(?!.*\\.(protocol|enabledProtocols|ciphersuites)$).*"
             + "|enforce\\.auth\\..*|sessionRequireClientSASLAuth|sasl\\.serverconfig|quorate\\.kerberosRealm|.*portUnification");
 
     private static final Pattern NEEDS_LEVEL = Pattern.compile("Needs feature level (\\d+)");

@@ -26,6 +26,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiConsumer;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -123,6 +124,13 @@ class PlannerPropertyTest {
         }
     }
 
+    @Test
+    void stepsAreSafeAndConvergeWhileOptionalFieldsChange() {
+        LongStream.range(0, SEEDS / 2)
+                .parallel()
+                .forEach(seed -> replayable(seed, () -> play(new Random(seed), SpecOptions::change)));
+    }
+
     private static void replayable(long seed, Executable play) {
         try {
             play.execute();
@@ -132,10 +140,15 @@ class PlannerPropertyTest {
     }
 
     private void play(Random random) {
+        play(random, (cluster, unused) -> {});
+    }
+
+    private void play(Random random, BiConsumer<ClusterModel, Random> otherChange) {
         var cluster = new ClusterModel(random.nextInt(4) * 2 + 1, new Owner("zk", "first"));
         Deque<ObservedState> observedStates = new ArrayDeque<>();
         for (int round = 0; round < ROUNDS; round++) {
             injectFault(cluster, random);
+            otherChange.accept(cluster, random);
             observedStates.addFirst(cluster.observe());
             ObservedState observed = random.nextInt(4) > 0
                     ? observedStates.getFirst()
@@ -175,6 +188,7 @@ class PlannerPropertyTest {
     /** Checks that planning is deterministic and that the step is safe. */
     private Step checked(ObservedState observed, Set<String> refused, Decision decision) {
         observations.increment();
+        SpecOptions.checkStep(observed, decision.step());
         assertThat(Planner.plan(observed, refused)).isEqualTo(decision);
         assertThat(decision.step().summary())
                 .as("readable summary")
@@ -274,7 +288,8 @@ class PlannerPropertyTest {
         cluster.nodesReturn();
         cluster.unschedulable.clear();
         cluster.credentialsReturn();
-        cluster.spec = Specs.with(cluster.spec, Map.of());
+        cluster.spec =
+                cluster.spec.toBuilder().config(Map.of()).hibernated(null).build();
         if (cluster.spec.image().equals(ClusterModel.UNREADY)
                 || cluster.images().contains(ClusterModel.UNREADY)
                 || (cluster.voters.isEmpty()
@@ -420,6 +435,9 @@ class PlannerPropertyTest {
             assertThat(last).isInstanceOfAny(Step.Done.class, Step.Wait.class);
             assertThat(cluster.serving()).isEqualTo(cluster.members()).hasSize(cluster.spec.replicas());
             assertThat(cluster.voters).hasSize(cluster.spec.voters());
+            if (last instanceof Step.Done) {
+                SpecOptions.checkDone(cluster);
+            }
             assertThat(cluster.images()).containsExactly(cluster.spec.image());
             assertThat(cluster.level == ClusterModel.supportedLevel(cluster.spec.image())
                             || cluster.spec.levelSettleSeconds() > MAX_ROUNDS
