@@ -56,6 +56,7 @@ spec:
         description: "An ensemble of ZooKeeper-compatible servers."
         properties:
           spec:
+            default: {}
             description: "The desired state of the ensemble."
             properties:
               commonAnnotations:
@@ -171,7 +172,11 @@ spec:
                   \ or remove it to start them again."
                 type: "boolean"
               image:
-                description: "The members' container image, for example quorate/ensemble:0.1.0."
+                description: "The members' container image, for example quorate/ensemble:0.1.0.\
+                  \ If omitted, a new ensemble gets the server image of the operator's\
+                  \ release, and an existing one keeps the image that its members\
+                  \ last ran. An operator upgrade never changes it: set this field\
+                  \ to upgrade the members."
                 type: "string"
                 x-kubernetes-validations:
                 - message: "image must name a container image of at most 1024 characters,\
@@ -1737,8 +1742,6 @@ spec:
                 - message: "tls.clientAuth Need must be combined with secretName or\
                     \ issuerRef, because the operator's CA issues no client certificates"
                   rule: "self.clientAuth != 'Need' || has(self.secretName) || has(self.issuerRef)"
-            required:
-            - "image"
             type: "object"
           status:
             default:
@@ -1905,8 +1908,6 @@ spec:
                   \ It lists several releases while the members differ."
                 type: "string"
             type: "object"
-        required:
-        - "spec"
         type: "object"
         x-kubernetes-validations:
         - message: "metadata.name must have at most 40 characters, because Pods and\
