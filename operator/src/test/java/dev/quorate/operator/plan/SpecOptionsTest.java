@@ -121,7 +121,9 @@ class SpecOptionsTest {
         assertThat(problem().reason()).isEqualTo(Reason.UpgradePending);
         assertThat(run().stream().filter(Step.EvictMember.class::isInstance))
                 .extracting(step -> config(((Step.EvictMember) step).next()).size())
-                .containsExactly(0, 0, 0, 1, 1, 1);
+                .as("the last old member restarts only once, because no other member lacks the setting by then")
+                .containsExactly(0, 0, 0, 1, 1);
+        assertThat(configs()).containsOnly(Map.of("readonlymode.enabled", "true"));
     }
 
     @Test
