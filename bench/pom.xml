@@ -48,7 +48,7 @@
     <plugins>
       <plugin>
         <!-- bin/benchmark uses one class path for itself and one for each server, so neither server loads the other's libraries.
-             ZooKeeper's has no Netty, because the benchmark measures its default NIO connection factory. -->
+             ZooKeeper uses Netty only for the TLS row, and otherwise its default NIO connection factory. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
@@ -79,7 +79,7 @@
             <goals><goal>build-classpath</goal></goals>
             <configuration>
               <includeScope>runtime</includeScope>
-              <includeArtifactIds>zookeeper,zookeeper-jute,audience-annotations,metrics-core,snappy-java,commons-io,slf4j-api,logback-classic,logback-core</includeArtifactIds>
+              <includeArtifactIds>zookeeper,zookeeper-jute,audience-annotations,metrics-core,snappy-java,commons-io,slf4j-api,logback-classic,logback-core,netty-handler,netty-common,netty-resolver,netty-buffer,netty-transport,netty-codec-base,netty-transport-native-unix-common,netty-transport-classes-epoll,netty-transport-native-epoll</includeArtifactIds>
               <outputFile>${project.build.directory}/zookeeper.classpath</outputFile>
             </configuration>
           </execution>

@@ -16,6 +16,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
 
 /** The three-member ensemble of one side in one run: new processes with empty directories, populated and warmed up. */
 final class Contender implements AutoCloseable {
@@ -59,7 +61,8 @@ final class Contender implements AutoCloseable {
         Znodes.prepare(members.clients(), Row.SMALL, Row.LARGE);
         Generator.run(
                 Load.pipelined(Mix.MIXED, Row.SMALL),
-                target.lasting(target.warmUp().multipliedBy(FIRST_WARM_UPS), Duration.ZERO));
+                target.lasting(target.warmUp().multipliedBy(FIRST_WARM_UPS), Duration.ZERO),
+                tls());
         for (MemberProcess member : members.processes()) {
             roles.put(member.id(), member.mode().orElse("not serving"));
         }
@@ -77,11 +80,17 @@ final class Contender implements AutoCloseable {
                         throughput.library()
                                 ? LibraryLoad.run(throughput.load(), target)
                                 : Generator.run(throughput.load(), warmedFor(throughput.load())));
+            case Row.TlsThroughput throughput -> Sample.of(Generator.run(throughput.load(), target, tls()));
             case Row.LeaderGap gap ->
                 gap.removal() == Row.Removal.COMMAND && side.product() == Product.ZOOKEEPER
                         ? Sample.of(Double.NaN)
                         : LeaderGaps.measure(members, gap.removal());
         };
+    }
+
+    private @Nullable SSLContext tls() {
+        var certificate = settings.certificate();
+        return certificate == null ? null : certificate.context();
     }
 
     private Target warmedFor(Load load) {

@@ -36,6 +36,14 @@ sealed interface Row {
         }
     }
 
+    /** The throughput of a workload on three members, with mutual TLS to the clients and between the members. */
+    record TlsThroughput(String name, String title, Load load) implements OfEnsemble {
+        @Override
+        public Unit unit() {
+            return Unit.OPERATIONS_PER_SECOND;
+        }
+    }
+
     /** How long writes through the followers pause during a leader change. */
     record LeaderGap(String name, String title, Removal removal) implements OfEnsemble {
         @Override
@@ -103,6 +111,7 @@ sealed interface Row {
                 throughput("reads", "reads, 100 B", Load.pipelined(Mix.READS, SMALL)),
                 throughput("mixed", "70 % reads, 30 % writes, 100 B", Load.pipelined(Mix.MIXED, SMALL)),
                 throughput("one-write", "one write in flight, 100 B", Load.oneInFlight(Mix.WRITES, SMALL)),
+                new TlsThroughput("tls", "TLS: 70 % reads, 30 % writes, 100 B", Load.pipelined(Mix.MIXED, SMALL)),
                 library("java-creates", "Java client: creates, 100 B", Load.pipelined(Mix.CREATES, SMALL)),
                 library("java-writes", "Java client: writes, 100 B", Load.pipelined(Mix.WRITES, SMALL)),
                 library("java-writes-1k", "Java client: writes, 1 KiB", Load.pipelined(Mix.WRITES, LARGE)),

@@ -12,10 +12,10 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /** Adds the TLS metrics to the Prometheus page. They have samples only for the certificates that are in use. */
-final class TlsMetrics {
+public final class TlsMetrics {
     private TlsMetrics() {}
 
-    static void addTo(MetricsPage page, List<TlsContext> contexts) {
+    public static void addTo(MetricsPage page, List<TlsContext> contexts) {
         page.addGauge(
                 "quorate_tls_certificate_expiry_timestamp_seconds",
                 "When a loaded certificate expires, in seconds since 1970. The kind is own, issuer or trusted.",

@@ -45,6 +45,11 @@ public final class BlockingClient implements AutoCloseable {
         this.session = session;
     }
 
+    /** Returns the packet that asks for a new session. */
+    static byte[] newSessionRequest() {
+        return RequestBytes.connect(SESSION_TIMEOUT_MS, Session.NONE.id, Session.NONE.password);
+    }
+
     /** Connects to one member with a new session. */
     public static BlockingClient open(InetSocketAddress member) throws IOException {
         return open(member, Session.NONE);

@@ -3,9 +3,11 @@ package dev.quorate.bench.client;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.nio.channels.ByteChannel;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
+import javax.net.ssl.SSLContext;
 import org.HdrHistogram.Histogram;
 
 /** One non-blocking, pipelined connection of the {@link Generator}. It writes its requests once per selector round. */
@@ -14,6 +16,9 @@ final class Connection {
     private static final int WINDOW = 256;
 
     private final SocketChannel channel;
+    /** The socket itself, or TLS over it. */
+    private final ByteChannel stream;
+
     private final SelectionKey key;
     private final RequestSource source;
     private final ByteBuffer in = ByteBuffer.allocateDirect(1 << 18);
@@ -25,7 +30,9 @@ final class Connection {
     private int sentXid;
     private int encodedXid;
 
-    private Connection(SocketChannel channel, Selector selector, RequestSource source) throws IOException {
+    private Connection(SocketChannel channel, ByteChannel stream, Selector selector, RequestSource source)
+            throws IOException {
+        this.stream = stream;
         this.channel = channel;
         this.source = source;
         channel.configureBlocking(false);
@@ -33,7 +40,28 @@ final class Connection {
     }
 
     static Connection open(InetSocketAddress member, Selector selector, RequestSource source) throws IOException {
-        return new Connection(BlockingClient.open(member).detach(), selector, source);
+        SocketChannel channel = BlockingClient.open(member).detach();
+        return new Connection(channel, channel, selector, source);
+    }
+
+    static Connection openTls(InetSocketAddress member, SSLContext context, Selector selector, RequestSource source)
+            throws IOException {
+        SocketChannel channel = SocketChannel.open(member);
+        try {
+            channel.socket().setTcpNoDelay(true);
+            TlsChannel tls = TlsChannel.open(channel, context);
+            tls.write(ByteBuffer.wrap(BlockingClient.newSessionRequest()));
+            ByteBuffer response = ByteBuffer.allocate(1 << 16);
+            while (response.position() < Integer.BYTES || response.position() < Integer.BYTES + response.getInt(0)) {
+                if (tls.read(response) < 0) {
+                    throw new IOException("The member refused a session over TLS.");
+                }
+            }
+            return new Connection(channel, tls, selector, source);
+        } catch (IOException e) {
+            channel.close();
+            throw e;
+        }
     }
 
     int inFlight() {
@@ -56,7 +84,7 @@ final class Connection {
                 source.encode(out, encodedXid + 1, sentXid - encodedXid);
                 encodedXid = sentXid;
             }
-            channel.write(out);
+            stream.write(out);
             taken = !out.hasRemaining();
         }
         int wanted = taken ? SelectionKey.OP_READ : SelectionKey.OP_READ | SelectionKey.OP_WRITE;
@@ -67,7 +95,7 @@ final class Connection {
 
     /** Reads all available replies, records their latencies in ns, and returns their number. */
     int receive(Histogram latencies, long nowNanos) throws IOException {
-        if (channel.read(in) < 0) {
+        if (stream.read(in) < 0) {
             throw new IOException("The member closed a connection under load.");
         }
         in.flip();
@@ -101,7 +129,7 @@ final class Connection {
         key.cancel();
         channel.configureBlocking(true);
         try (channel) {
-            channel.write(ByteBuffer.wrap(RequestBytes.closeSession()));
+            stream.write(ByteBuffer.wrap(RequestBytes.closeSession()));
         }
     }
 }

@@ -8,7 +8,9 @@ import java.nio.channels.Selector;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLContext;
 import org.HdrHistogram.Histogram;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Generates a workload from one thread. Each connection keeps a fixed number of requests in flight, and replaces the
@@ -48,14 +50,17 @@ public final class Generator {
 
     private boolean begun;
 
-    private Generator(Load load, Target target, Selector selector) throws IOException {
+    private Generator(Load load, Target target, @Nullable SSLContext tls, Selector selector) throws IOException {
         this.load = load;
         this.target = target;
         this.selector = selector;
         for (int i = 0; i < load.connectionsPerMember(); i++) {
             for (InetSocketAddress member : target.members()) {
                 RequestSource source = RequestSource.of(load, connections.size(), member);
-                connections.add(Connection.open(member, selector, source));
+                connections.add(
+                        tls == null
+                                ? Connection.open(member, selector, source)
+                                : Connection.openTls(member, tls, selector, source));
             }
         }
         this.cpuAtStart = CpuTimes.read(target.cpuNanos());
@@ -74,8 +79,13 @@ public final class Generator {
      * @throws IOException if a connection breaks, a request fails, or no reply arrives for 20 s
      */
     public static Measurement run(Load load, Target target) throws IOException {
+        return run(load, target, null);
+    }
+
+    /** Like {@link #run(Load, Target)}, over TLS unless {@code tls} is null. */
+    public static Measurement run(Load load, Target target, @Nullable SSLContext tls) throws IOException {
         try (Selector selector = Selector.open()) {
-            var generator = new Generator(load, target, selector);
+            var generator = new Generator(load, target, tls, selector);
             generator.begin();
             while (generator.turn()) {}
             return generator.finish();

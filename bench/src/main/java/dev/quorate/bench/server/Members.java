@@ -1,5 +1,6 @@
 package dev.quorate.bench.server;
 
+import dev.quorate.testca.Credential;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -91,6 +92,9 @@ public final class Members implements AutoCloseable {
                 Path token = Files.writeString(folder.resolve("admin.token"), Product.ADMIN_TOKEN);
                 config.add("quorate.adminTokenFile=" + token);
             }
+            if (settings.certificate() != null) {
+                config.addAll(tlsConfig(settings.certificate(), folder));
+            }
             if (count > 1) {
                 Files.writeString(data.resolve("myid"), id + "\n");
                 for (int other = 1; other <= count; other++) {
@@ -107,6 +111,23 @@ public final class Members implements AutoCloseable {
             Files.write(folder.resolve("zoo.cfg"), config);
             processes.add(MemberProcess.start(product, settings, folder, id, own.get(0), own.get(1)));
         }
+    }
+
+    /** Both products get the same lines. The client port also accepts plain text, for the set-up and for probes. */
+    private static List<String> tlsConfig(Credential certificate, Path folder) throws IOException {
+        Path keys = Files.writeString(folder.resolve("keys.pem"), certificate.keyPem() + certificate.certificatePem());
+        Path trust = Files.writeString(folder.resolve("ca.pem"), certificate.issuer().pem());
+        var config = new ArrayList<>(List.of(
+                "serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory",
+                "client.portUnification=true",
+                "sslQuorum=true"));
+        for (String prefix : List.of("ssl.", "ssl.quorum.")) {
+            config.add(prefix + "keyStore.location=" + keys);
+            config.add(prefix + "trustStore.location=" + trust);
+            config.add(prefix + "enabledProtocols=TLSv1.3");
+            config.add(prefix + "ciphersuites=TLS_AES_128_GCM_SHA256");
+        }
+        return config;
     }
 
     /** Returns free ports. It holds each until all are chosen, so that they are distinct. */

@@ -34,11 +34,7 @@ class OtherLanguagesTest {
 
     @Test
     void kazooWorks(EnsembleProcesses ensemble) throws Exception {
-        var python = PYTHON.resolve("bin/python");
-        require(
-                "python3 with venv, and " + KAZOO,
-                python + " -c 'import kazoo' || (python3 -m venv " + PYTHON + " && " + python
-                        + " -m pip install --quiet " + KAZOO + ")");
+        var python = requireKazoo();
         program("kazoo_check.py");
         assertPasses("kazoo", python + " kazoo_check.py " + ensemble.connectString());
     }
@@ -70,12 +66,39 @@ class OtherLanguagesTest {
     }
 
     @Test
+    void kazooConnectsOverTls() throws Exception {
+        var python = requireKazoo();
+        program("kazoo_tls_check.py");
+        try (var member = TlsMember.start(folder)) {
+            assertPasses("kazoo", python + " kazoo_tls_check.py " + member.address());
+        }
+    }
+
+    @Test
+    void goClientConnectsOverTls() throws Exception {
+        require("go, and " + GO_CLIENT, "go mod init check && go get " + GO_CLIENT);
+        program("go_tls_check.go");
+        try (var member = TlsMember.start(folder)) {
+            assertPasses("go", "go run go_tls_check.go " + member.address());
+        }
+    }
+
+    @Test
     void cClientWorks(EnsembleProcesses ensemble) throws Exception {
         require("a C compiler and libzookeeper-mt-dev", "echo '#include <zookeeper/zookeeper.h>' | cc -E -");
         program("c_check.c");
         assertPasses(
                 "c",
                 "cc -DTHREADED -o c_check c_check.c -lzookeeper_mt -lpthread && ./c_check " + ensemble.connectString());
+    }
+
+    private Path requireKazoo() throws IOException, InterruptedException {
+        var python = PYTHON.resolve("bin/python");
+        require(
+                "python3 with venv, and " + KAZOO,
+                python + " -c 'import kazoo' || (python3 -m venv " + PYTHON + " && " + python
+                        + " -m pip install --quiet " + KAZOO + ")");
+        return python;
     }
 
     private void require(String tools, String setUp) throws IOException, InterruptedException {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonToken;
 import dev.quorate.admin.TlsStatus;
+import dev.quorate.ensemble.TlsMetrics;
 import dev.quorate.ensemble.member.Status;
 import dev.quorate.ensemble.member.port.QuarantinedData;
 import dev.quorate.ensemble.metrics.ClientMetrics;
@@ -236,6 +237,7 @@ class AdminPagesTest {
                 "peer_messages_unwritable",
                 "Messages to other members that could not be encoded. Each one closed its connection.",
                 () -> 3);
+        TlsMetrics.addTo(metrics, List.of());
         var response = new CompletableFuture<String>();
         new AdminPages(
                         new LoopGateway(loop, () -> memberView(status), 50),

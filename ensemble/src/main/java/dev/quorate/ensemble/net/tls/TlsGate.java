@@ -1,6 +1,7 @@
 package dev.quorate.ensemble.net.tls;
 
 import dev.quorate.ensemble.logging.LogText;
+import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
@@ -242,7 +243,7 @@ final class TlsGate extends ChannelInboundHandlerAdapter {
      * Keeps a half-close from the TLS handler until the gate is open. That handler would discard what it has not
      * decoded yet, such as a four-letter word that follows the handshake at once.
      */
-    private static final class InputShutdownDelay extends ChannelInboundHandlerAdapter {
+    private static final class InputShutdownDelay extends ChannelDuplexHandler {
         private @Nullable ChannelHandlerContext context;
         private boolean shutDown;
 
@@ -256,11 +257,21 @@ final class TlsGate extends ChannelInboundHandlerAdapter {
             shutDown |= event instanceof ChannelInputShutdownEvent;
         }
 
+        /** The epoll transport fails if it is asked to read after the end of the input. */
+        @Override
+        public void read(ChannelHandlerContext reading) {
+            if (!shutDown) {
+                reading.read();
+            }
+        }
+
         void release() {
-            if (context != null && !context.isRemoved()) {
-                if (shutDown) {
-                    context.fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE);
-                }
+            if (context == null || context.isRemoved()) {
+                return;
+            }
+            if (shutDown) {
+                context.fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE);
+            } else {
                 context.pipeline().remove(this);
             }
         }
