@@ -9,6 +9,10 @@ serverImage:
   repository: ""
   tag: ""
   digest: ""
+toolsImage:
+  repository: ""
+  tag: ""
+  digest: ""
 imagePullSecrets: []
 nameOverride: ""
 fullnameOverride: ""

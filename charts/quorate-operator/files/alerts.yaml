@@ -162,3 +162,13 @@ groups:
         annotations:
           summary: Member {{ $labels.namespace }}/{{ $labels.pod }} cannot load its new {{ $labels.use }} certificate files
           description: The member keeps its previous certificates. Its log names the file and the cause.
+      - alert: QuorateBackupTooOld
+        expr: >-
+          max by (namespace, ensemble) (quorate_ensemble_backup_age_seconds)
+          > max by (namespace, ensemble) (quorate_ensemble_backup_max_age_seconds)
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: The last good backup of {{ $labels.namespace }}/{{ $labels.ensemble }} is older than spec.backup.maxAgeHours
+          description: Scheduled backups fail or do not start. kubectl get ensemblebackups shows the recent ones.

@@ -15,6 +15,17 @@ rules:
   - apiGroups: [quorate.dev]
     resources: [ensembles/finalizers]
     verbs: [update]
+  # Reports on backups, and keeps a record of each scheduled one.
+  - apiGroups: [quorate.dev]
+    resources: [ensemblebackups]
+    verbs: [get, list, watch, create, delete]
+  - apiGroups: [quorate.dev]
+    resources: [ensemblebackups/status]
+    verbs: [get, patch]
+  # Runs backups and restores.
+  - apiGroups: [batch]
+    resources: [jobs, cronjobs]
+    verbs: [get, list, watch, create, patch, delete]
   # Runs the members, and deletes the Pods of broken or removed members.
   - apiGroups: [""]
     resources: [pods]

@@ -46,14 +46,18 @@ app.kubernetes.io/component: operator
 {{- end -}}
 {{- end -}}
 
-{{- /* The value of QUORATE_SERVER_IMAGE. serverImage is absent after helm upgrade --reuse-values from an older chart. */ -}}
-{{- define "operator.serverImage" -}}
-{{- $image := .Values.serverImage | default dict -}}
-{{- $repository := $image.repository | default (printf "%sensemble" (regexFind "^.*/" .Values.image.repository)) -}}
+{{- /*
+An image beside the operator's. Takes the context, the image's default name and its values, which are absent after
+helm upgrade --reuse-values from an older chart.
+*/ -}}
+{{- define "operator.otherImage" -}}
+{{- $root := index . 0 -}}
+{{- $image := index . 2 | default dict -}}
+{{- $repository := $image.repository | default (print (regexFind "^.*/" $root.Values.image.repository) (index . 1)) -}}
 {{- if $image.digest -}}
 {{- printf "%s@%s" $repository $image.digest -}}
 {{- else -}}
-{{- printf "%s:%s" $repository ($image.tag | default .Values.image.tag | default .Chart.AppVersion) -}}
+{{- printf "%s:%s" $repository ($image.tag | default $root.Values.image.tag | default $root.Chart.AppVersion) -}}
 {{- end -}}
 {{- end -}}
 

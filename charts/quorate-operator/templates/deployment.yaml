@@ -48,7 +48,9 @@ spec:
             - name: QUORATE_SETTLED_POLL_MS
               value: {{ .Values.poll.settledMs | quote }}
             - name: QUORATE_SERVER_IMAGE
-              value: {{ include "operator.serverImage" . | quote }}
+              value: {{ include "operator.otherImage" (list . "ensemble" .Values.serverImage) | quote }}
+            - name: QUORATE_TOOLS_IMAGE
+              value: {{ include "operator.otherImage" (list . "tools" .Values.toolsImage) | quote }}
             {{- /* The defaults apply to helm upgrade --reuse-values from a chart without these values. */}}
             - name: QUORATE_LOG_LEVEL
               value: {{ .Values.logLevel | default "INFO" | upper | quote }}

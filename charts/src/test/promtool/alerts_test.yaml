@@ -264,3 +264,18 @@ tests:
             exp_annotations:
               summary: Member a/zk-1 cannot load its new quorum certificate files
               description: The member keeps its previous certificates. Its log names the file and the cause.
+  - name: a backup that is overdue, and an old one without a schedule
+    interval: 1m
+    input_series:
+      - {series: 'quorate_ensemble_backup_age_seconds{namespace="a", ensemble="zk"}', values: '3000+60x40'}
+      - {series: 'quorate_ensemble_backup_max_age_seconds{namespace="a", ensemble="zk"}', values: '3600x40'}
+      - {series: 'quorate_ensemble_backup_age_seconds{namespace="a", ensemble="other"}', values: '900000x40'}
+    alert_rule_test:
+      - {eval_time: 20m, alertname: QuorateBackupTooOld}
+      - eval_time: 30m
+        alertname: QuorateBackupTooOld
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: a, ensemble: zk}
+            exp_annotations:
+              summary: The last good backup of a/zk is older than spec.backup.maxAgeHours
+              description: Scheduled backups fail or do not start. kubectl get ensemblebackups shows the recent ones.

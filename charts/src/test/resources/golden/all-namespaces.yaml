@@ -35,6 +35,35 @@ rules:
   verbs:
   - "update"
 - apiGroups:
+  - "quorate.dev"
+  resources:
+  - "ensemblebackups"
+  verbs:
+  - "get"
+  - "list"
+  - "watch"
+  - "create"
+  - "delete"
+- apiGroups:
+  - "quorate.dev"
+  resources:
+  - "ensemblebackups/status"
+  verbs:
+  - "get"
+  - "patch"
+- apiGroups:
+  - "batch"
+  resources:
+  - "jobs"
+  - "cronjobs"
+  verbs:
+  - "get"
+  - "list"
+  - "watch"
+  - "create"
+  - "patch"
+  - "delete"
+- apiGroups:
   - ""
   resources:
   - "pods"
@@ -99,6 +128,7 @@ rules:
   - "get"
   - "create"
   - "update"
+  - "patch"
   - "delete"
 - apiGroups:
   - "cert-manager.io"
@@ -157,6 +187,7 @@ rules:
 - apiGroups:
   - "quorate.dev"
   resources:
+  - "ensemblebackups"
   - "ensembles"
   - "ensembles/scale"
   verbs:
@@ -185,6 +216,8 @@ rules:
 - apiGroups:
   - "quorate.dev"
   resources:
+  - "ensemblebackups"
+  - "ensemblebackups/status"
   - "ensembles"
   - "ensembles/status"
   - "ensembles/scale"
@@ -270,6 +303,10 @@ spec:
           value: "200"
         - name: "QUORATE_SETTLED_POLL_MS"
           value: "5000"
+        - name: "QUORATE_SERVER_IMAGE"
+          value: "quorate/ensemble:0.1.0-SNAPSHOT"
+        - name: "QUORATE_TOOLS_IMAGE"
+          value: "quorate/tools:0.1.0-SNAPSHOT"
         - name: "QUORATE_LOG_LEVEL"
           value: "INFO"
         - name: "QUORATE_LOG_FORMAT"

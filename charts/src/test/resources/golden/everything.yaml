@@ -18,6 +18,7 @@ rules:
 - apiGroups:
   - "quorate.dev"
   resources:
+  - "ensemblebackups"
   - "ensembles"
   - "ensembles/scale"
   verbs:
@@ -86,6 +87,8 @@ rules:
 - apiGroups:
   - "quorate.dev"
   resources:
+  - "ensemblebackups"
+  - "ensemblebackups/status"
   - "ensembles"
   - "ensembles/status"
   - "ensembles/scale"
@@ -912,6 +915,10 @@ spec:
           value: "200"
         - name: "QUORATE_SETTLED_POLL_MS"
           value: "5000"
+        - name: "QUORATE_SERVER_IMAGE"
+          value: "quorate/ensemble:0.1.0-SNAPSHOT"
+        - name: "QUORATE_TOOLS_IMAGE"
+          value: "quorate/tools:0.1.0-SNAPSHOT"
         - name: "QUORATE_LOG_LEVEL"
           value: "INFO"
         - name: "QUORATE_LOG_FORMAT"
@@ -1118,7 +1125,8 @@ spec:
     - alert: "QuorateUnavailable"
       expr: "max by (namespace, ensemble) (quorate_ensemble_condition{condition=\"\
         Available\"}) < 1 and max by (namespace, ensemble) (quorate_ensemble_condition{condition=\"\
-        Initialized\"}) == 1"
+        Initialized\"}) == 1 unless max by (namespace, ensemble) (quorate_ensemble_desired_members)\
+        \ == 0"
       for: "1m"
       labels:
         severity: "critical"
@@ -1163,7 +1171,8 @@ spec:
           \ condition gives the cause and the next step."
     - alert: "QuorateNotReady"
       expr: "max by (namespace, ensemble) (quorate_ensemble_condition{condition=\"\
-        Ready\"}) < 1"
+        Ready\"}) < 1 unless max by (namespace, ensemble) (quorate_ensemble_desired_members)\
+        \ == 0"
       for: "15m"
       labels:
         severity: "warning"
@@ -1314,6 +1323,17 @@ spec:
           \ new {{ $labels.use }} certificate files"
         description: "The member keeps its previous certificates. Its log names the\
           \ file and the cause."
+    - alert: "QuorateBackupTooOld"
+      expr: "max by (namespace, ensemble) (quorate_ensemble_backup_age_seconds) >\
+        \ max by (namespace, ensemble) (quorate_ensemble_backup_max_age_seconds)"
+      for: "15m"
+      labels:
+        severity: "warning"
+      annotations:
+        summary: "The last good backup of {{ $labels.namespace }}/{{ $labels.ensemble\
+          \ }} is older than spec.backup.maxAgeHours"
+        description: "Scheduled backups fail or do not start. kubectl get ensemblebackups\
+          \ shows the recent ones."
 ---
 apiVersion: "rbac.authorization.k8s.io/v1"
 kind: "Role"
@@ -1352,6 +1372,35 @@ rules:
   - "ensembles/finalizers"
   verbs:
   - "update"
+- apiGroups:
+  - "quorate.dev"
+  resources:
+  - "ensemblebackups"
+  verbs:
+  - "get"
+  - "list"
+  - "watch"
+  - "create"
+  - "delete"
+- apiGroups:
+  - "quorate.dev"
+  resources:
+  - "ensemblebackups/status"
+  verbs:
+  - "get"
+  - "patch"
+- apiGroups:
+  - "batch"
+  resources:
+  - "jobs"
+  - "cronjobs"
+  verbs:
+  - "get"
+  - "list"
+  - "watch"
+  - "create"
+  - "patch"
+  - "delete"
 - apiGroups:
   - ""
   resources:
@@ -1417,6 +1466,7 @@ rules:
   - "get"
   - "create"
   - "update"
+  - "patch"
   - "delete"
 - apiGroups:
   - "cert-manager.io"
@@ -1527,6 +1577,35 @@ rules:
   verbs:
   - "update"
 - apiGroups:
+  - "quorate.dev"
+  resources:
+  - "ensemblebackups"
+  verbs:
+  - "get"
+  - "list"
+  - "watch"
+  - "create"
+  - "delete"
+- apiGroups:
+  - "quorate.dev"
+  resources:
+  - "ensemblebackups/status"
+  verbs:
+  - "get"
+  - "patch"
+- apiGroups:
+  - "batch"
+  resources:
+  - "jobs"
+  - "cronjobs"
+  verbs:
+  - "get"
+  - "list"
+  - "watch"
+  - "create"
+  - "patch"
+  - "delete"
+- apiGroups:
   - ""
   resources:
   - "pods"
@@ -1591,6 +1670,7 @@ rules:
   - "get"
   - "create"
   - "update"
+  - "patch"
   - "delete"
 - apiGroups:
   - "cert-manager.io"

@@ -3,6 +3,7 @@ package dev.quorate.charts;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.crds.EnsembleBackup;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.operator.Operator;
 import java.io.IOException;
@@ -18,6 +19,7 @@ class CopiesTest {
     @Test
     void crdMatchesTheCrdsJar() throws IOException {
         compare("files/ensembles.quorate.dev.yaml", Ensemble.definitionYaml());
+        compare("files/ensemblebackups.quorate.dev.yaml", EnsembleBackup.definitionYaml());
     }
 
     @Test

@@ -8,10 +8,6 @@ import io.fabric8.kubernetes.model.annotation.Group;
 import io.fabric8.kubernetes.model.annotation.Plural;
 import io.fabric8.kubernetes.model.annotation.ShortNames;
 import io.fabric8.kubernetes.model.annotation.Version;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 
 /** The custom resource for an ensemble of ZooKeeper-compatible servers. */
 @Group(Ensemble.GROUP)
@@ -50,17 +46,8 @@ public final class Ensemble extends QuorateResource<EnsembleSpec, EnsembleStatus
     /** The kind. */
     public static final String KIND = "Ensemble";
 
-    private static final String DEFINITION = "ensembles.quorate.dev.yaml";
-
     /** Returns the CustomResourceDefinition as YAML, ready for {@code kubectl apply -f -}. */
     public static String definitionYaml() {
-        try (InputStream in = Ensemble.class.getResourceAsStream(DEFINITION)) {
-            if (in == null) {
-                throw new IllegalStateException(DEFINITION + " is missing from the jar of " + Ensemble.class);
-            }
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return definition("ensembles.quorate.dev.yaml");
     }
 }

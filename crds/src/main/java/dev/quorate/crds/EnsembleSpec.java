@@ -1,5 +1,6 @@
 package dev.quorate.crds;
 
+import java.util.Optional;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
@@ -152,7 +153,16 @@ public record EnsembleSpec(
         @JsonPropertyDescription("Creates a NetworkPolicy that blocks all connections to the members except the "
                 + "listed ones and those that the ensemble itself needs. If omitted, there is no policy.")
         @Nullable
-        NetworkPolicySpec networkPolicy) {
+        NetworkPolicySpec networkPolicy,
+
+        @JsonPropertyDescription("The destination and the schedule of backups. Deleting the Ensemble deletes no backup.")
+        @Nullable
+        BackupSpec backup,
+
+        @JsonPropertyDescription("The data with which a new ensemble starts. It has no effect once the ensemble has "
+                + "PVCs.")
+        @Nullable
+        BootstrapSpec bootstrap) {
 
     /** The default of {@code replicas}. */
     public static final int DEFAULT_REPLICAS = 3;
@@ -214,6 +224,8 @@ public record EnsembleSpec(
                 null,
                 null,
                 null,
+                null,
+                null,
                 null);
     }
 
@@ -232,6 +244,11 @@ public record EnsembleSpec(
     public int voters() {
         int most = Math.min(replicas, maxVoters);
         return most - (most + 1) % 2;
+    }
+
+    /** Returns the backup from which a new ensemble starts. */
+    public Optional<BackupSource> backupToRestore() {
+        return Optional.ofNullable(bootstrap).map(BootstrapSpec::fromBackup);
     }
 
     /** Returns the ids of the members that quorum recovery is authorized to remove. */

@@ -26,6 +26,8 @@ public final class EnsembleSpecBuilder {
     private @Nullable Map<String, String> commonAnnotations;
     private @Nullable TlsSpec tls;
     private @Nullable NetworkPolicySpec networkPolicy;
+    private @Nullable BackupSpec backup;
+    private @Nullable BootstrapSpec bootstrap;
 
     EnsembleSpecBuilder(EnsembleSpec spec) {
         replicas = spec.replicas();
@@ -49,6 +51,8 @@ public final class EnsembleSpecBuilder {
         commonAnnotations = spec.commonAnnotations();
         tls = spec.tls();
         networkPolicy = spec.networkPolicy();
+        backup = spec.backup();
+        bootstrap = spec.bootstrap();
     }
 
     public EnsembleSpecBuilder replicas(Integer value) {
@@ -156,6 +160,16 @@ public final class EnsembleSpecBuilder {
         return this;
     }
 
+    public EnsembleSpecBuilder backup(@Nullable BackupSpec value) {
+        backup = value;
+        return this;
+    }
+
+    public EnsembleSpecBuilder bootstrap(@Nullable BootstrapSpec value) {
+        bootstrap = value;
+        return this;
+    }
+
     public EnsembleSpec build() {
         return new EnsembleSpec(
                 replicas,
@@ -178,6 +192,8 @@ public final class EnsembleSpecBuilder {
                 commonLabels,
                 commonAnnotations,
                 tls,
-                networkPolicy);
+                networkPolicy,
+                backup,
+                bootstrap);
     }
 }

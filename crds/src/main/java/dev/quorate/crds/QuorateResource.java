@@ -1,5 +1,9 @@
 package dev.quorate.crds;
 
+import java.nio.charset.StandardCharsets;
+import java.io.UncheckedIOException;
+import java.io.InputStream;
+import java.io.IOException;
 import com.fasterxml.jackson.annotation.JsonAnyGetter;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -62,6 +66,17 @@ public abstract class QuorateResource<S, T> extends CustomResource<S, T> {
     @Override
     protected @Nullable T initStatus() {
         return null;
+    }
+
+    static String definition(String file) {
+        try (InputStream in = QuorateResource.class.getResourceAsStream(file)) {
+            if (in == null) {
+                throw new IllegalStateException(file + " is missing from the jar of " + QuorateResource.class);
+            }
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     final void keepUndecoded(String part, JsonNode json, String error) {

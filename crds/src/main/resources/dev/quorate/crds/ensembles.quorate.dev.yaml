@@ -59,6 +59,197 @@ spec:
             default: {}
             description: "The desired state of the ensemble."
             properties:
+              backup:
+                description: "The destination and the schedule of backups. Deleting\
+                  \ the Ensemble deletes no backup."
+                properties:
+                  destination:
+                    description: "Where backups are written. An EnsembleBackup can\
+                      \ name another destination."
+                    properties:
+                      encryptionSecretName:
+                        description: "A Secret whose key backup.key encrypts the backups.\
+                          \ It needs at least 32 characters. Keep a copy outside the\
+                          \ cluster, because no backup can be read without it."
+                        type: "string"
+                      pvc:
+                        description: "A folder on a PVC, which is lost with its namespace."
+                        properties:
+                          claimName:
+                            description: "The name of the PVC. The operator neither\
+                              \ creates nor deletes it."
+                            type: "string"
+                          path:
+                            description: "The folder on the volume. If omitted, its\
+                              \ root."
+                            pattern: "^/?([-_A-Za-z0-9][-._A-Za-z0-9]*/?)*$"
+                            type: "string"
+                        required:
+                        - "claimName"
+                        type: "object"
+                      s3:
+                        description: "A folder in an S3-compatible bucket."
+                        properties:
+                          bucket:
+                            description: "The name of the bucket."
+                            pattern: "^[A-Za-z0-9][-A-Za-z0-9._]*$"
+                            type: "string"
+                          caSecretName:
+                            description: "A Secret whose key ca.crt holds the CA of\
+                              \ the S3 server."
+                            type: "string"
+                          credentialsSecretName:
+                            description: "A Secret with the keys AWS_ACCESS_KEY_ID\
+                              \ and AWS_SECRET_ACCESS_KEY. If omitted, the Job uses\
+                              \ the AWS SDK's default credential chain, such as its\
+                              \ ServiceAccount's web identity."
+                            type: "string"
+                          endpoint:
+                            description: "The URL of the S3 server. If omitted, Amazon\
+                              \ S3."
+                            pattern: "^https?://.+"
+                            type: "string"
+                          pathStyle:
+                            description: "Puts the bucket into the URL's path instead\
+                              \ of its host name, as most other S3 servers need."
+                            type: "boolean"
+                          prefix:
+                            description: "The folder in the bucket. If omitted, the\
+                              \ top of the bucket."
+                            type: "string"
+                          region:
+                            description: "The region of the bucket."
+                            type: "string"
+                        required:
+                        - "bucket"
+                        type: "object"
+                      serviceAccountName:
+                        description: "The ServiceAccount of the Jobs, for a cloud's\
+                          \ workload identity."
+                        type: "string"
+                    type: "object"
+                    x-kubernetes-validations:
+                    - message: "the storage of backups must have exactly one of s3\
+                        \ and pvc"
+                      rule: "has(self.s3) != has(self.pvc)"
+                  keep:
+                    default: 7
+                    description: "How many scheduled backups to keep. Older ones are\
+                      \ deleted after each new one has been verified. Backups on request\
+                      \ are never deleted. Default: 7."
+                    maximum: 1000.0
+                    minimum: 1.0
+                    type: "integer"
+                  maxAgeHours:
+                    default: 26
+                    description: "The age of the last good backup at which the alert\
+                      \ QuorateBackupTooOld fires. It applies only with a schedule.\
+                      \ Default: 26."
+                    maximum: 8784.0
+                    minimum: 1.0
+                    type: "integer"
+                  schedule:
+                    description: "When to take a backup, in the syntax of a CronJob.\
+                      \ If omitted, backups are taken only on request."
+                    pattern: "^ *(@[a-z]+( [0-9a-z]+)?|[^ ]+( +[^ ]+){4}) *$"
+                    type: "string"
+                  timeZone:
+                    description: "The time zone of the schedule, such as Europe/Berlin.\
+                      \ If omitted, UTC."
+                    type: "string"
+                required:
+                - "destination"
+                type: "object"
+              bootstrap:
+                description: "The data with which a new ensemble starts. It has no\
+                  \ effect once the ensemble has PVCs."
+                properties:
+                  fromBackup:
+                    description: "Restores a backup into the first member, from which\
+                      \ the others copy it."
+                    properties:
+                      file:
+                        description: "The backup's file, relative to the source's\
+                          \ folder. It is status.file of an EnsembleBackup."
+                        pattern: "^[^/].*[^/]$"
+                        type: "string"
+                      source:
+                        description: "Where the backup is kept, as in the destination\
+                          \ that it was written to."
+                        properties:
+                          encryptionSecretName:
+                            description: "A Secret whose key backup.key encrypts the\
+                              \ backups. It needs at least 32 characters. Keep a copy\
+                              \ outside the cluster, because no backup can be read\
+                              \ without it."
+                            type: "string"
+                          pvc:
+                            description: "A folder on a PVC, which is lost with its\
+                              \ namespace."
+                            properties:
+                              claimName:
+                                description: "The name of the PVC. The operator neither\
+                                  \ creates nor deletes it."
+                                type: "string"
+                              path:
+                                description: "The folder on the volume. If omitted,\
+                                  \ its root."
+                                pattern: "^/?([-_A-Za-z0-9][-._A-Za-z0-9]*/?)*$"
+                                type: "string"
+                            required:
+                            - "claimName"
+                            type: "object"
+                          s3:
+                            description: "A folder in an S3-compatible bucket."
+                            properties:
+                              bucket:
+                                description: "The name of the bucket."
+                                pattern: "^[A-Za-z0-9][-A-Za-z0-9._]*$"
+                                type: "string"
+                              caSecretName:
+                                description: "A Secret whose key ca.crt holds the\
+                                  \ CA of the S3 server."
+                                type: "string"
+                              credentialsSecretName:
+                                description: "A Secret with the keys AWS_ACCESS_KEY_ID\
+                                  \ and AWS_SECRET_ACCESS_KEY. If omitted, the Job\
+                                  \ uses the AWS SDK's default credential chain, such\
+                                  \ as its ServiceAccount's web identity."
+                                type: "string"
+                              endpoint:
+                                description: "The URL of the S3 server. If omitted,\
+                                  \ Amazon S3."
+                                pattern: "^https?://.+"
+                                type: "string"
+                              pathStyle:
+                                description: "Puts the bucket into the URL's path\
+                                  \ instead of its host name, as most other S3 servers\
+                                  \ need."
+                                type: "boolean"
+                              prefix:
+                                description: "The folder in the bucket. If omitted,\
+                                  \ the top of the bucket."
+                                type: "string"
+                              region:
+                                description: "The region of the bucket."
+                                type: "string"
+                            required:
+                            - "bucket"
+                            type: "object"
+                          serviceAccountName:
+                            description: "The ServiceAccount of the Jobs, for a cloud's\
+                              \ workload identity."
+                            type: "string"
+                        type: "object"
+                        x-kubernetes-validations:
+                        - message: "the storage of backups must have exactly one of\
+                            \ s3 and pvc"
+                          rule: "has(self.s3) != has(self.pvc)"
+                    required:
+                    - "file"
+                    - "source"
+                    type: "object"
+                type: "object"
               commonAnnotations:
                 additionalProperties:
                   type: "string"
@@ -88,61 +279,55 @@ spec:
                     \ DigestAuthenticationProvider.digestAlg, DigestAuthenticationProvider.enabled,\
                     \ X509AuthenticationProvider.superUser, allowSaslFailedClients,\
                     \ audit.enable, autopurge.purgeInterval, autopurge.snapRetainCount,\
-                    \ enforce.auth.enabled, enforce.auth.schemes, enforceQuota, ensembleAuthName,\
-                    \ extendedTypesEnabled, globalOutstandingLimit, initLimit, jute.maxbuffer,\
-                    \ kerberos.removeHostFromPrincipal, kerberos.removeRealmFromPrincipal,\
-                    \ letAnySaslUserDoX, maxClientCnxns, maxCnxns, maxSessionTimeout,\
-                    \ minSessionTimeout, quorate.adminDetails, quorate.clientQueueBytesLimit,\
-                    \ quorate.clientQueueLimit, quorate.connectionOutstandingLimit,\
+                    \ enforceQuota, ensembleAuthName, extendedTypesEnabled, globalOutstandingLimit,\
+                    \ initLimit, jute.maxbuffer, kerberos.removeHostFromPrincipal,\
+                    \ kerberos.removeRealmFromPrincipal, letAnySaslUserDoX, maxClientCnxns,\
+                    \ maxCnxns, maxSessionTimeout, minSessionTimeout, quorate.adminDetails,\
+                    \ quorate.clientQueueBytesLimit, quorate.clientQueueLimit, quorate.connectionOutstandingLimit,\
                     \ quorate.containerCheckMs, quorate.diskReserveBytes, quorate.drainMs,\
-                    \ quorate.handshakeTimeoutMs, quorate.kerberosRealm, quorate.logFormat,\
-                    \ quorate.logLevel, quorate.logRetentionMinutes, quorate.networkThreads,\
-                    \ quorate.noQuorumLimitMs, quorate.outstandingBytesLimit, quorate.peerQueueBytesLimit,\
+                    \ quorate.handshakeTimeoutMs, quorate.logFormat, quorate.logLevel,\
+                    \ quorate.logRetentionMinutes, quorate.networkThreads, quorate.noQuorumLimitMs,\
+                    \ quorate.outstandingBytesLimit, quorate.peerQueueBytesLimit,\
                     \ quorate.peerTimeoutMs, quorate.replyBytesLimit, quorate.sessionWatchBytesLimit,\
                     \ quorate.slowClientTimeoutMs, quorate.treeBytesLimit, quorate.unappliedLimit,\
                     \ quorate.unreadBytesLimit, quorate.watchBytesLimit, readonlymode.enabled,\
-                    \ sasl.serverconfig, security.auth_to_local, sessionRequireClientSASLAuth,\
-                    \ skipACL, snapCount, superUser, syncLimit, tickTime, znode.container.checkIntervalMs,\
-                    \ znode.container.maxNeverUsedIntervalMs, znode.container.maxPerMinute"
+                    \ security.auth_to_local, skipACL, snapCount, superUser, syncLimit,\
+                    \ tickTime, znode.container.checkIntervalMs, znode.container.maxNeverUsedIntervalMs,\
+                    \ znode.container.maxPerMinute"
                   rule: "self.all(key, key in ['4lw.commands.whitelist', 'DigestAuthenticationProvider.digestAlg',\
                     \ 'DigestAuthenticationProvider.enabled', 'X509AuthenticationProvider.superUser',\
                     \ 'allowSaslFailedClients', 'audit.enable', 'autopurge.purgeInterval',\
-                    \ 'autopurge.snapRetainCount', 'enforce.auth.enabled', 'enforce.auth.schemes',\
-                    \ 'enforceQuota', 'ensembleAuthName', 'extendedTypesEnabled',\
-                    \ 'globalOutstandingLimit', 'initLimit', 'jute.maxbuffer', 'kerberos.removeHostFromPrincipal',\
-                    \ 'kerberos.removeRealmFromPrincipal', 'letAnySaslUserDoX', 'maxClientCnxns',\
-                    \ 'maxCnxns', 'maxSessionTimeout', 'minSessionTimeout', 'quorate.adminDetails',\
-                    \ 'quorate.clientQueueBytesLimit', 'quorate.clientQueueLimit',\
-                    \ 'quorate.connectionOutstandingLimit', 'quorate.containerCheckMs',\
-                    \ 'quorate.diskReserveBytes', 'quorate.drainMs', 'quorate.handshakeTimeoutMs',\
-                    \ 'quorate.kerberosRealm', 'quorate.logFormat', 'quorate.logLevel',\
+                    \ 'autopurge.snapRetainCount', 'enforceQuota', 'ensembleAuthName',\
+                    \ 'extendedTypesEnabled', 'globalOutstandingLimit', 'initLimit',\
+                    \ 'jute.maxbuffer', 'kerberos.removeHostFromPrincipal', 'kerberos.removeRealmFromPrincipal',\
+                    \ 'letAnySaslUserDoX', 'maxClientCnxns', 'maxCnxns', 'maxSessionTimeout',\
+                    \ 'minSessionTimeout', 'quorate.adminDetails', 'quorate.clientQueueBytesLimit',\
+                    \ 'quorate.clientQueueLimit', 'quorate.connectionOutstandingLimit',\
+                    \ 'quorate.containerCheckMs', 'quorate.diskReserveBytes', 'quorate.drainMs',\
+                    \ 'quorate.handshakeTimeoutMs', 'quorate.logFormat', 'quorate.logLevel',\
                     \ 'quorate.logRetentionMinutes', 'quorate.networkThreads', 'quorate.noQuorumLimitMs',\
                     \ 'quorate.outstandingBytesLimit', 'quorate.peerQueueBytesLimit',\
                     \ 'quorate.peerTimeoutMs', 'quorate.replyBytesLimit', 'quorate.sessionWatchBytesLimit',\
                     \ 'quorate.slowClientTimeoutMs', 'quorate.treeBytesLimit', 'quorate.unappliedLimit',\
                     \ 'quorate.unreadBytesLimit', 'quorate.watchBytesLimit', 'readonlymode.enabled',\
-                    \ 'sasl.serverconfig', 'security.auth_to_local', 'sessionRequireClientSASLAuth',\
-                    \ 'skipACL', 'snapCount', 'superUser', 'syncLimit', 'tickTime',\
-                    \ 'znode.container.checkIntervalMs', 'znode.container.maxNeverUsedIntervalMs',\
-                    \ 'znode.container.maxPerMinute'])"
+                    \ 'security.auth_to_local', 'skipACL', 'snapCount', 'superUser',\
+                    \ 'syncLimit', 'tickTime', 'znode.container.checkIntervalMs',\
+                    \ 'znode.container.maxNeverUsedIntervalMs', 'znode.container.maxPerMinute'])"
                 - message: "config values must be quoted numbers, except for 4lw.commands.whitelist,\
                     \ DigestAuthenticationProvider.digestAlg, DigestAuthenticationProvider.enabled,\
                     \ X509AuthenticationProvider.superUser, allowSaslFailedClients,\
-                    \ audit.enable, enforce.auth.enabled, enforce.auth.schemes, enforceQuota,\
-                    \ ensembleAuthName, extendedTypesEnabled, kerberos.removeHostFromPrincipal,\
-                    \ kerberos.removeRealmFromPrincipal, letAnySaslUserDoX, quorate.adminDetails,\
-                    \ quorate.kerberosRealm, quorate.logFormat, quorate.logLevel,\
-                    \ readonlymode.enabled, sasl.serverconfig, security.auth_to_local,\
-                    \ sessionRequireClientSASLAuth, skipACL, superUser"
+                    \ audit.enable, enforceQuota, ensembleAuthName, extendedTypesEnabled,\
+                    \ kerberos.removeHostFromPrincipal, kerberos.removeRealmFromPrincipal,\
+                    \ letAnySaslUserDoX, quorate.adminDetails, quorate.logFormat,\
+                    \ quorate.logLevel, readonlymode.enabled, security.auth_to_local,\
+                    \ skipACL, superUser"
                   rule: "self.all(key, key in ['4lw.commands.whitelist', 'DigestAuthenticationProvider.digestAlg',\
                     \ 'DigestAuthenticationProvider.enabled', 'X509AuthenticationProvider.superUser',\
-                    \ 'allowSaslFailedClients', 'audit.enable', 'enforce.auth.enabled',\
-                    \ 'enforce.auth.schemes', 'enforceQuota', 'ensembleAuthName',\
+                    \ 'allowSaslFailedClients', 'audit.enable', 'enforceQuota', 'ensembleAuthName',\
                     \ 'extendedTypesEnabled', 'kerberos.removeHostFromPrincipal',\
                     \ 'kerberos.removeRealmFromPrincipal', 'letAnySaslUserDoX', 'quorate.adminDetails',\
-                    \ 'quorate.kerberosRealm', 'quorate.logFormat', 'quorate.logLevel',\
-                    \ 'readonlymode.enabled', 'sasl.serverconfig', 'security.auth_to_local',\
-                    \ 'sessionRequireClientSASLAuth', 'skipACL', 'superUser'] || self[key].matches('^(-1|[0-9]{1,19})$'))"
+                    \ 'quorate.logFormat', 'quorate.logLevel', 'readonlymode.enabled',\
+                    \ 'security.auth_to_local', 'skipACL', 'superUser'] || self[key].matches('^(-1|[0-9]{1,19})$'))"
                 - message: "config.minSessionTimeout must not be greater than config.maxSessionTimeout"
                   rule: "!['minSessionTimeout', 'maxSessionTimeout'].all(key, key\
                     \ in self && self[key].matches('^[1-9][0-9]{0,9}$')) || self['minSessionTimeout'].size()\

@@ -1,5 +1,6 @@
 package dev.quorate.crds;
 
+import java.util.function.Consumer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -30,7 +31,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Generates the CRD from the {@link Ensemble} classes, and adds what the fabric8 generator cannot derive. */
+/** Generates the CRDs from the model classes, and adds what the fabric8 generator cannot derive. */
 final class DefinitionGenerator {
     /** The fields of {@link PodTemplate} whose content the operator validates instead of the API server. */
     private static final Set<String> UNTYPED_POD_FIELDS = Set.of(
@@ -47,9 +48,18 @@ final class DefinitionGenerator {
     private DefinitionGenerator() {}
 
     static CustomResourceDefinition generate() {
+        return generate(Ensemble.class, DefinitionGenerator::completeEnsemble);
+    }
+
+    static CustomResourceDefinition generateBackup() {
+        return generate(EnsembleBackup.class, DefinitionGenerator::completeBackup);
+    }
+
+    private static CustomResourceDefinition generate(
+            Class<? extends QuorateResource<?, ?>> model, Consumer<CustomResourceDefinition> complete) {
         var out = new ByteArrayOutputStream();
         new CRDGenerator()
-                .customResourceClasses(Ensemble.class)
+                .customResourceClasses(model)
                 .forCRDVersions("v1")
                 .withOutput(new CRDGenerator.AbstractCRDOutput<ByteArrayOutputStream>() {
                     @Override
@@ -61,6 +71,23 @@ final class DefinitionGenerator {
         CustomResourceDefinition crd =
                 Serialization.unmarshal(out.toString(StandardCharsets.UTF_8), CustomResourceDefinition.class);
         CustomResourceDefinitionVersion version = crd.getSpec().getVersions().getFirst();
+        JSONSchemaProps schema = version.getSchema().getOpenAPIV3Schema();
+        complete.accept(crd);
+        eachRuleOnce(schema);
+        NumberBounds.addTo(schema, model);
+        // The generator takes the any-getter of QuorateResource for a field.
+        schema.getProperties().remove("undecodedParts");
+        // The generator sorts the columns by path. Restore the order of the annotations.
+        List<String> columns = Arrays.stream(model.getAnnotationsByType(AdditionalPrinterColumn.class))
+                .map(AdditionalPrinterColumn::name)
+                .toList();
+        version.getAdditionalPrinterColumns()
+                .sort(Comparator.comparingInt(column -> columns.indexOf(column.getName())));
+        return crd;
+    }
+
+    private static void completeEnsemble(CustomResourceDefinition crd) {
+        CustomResourceDefinitionVersion version = crd.getSpec().getVersions().getFirst();
         // Tells service binding operators, and their aggregated roles, that the status names a binding Secret.
         crd.getMetadata().setLabels(new TreeMap<>(Map.of("servicebinding.io/provisioned-service", "true")));
         JSONSchemaProps schema = version.getSchema().getOpenAPIV3Schema();
@@ -71,17 +98,19 @@ final class DefinitionGenerator {
                         .withStatusReplicasPath(".status.replicas")
                         .withLabelSelectorPath(".status.selector")
                         .build());
-        eachRuleOnce(schema);
-        NumberBounds.addTo(schema, Ensemble.class);
-        // The generator takes the any-getter of QuorateResource for a field.
-        schema.getProperties().remove("undecodedParts");
-        // The generator sorts the columns by path. Restore the order of the annotations.
-        List<String> columns = Arrays.stream(Ensemble.class.getAnnotationsByType(AdditionalPrinterColumn.class))
-                .map(AdditionalPrinterColumn::name)
-                .toList();
-        version.getAdditionalPrinterColumns()
-                .sort(Comparator.comparingInt(column -> columns.indexOf(column.getName())));
-        return crd;
+    }
+
+    private static void completeBackup(CustomResourceDefinition crd) {
+        JSONSchemaProps root = crd.getSpec().getVersions().getFirst().getSchema().getOpenAPIV3Schema();
+        root.setDescription("One backup of an Ensemble. Deleting this object leaves the backup's file.");
+        root.setRequired(List.of("spec"));
+        property(root, "spec").setDescription("The backup to take. A change has no effect once its Job has started.");
+        property(root, "status").setDescription("The progress and the result of the backup.");
+        property(root, "status").setDefault(notPickedUp("EnsembleBackup"));
+        JSONSchemaProps conditions = property(root, "status", "conditions");
+        conditions.setXKubernetesListType("map");
+        conditions.setXKubernetesListMapKeys(List.of("type"));
+        property(conditions.getItems().getSchema(), "type").setDescription("Ready or Pruned.");
     }
 
     /**
@@ -107,7 +136,7 @@ final class DefinitionGenerator {
                 .setDescription("The state that the operator observes. The operator never bases a decision on it.");
         property(root, "spec").setDefault(JsonNodeFactory.instance.objectNode());
 
-        property(root, "status").setDefault(notPickedUp());
+        property(root, "status").setDefault(notPickedUp("Ensemble"));
 
         JSONSchemaProps conditions = property(root, "status", "conditions");
         conditions.setXKubernetesListType("map");
@@ -182,7 +211,7 @@ final class DefinitionGenerator {
      * The status until an operator writes one. Tools that use kstatus, such as Flux, take a resource without a status
      * for healthy, and one whose observedGeneration is not its generation for unfinished.
      */
-    private static JsonNode notPickedUp() {
+    private static JsonNode notPickedUp(String kind) {
         ObjectNode status = new ObjectMapper().createObjectNode().put("observedGeneration", -1);
         status.putArray("conditions")
                 .addObject()
@@ -191,7 +220,7 @@ final class DefinitionGenerator {
                 .put("reason", "NotPickedUp")
                 .put(
                         "message",
-                        "No operator has picked up this Ensemble yet. If this lasts, check that the operator is "
+                        "No operator has picked up this " + kind + " yet. If this lasts, check that the operator is "
                                 + "running and watches this namespace (chart value watch.namespaces)")
                 .put("lastTransitionTime", "1970-01-01T00:00:00Z")
                 .put("observedGeneration", 0);

@@ -21,12 +21,16 @@ class DefinitionTest {
     private static final CustomResourceDefinition CRD = DefinitionGenerator.generate();
 
     private static final String YAML = NumberBounds.asIntegers(Serialization.asYaml(CRD));
+    private static final Path BACKUP_FILE = FILE.resolveSibling("ensemblebackups.quorate.dev.yaml");
+    private static final CustomResourceDefinition BACKUP_CRD = DefinitionGenerator.generateBackup();
+    private static final String BACKUP_YAML = NumberBounds.asIntegers(Serialization.asYaml(BACKUP_CRD));
 
     @BeforeAll
     static void rewrite() throws IOException {
         if (Boolean.getBoolean("quorate.rewrite")) {
             Files.createDirectories(FILE.getParent());
             Files.writeString(FILE, YAML, StandardCharsets.UTF_8);
+            Files.writeString(BACKUP_FILE, BACKUP_YAML, StandardCharsets.UTF_8);
         }
     }
 
@@ -36,11 +40,13 @@ class DefinitionTest {
                 .as("stale: run the tests of crds with -Dtest.jvm.args=-Dquorate.rewrite=true")
                 .content()
                 .isEqualTo(YAML);
+        assertThat(BACKUP_FILE).content().isEqualTo(BACKUP_YAML);
     }
 
     @Test
     void everyFieldIsDescribed() {
         describe("", schema());
+        describe("", BACKUP_CRD.getSpec().getVersions().getFirst().getSchema().getOpenAPIV3Schema());
     }
 
     private static void describe(String path, JSONSchemaProps schema) {

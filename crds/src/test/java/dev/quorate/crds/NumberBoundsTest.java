@@ -24,7 +24,8 @@ class NumberBoundsTest {
     private record NumberField(String path, JSONSchemaProps schema, UnaryOperator<JsonNode> resource) {}
 
     static Stream<Arguments> definitions() {
-        return Stream.of(Arguments.of(Ensemble.class, Ensemble.definitionYaml()));
+        return Stream.of(Arguments.of(Ensemble.class, Ensemble.definitionYaml()),
+                Arguments.of(EnsembleBackup.class, EnsembleBackup.definitionYaml()));
     }
 
     @ParameterizedTest(name = "{0}")

@@ -31,11 +31,15 @@ class ReferencePageTest {
 
     @Test
     void pageMatchesTheCrd() throws IOException {
-        String page = page();
+        compare(PAGE, page());
+        compare(PAGE.resolveSibling("ensemble-backup.md"), backupPage());
+    }
+
+    private static void compare(Path file, String page) throws IOException {
         if (Boolean.getBoolean("quorate.rewrite")) {
-            Files.writeString(PAGE, page, StandardCharsets.UTF_8);
+            Files.writeString(file, page, StandardCharsets.UTF_8);
         }
-        assertThat(PAGE)
+        assertThat(file)
                 .as("stale: run the tests of crds with -Dtest.jvm.args=-Dquorate.rewrite=true")
                 .content()
                 .isEqualTo(page);
@@ -66,6 +70,20 @@ class ReferencePageTest {
                 .flatMap(schema -> Stream.ofNullable(schema.getXKubernetesValidations()))
                 .flatMap(List::stream)
                 .forEach(rule -> text.append("- ").append(rule.getMessage()).append('\n'));
+        return text.toString();
+    }
+
+    private static String backupPage() {
+        JSONSchemaProps root = DefinitionGenerator.generateBackup()
+                .getSpec()
+                .getVersions()
+                .getFirst()
+                .getSchema()
+                .getOpenAPIV3Schema();
+        var text = new StringBuilder("# EnsembleBackup, `" + Ensemble.GROUP + "/" + Ensemble.VERSION + "`\n\n"
+                + root.getDescription() + " This page is generated from the CRD.\n");
+        section("spec", root, text);
+        section("status", root, text);
         return text.toString();
     }
 

@@ -3,6 +3,7 @@ package dev.quorate.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.crds.EnsembleBackup;
 import com.marcnuri.helm.Helm;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.localcluster.Cluster;
@@ -77,6 +78,7 @@ final class KubernetesCluster implements Cluster {
         ownsCrd = definition.get() == null;
         if (!ownsCrd) {
             definition.forceConflicts().serverSideApply();
+            applyCrd(EnsembleBackup.definitionYaml());
         }
         install(RELEASE, 0, ownsCrd);
         definition.waitUntilCondition(

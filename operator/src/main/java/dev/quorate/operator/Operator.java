@@ -1,5 +1,10 @@
 package dev.quorate.operator;
 
+import dev.quorate.operator.reconcile.EnsembleJobsReconciler;
+import dev.quorate.operator.reconcile.BackupReconciler;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import java.util.List;
+import java.util.ArrayList;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.operator.client.ApiGuard;
 import dev.quorate.operator.reconcile.EnsembleReconciler;
@@ -65,8 +70,16 @@ public final class Operator implements AutoCloseable {
         var framework = new io.javaoperatorsdk.operator.Operator(
                 overrider -> configure(overrider, client, election, onRestartNeeded));
         var reconciler = new EnsembleReconciler(client, registry, settings.busyPoll(), settings.settledPoll(), settings.serverImage());
-        RegisteredController<Ensemble> controller =
-                framework.register(reconciler, overrider -> configure(overrider, readable));
+        var controllers = new ArrayList<RegisteredController<?>>();
+        controllers.add(framework.register(
+                reconciler, overrider -> configure(overrider, readable).withOnUpdateFilter(Operator::isRelevantUpdate)));
+        var jobs = new EnsembleJobsReconciler(client, settings.toolsImage(), registry);
+        if (BackupSupport.isAvailable(client, readable, settings.toolsImage())) {
+            controllers.add(framework.register(jobs, overrider -> configure(overrider, readable)));
+            controllers.add(framework.register(
+                    new BackupReconciler(client, settings.toolsImage(), reconciler),
+                    overrider -> configure(overrider, readable)));
+        }
         Optional<OperatorHttp> http = Optional.empty();
         try {
             http = settings.http().map(address -> serve(address, registry, framework));
@@ -78,7 +91,7 @@ public final class Operator implements AutoCloseable {
         } catch (RuntimeException e) {
             http.ifPresent(OperatorHttp::close);
             election.ifPresent(LeaderElection::beginShutdown);
-            cleanUpFailedStart(framework, controller);
+            cleanUpFailedStart(framework, controllers);
             reconciler.close();
             throw e;
         }
@@ -97,9 +110,11 @@ public final class Operator implements AutoCloseable {
      * Cleans up after a failed start. The framework does not stop the event sources that started before the failure.
      */
     private static void cleanUpFailedStart(
-            io.javaoperatorsdk.operator.Operator framework, RegisteredController<Ensemble> controller) {
-        if (controller instanceof Controller<Ensemble> started) {
-            started.getEventSourceManager().allEventSources().forEach(source -> source.stop());
+            io.javaoperatorsdk.operator.Operator framework, List<RegisteredController<?>> controllers) {
+        for (RegisteredController<?> controller : controllers) {
+            if (controller instanceof Controller<?> started) {
+                started.getEventSourceManager().allEventSources().forEach(source -> source.stop());
+            }
         }
         stop(framework);
     }
@@ -133,19 +148,19 @@ public final class Operator implements AutoCloseable {
         election.ifPresent(each -> overrider.withLeaderElectionConfiguration(each.configuration()));
     }
 
-    private static void configure(ControllerConfigurationOverrider<Ensemble> overrider, Set<String> namespaces) {
+    private static <T extends HasMetadata> ControllerConfigurationOverrider<T> configure(
+            ControllerConfigurationOverrider<T> overrider, Set<String> namespaces) {
         if (namespaces.isEmpty()) {
             overrider.watchingAllNamespaces();
         } else {
             overrider.settingNamespaces(namespaces);
         }
-        overrider
+        return overrider
                 .withRetry(new GenericRetry()
                         .withoutMaxAttempts()
                         .setInitialInterval(FIRST_RETRY_MS)
                         .setIntervalMultiplier(RETRY_FACTOR)
-                        .setMaxInterval(MAX_RETRY_MS))
-                .withOnUpdateFilter(Operator::isRelevantUpdate);
+                        .setMaxInterval(MAX_RETRY_MS));
     }
 
     /** Filters out updates of the status, which the operator itself writes. */

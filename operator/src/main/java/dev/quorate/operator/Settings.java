@@ -20,6 +20,7 @@ import java.util.stream.Stream;
  * @param busyPoll how often members are polled while an ensemble is changing
  * @param settledPoll how often members are polled while an ensemble is settled
  * @param serverImage the image of new ensembles whose spec names none, or empty if there is no default
+ * @param toolsImage the image of backup and restore Jobs, or empty to run none
  */
 public record Settings(
         Set<String> namespaces,
@@ -27,7 +28,8 @@ public record Settings(
         Optional<InetSocketAddress> http,
         Duration busyPoll,
         Duration settledPoll,
-        String serverImage) {
+        String serverImage,
+        String toolsImage) {
     private static final int HTTP_PORT = 8081;
 
     /**
@@ -48,7 +50,7 @@ public record Settings(
             Optional<InetSocketAddress> http,
             Duration busyPoll,
             Duration settledPoll) {
-        this(namespaces, lease, http, busyPoll, settledPoll, "");
+        this(namespaces, lease, http, busyPoll, settledPoll, "", "");
     }
 
     /** Returns the settings of a single operator for these namespaces, without an HTTP port. */
@@ -66,6 +68,7 @@ public record Settings(
      * :8081}
      * <li>{@code QUORATE_BUSY_POLL_MS}, {@code QUORATE_SETTLED_POLL_MS}: the polling periods; defaults: 200 and 5000
      * <li>{@code QUORATE_SERVER_IMAGE}: the image of new ensembles whose spec names none; default: none
+     * <li>{@code QUORATE_TOOLS_IMAGE}: the image of backup and restore Jobs; default: none
      * </ul>
      *
      * @param ownNamespace the namespace that the operator runs in
@@ -97,7 +100,8 @@ public record Settings(
                 Optional.of(address(environment.getOrDefault("QUORATE_HTTP", ":" + HTTP_PORT))),
                 millis(environment, "QUORATE_BUSY_POLL_MS", 200),
                 millis(environment, "QUORATE_SETTLED_POLL_MS", 5000),
-                environment.getOrDefault("QUORATE_SERVER_IMAGE", "").strip());
+                environment.getOrDefault("QUORATE_SERVER_IMAGE", "").strip(),
+                environment.getOrDefault("QUORATE_TOOLS_IMAGE", "").strip());
     }
 
     private static InetSocketAddress address(String text) {

@@ -1,5 +1,6 @@
 package dev.quorate.e2e.release;
 
+import dev.quorate.crds.EnsembleBackup;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -64,6 +65,11 @@ final class DeclaredSurface {
         spec.at("/names/shortNames").forEach(name -> add("crd-short-name", name.asText()));
         for (JsonNode version : spec.required("versions")) {
             addSchema("crd-field", version.required("name").asText(), version.at("/schema/openAPIV3Schema"));
+        }
+        JsonNode backup = YAML.readTree(EnsembleBackup.definitionYaml()).required("spec");
+        backup.at("/names/shortNames").forEach(name -> add("crd-short-name", name.asText()));
+        for (JsonNode version : backup.required("versions")) {
+            addSchema("backup-crd-field", version.required("name").asText(), version.at("/schema/openAPIV3Schema"));
         }
         for (Path source : files("crds/src/main/java/dev/quorate/crds")) {
             String name = source.getFileName().toString().replace(".java", "");

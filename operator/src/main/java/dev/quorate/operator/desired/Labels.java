@@ -81,6 +81,20 @@ public final class Labels {
     /** The prefix of a label on Pods. The rest of the key is the name of a Pod that this one replaces. */
     public static final String REPLACES = "quorate.dev/replaces-";
 
+    /** Label on backup and restore Jobs, their Pods, CronJobs and scheduled EnsembleBackups: the Ensemble's name. */
+    public static final String BACKUP_OF = "quorate.dev/backup-of";
+
+    /** Label on the Jobs and EnsembleBackups of a schedule, with the value {@code true}. */
+    public static final String SCHEDULED = "quorate.dev/scheduled";
+
+    /**
+     * Annotation on PVCs: a backup must be restored before the member starts. The value is {@link #RESTORE_PENDING}, or
+     * why the restore fails.
+     */
+    public static final String RESTORE = "quorate.dev/restore";
+
+    public static final String RESTORE_PENDING = "pending";
+
     /** Annotation on Pods: the hash of the spec fields that require a restart. */
     public static final String INPUT_HASH = "quorate.dev/input-hash";
 

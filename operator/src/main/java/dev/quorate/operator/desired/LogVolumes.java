@@ -36,7 +36,11 @@ final class LogVolumes {
 
     /** A retained PVC may hold the log of an earlier cluster's member with the same id, which must not be read. */
     static String configLine(ClusterIdentity identity) {
-        return "dataLogDir=" + DIRECTORY + "/" + identity.clusterId() + "\n";
+        return "dataLogDir=" + directory(identity) + "\n";
+    }
+
+    static String directory(ClusterIdentity identity) {
+        return DIRECTORY + "/" + identity.clusterId();
     }
 
     /** Returns the log PVC that belongs to a new data PVC. */

@@ -256,7 +256,7 @@ final class Pods {
                 .build();
     }
 
-    private static ResourceRequirements resources(@Nullable ResourceSpec spec) {
+    static ResourceRequirements resources(@Nullable ResourceSpec spec) {
         Map<String, Quantity> limits = quantities(spec == null ? null : spec.limits());
         Map<String, Quantity> requests = quantities(spec == null ? null : spec.requests());
         DEFAULT_REQUESTS.forEach((resource, quantity) -> {

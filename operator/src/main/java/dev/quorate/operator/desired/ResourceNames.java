@@ -52,6 +52,15 @@ public record ResourceNames(String namespace, String ensemble) {
         return ensemble + "-issued-cert";
     }
 
+    /** The CronJob of scheduled backups. */
+    public String backupSchedule() {
+        return ensemble + "-backup";
+    }
+
+    public String restoreJob() {
+        return ensemble + "-restore";
+    }
+
     public String networkPolicy() {
         return ensemble + "-members";
     }

@@ -35,7 +35,7 @@ final class BootstrapRules {
         }
         List<PersistentVolumeClaim> missing = desired.identity().initialMembers().stream()
                 .filter(id -> !observed.pvcs().containsKey(id))
-                .flatMap(id -> desired.withLogPvc(id, desired.pvc(id)))
+                .flatMap(id -> desired.withLogPvc(id, RestoreRules.initialPvc(desired, id)))
                 .toList();
         return missing.isEmpty() ? Optional.empty() : Optional.of(new Step.Bootstrap(desired.identity(), missing));
     }

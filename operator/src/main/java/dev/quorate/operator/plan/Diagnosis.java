@@ -41,6 +41,9 @@ public final class Diagnosis {
         var problems = new ArrayList<Problem>();
         Planner.blockingProblem(observed).ifPresent(problems::add);
         MetadataRules.problem(observed).ifPresent(problems::add);
+        if (RestoreRules.unfinished(observed).isPresent()) {
+            return problems; // no member is expected to run yet
+        }
         if (Hibernation.isRequested(observed)) {
             problems.add(Hibernation.problem(observed));
             return problems;

@@ -55,6 +55,7 @@ public final class Planner {
             new Blocker("claims-disagree", Blockers::pvcsDisagree),
             new Blocker("data-lost", Blockers::dataLost),
             new Blocker("foreign-object", Blockers::foreignObject),
+            new Blocker("restore", RestoreRules::unfinished),
             CREDENTIALS);
 
     /** The PVCs carry the ensemble's identity, and the mark must be set before a Pod could bootstrap a second time. */

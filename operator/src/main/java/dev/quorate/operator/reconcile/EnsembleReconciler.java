@@ -115,6 +115,10 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
         poller.stop();
     }
 
+    OperatorMetrics metrics() {
+        return metrics;
+    }
+
     private void forget(Ensemble ensemble) {
         ensembles.forget(names(ensemble));
         timers.forget(ResourceID.fromResource(ensemble));

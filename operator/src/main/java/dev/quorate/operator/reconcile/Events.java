@@ -80,6 +80,11 @@ final class Events {
                                 || !old.get().reason().equals(condition.reason()));
     }
 
+    /** Writes a Normal Event for a condition of any kind of resource. */
+    void inform(HasMetadata subject, Condition condition, Instant now) {
+        write(subject, condition, "Normal", now);
+    }
+
     /** Writes a Warning for a condition of any kind of resource. */
     void warn(HasMetadata subject, Condition condition, Instant now) {
         write(subject, condition, "Warning", now);

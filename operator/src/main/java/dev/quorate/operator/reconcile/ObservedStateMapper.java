@@ -83,7 +83,8 @@ final class ObservedStateMapper {
                         ? PodInputs.parse(annotation(pvc, Labels.INPUTS)).orElse(null)
                         : null,
                 PvcExpansion.stalled(pvc).orElse(null),
-                annotation(pvc, Labels.SEPARATE_LOG) != null);
+                annotation(pvc, Labels.SEPARATE_LOG) != null,
+                annotation(pvc, Labels.RESTORE));
     }
 
     private static @Nullable String className(PersistentVolumeClaim pvc) {
@@ -116,7 +117,8 @@ final class ObservedStateMapper {
                 pvc.className(),
                 pvc.inputs(),
                 pvc.stalledExpansion(),
-                pvc.separateLog());
+                pvc.separateLog(),
+                pvc.restore());
     }
 
     private static PvcOwner pvcOwner(PersistentVolumeClaim pvc, Owner owner) {

@@ -16,6 +16,14 @@ enum StatusReason {
     WaitsForHuman,
     Sound,
     ReconcileFailed,
+    BackupPending,
+    BackupRunning,
+    BackupCompleted,
+    BackupFailed,
+    BackupsPruned,
+    PruneFailed,
+    ScheduleRefused,
+    Restored,
     Founded,
     Founding
 }

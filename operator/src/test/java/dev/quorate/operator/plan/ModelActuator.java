@@ -341,6 +341,7 @@ final class ModelActuator {
                     wanted.getSpec().getResources().getRequests().get("storage"));
             pvc.className = wanted.getSpec().getStorageClassName();
             pvc.separateLog = wanted.getMetadata().getAnnotations().containsKey(Labels.SEPARATE_LOG);
+            pvc.restore = wanted.getMetadata().getAnnotations().get(Labels.RESTORE);
             pvc.bootstrapMark = wanted.getMetadata().getAnnotations().get(Labels.FOUNDED);
             return pvc;
         });

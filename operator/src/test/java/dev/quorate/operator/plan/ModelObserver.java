@@ -94,7 +94,8 @@ final class ModelObserver {
                 PodInputs.parse(cluster.inputs.get(cluster.owner.uid() + pvc.uid))
                         .orElse(null),
                 pvc.stalledExpansion,
-                pvc.separateLog);
+                pvc.separateLog,
+                pvc.restore);
     }
 
     private SortedMap<Integer, NodeTrouble> nodeTroubles() {

@@ -14,6 +14,10 @@ final class ModelPvc {
 
     boolean owned;
     boolean separateLog;
+
+    @Nullable
+    String restore;
+
     boolean removed;
     boolean toDelete;
     boolean terminating;

@@ -2,6 +2,7 @@ package dev.quorate.operator.reconcile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.InstantSource;
 import io.prometheus.client.CollectorRegistry;
 import io.prometheus.client.exporter.common.TextFormat;
 import java.io.IOException;
@@ -25,6 +26,7 @@ class MetricsPageTest {
         var registry = new CollectorRegistry();
         var unused = new OperatorMetrics(registry);
         new EnsembleMetrics(() -> 0).register(registry);
+        new BackupMetrics(InstantSource.system(), names -> true).register(registry);
         var text = new StringWriter();
         TextFormat.write004(text, registry.metricFamilySamples());
         String table = table(text.toString());

@@ -30,7 +30,7 @@ public final class IdentityResolver {
             // Skip ids left in lostMembers, so that an old authorization cannot apply to new members.
             return Optional.of(ClusterIdentity.ofNew(
                     ownClusterId(owner, rebootstrapToken),
-                    spec.voters(),
+                    spec.backupToRestore().isPresent() ? 1 : spec.voters(),
                     Stream.concat(pvcs.stream().map(ObservedPvc::id), spec.lostMembers().stream())
                             .collect(Collectors.toSet())));
         }

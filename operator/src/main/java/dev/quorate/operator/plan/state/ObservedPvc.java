@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  *     them
  * @param stalledExpansion why the volume has not reached the requested size, or null if Kubernetes reports no cause
  * @param separateLog whether its member keeps the transaction log on a second PVC
+ * @param restore the value of {@code quorate.dev/restore}, or null if the PVC does not wait for a restore
  */
 public record ObservedPvc(
         int id,
@@ -41,7 +42,8 @@ public record ObservedPvc(
         @Nullable String className,
         @Nullable PodInputs inputs,
         @Nullable StalledExpansion stalledExpansion,
-        boolean separateLog) {
+        boolean separateLog,
+        @Nullable String restore) {
     /** Creates a PVC whose member has never been Ready. */
     public ObservedPvc(
             int id,
@@ -77,7 +79,8 @@ public record ObservedPvc(
                 className,
                 null,
                 null,
-                false);
+                false,
+                null);
     }
 
     /**

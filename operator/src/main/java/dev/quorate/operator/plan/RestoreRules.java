@@ -1,0 +1,58 @@
+package dev.quorate.operator.plan;
+
+import dev.quorate.operator.desired.DesiredState;
+import dev.quorate.operator.desired.Labels;
+import dev.quorate.operator.plan.state.ObservedPvc;
+import dev.quorate.operator.plan.state.ObservedState;
+import dev.quorate.operator.plan.state.Problem;
+import dev.quorate.operator.plan.state.Problem.Reason;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
+import java.util.Optional;
+
+/**
+ * The planner's part of a bootstrap from a backup. The only initial member's PVC is created with a mark, and no Pod
+ * starts until the restore Job has succeeded and the mark is gone. The other members then join as in any scale-up.
+ */
+final class RestoreRules {
+    private RestoreRules() {}
+
+    /** Returns the PVC of an initial member, with the mark if the spec asks for a restore. */
+    static PersistentVolumeClaim initialPvc(DesiredState desired, int id) {
+        if (desired.spec().backupToRestore().isEmpty()
+                || desired.identity().initialMembers().size() > 1) {
+            return desired.pvc(id);
+        }
+        return new PersistentVolumeClaimBuilder(desired.pvc(id))
+                .editMetadata()
+                .addToAnnotations(Labels.RESTORE, Labels.RESTORE_PENDING)
+                .endMetadata()
+                .build();
+    }
+
+    /** Without this blocker the member would bootstrap an empty ensemble. */
+    static Optional<Problem> unfinished(ObservedState observed) {
+        return observed.memberPvcs().stream()
+                .filter(pvc -> pvc.restore() != null)
+                .findFirst()
+                .map(pvc -> problem(observed, pvc));
+    }
+
+    private static Problem problem(ObservedState observed, ObservedPvc pvc) {
+        String job = "job/" + observed.names().restoreJob();
+        String kubectl = observed.names().kubectl();
+        if (observed.spec().backupToRestore().isEmpty()) {
+            return new Problem(
+                    Reason.RestoreFailed,
+                    "PVC " + pvc.name() + " waits for a restore, but spec.bootstrap.fromBackup is not set. Set it, or"
+                            + " start with an empty ensemble: " + kubectl + "delete --ignore-not-found " + job + " pvc/"
+                            + pvc.name());
+        }
+        return Labels.RESTORE_PENDING.equals(pvc.restore())
+                ? new Problem(
+                        Reason.Restoring,
+                        "Restoring the backup into PVC " + pvc.name() + ". To follow it: " + kubectl + "logs -f " + job
+                                + ". If no such Job appears, see the operator's log")
+                : new Problem(Reason.RestoreFailed, "No member starts until the backup is restored. " + pvc.restore());
+    }
+}

@@ -1,0 +1,86 @@
+package dev.quorate.operator.reconcile;
+
+import dev.quorate.crds.EnsembleBackup;
+import dev.quorate.crds.EnsembleBackupStatus.Phase;
+import dev.quorate.operator.desired.ResourceNames;
+import io.prometheus.client.Collector;
+import io.prometheus.client.GaugeMetricFamily;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.format.DateTimeParseException;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Exports how old each ensemble's last good backup is, and how old it may be. */
+final class BackupMetrics extends Collector {
+    private static final List<String> LABELS = List.of("namespace", "ensemble");
+
+    private record Freshness(Instant since, @Nullable Duration maxAge) {}
+
+    private final Map<ResourceNames, Freshness> ensembles = new ConcurrentHashMap<>();
+    private final InstantSource clock;
+    private final Predicate<ResourceNames> exists;
+
+    /** @param exists whether the Ensemble of these names still exists */
+    BackupMetrics(InstantSource clock, Predicate<ResourceNames> exists) {
+        this.clock = clock;
+        this.exists = exists;
+    }
+
+    /**
+     * @param scheduledSince when the schedule began, which counts until there is a backup; null without a schedule
+     * @param maxAge null if no backup is due
+     */
+    void report(
+            ResourceNames names,
+            Collection<EnsembleBackup> backups,
+            @Nullable Instant scheduledSince,
+            @Nullable Duration maxAge) {
+        Optional<Instant> since = backups.stream()
+                // A backup of an earlier point in time does not protect the current data.
+                .filter(backup -> BackupStatuses.phase(backup) == Phase.Completed
+                        && backup.getSpec().at() == null)
+                .flatMap(backup -> parse(backup.getStatus().takenAt()))
+                .max(Comparator.naturalOrder())
+                .or(() -> Optional.ofNullable(scheduledSince));
+        since.ifPresentOrElse(time -> ensembles.put(names, new Freshness(time, maxAge)), () -> ensembles.remove(names));
+    }
+
+    private static Stream<Instant> parse(@Nullable String time) {
+        try {
+            return time == null ? Stream.empty() : Stream.of(Instant.parse(time));
+        } catch (DateTimeParseException edited) {
+            return Stream.empty();
+        }
+    }
+
+    @Override
+    public List<MetricFamilySamples> collect() {
+        var age = new GaugeMetricFamily(
+                "quorate_ensemble_backup_age_seconds",
+                "Seconds since the last good backup was taken. Without one, since the schedule began.",
+                LABELS);
+        var maxAge = new GaugeMetricFamily(
+                "quorate_ensemble_backup_max_age_seconds",
+                "The value of spec.backup.maxAgeHours in seconds. Absent without a schedule, and in hibernation.",
+                LABELS);
+        ensembles.keySet().removeIf(exists.negate());
+        ensembles.forEach((names, freshness) -> {
+            List<String> labels = List.of(names.namespace(), names.ensemble());
+            age.addMetric(
+                    labels, (double) Duration.between(freshness.since(), clock.instant()).toSeconds());
+            if (freshness.maxAge() != null) {
+                maxAge.addMetric(labels, (double) freshness.maxAge().toSeconds());
+            }
+        });
+        return List.of(age, maxAge);
+    }
+}

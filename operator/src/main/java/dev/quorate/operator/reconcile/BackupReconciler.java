@@ -1,0 +1,148 @@
+package dev.quorate.operator.reconcile;
+
+import dev.quorate.crds.BackupSpec;
+import dev.quorate.crds.BackupStorage;
+import dev.quorate.crds.Condition;
+import dev.quorate.crds.Ensemble;
+import dev.quorate.crds.EnsembleBackup;
+import dev.quorate.crds.EnsembleBackupStatus;
+import dev.quorate.crds.EnsembleBackupStatus.Phase;
+import dev.quorate.operator.act.Actuator;
+import dev.quorate.operator.desired.BackupJobs;
+import dev.quorate.operator.desired.Labels;
+import dev.quorate.operator.desired.ResourceNames;
+import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
+import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.javaoperatorsdk.operator.api.reconciler.Context;
+import io.javaoperatorsdk.operator.api.reconciler.ControllerConfiguration;
+import io.javaoperatorsdk.operator.api.reconciler.Reconciler;
+import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reconciles an EnsembleBackup: starts the Job of the same name, and reports its result. It only follows the Job of a
+ * scheduled backup, which the CronJob starts. A finished backup is never touched again.
+ */
+@ControllerConfiguration(name = "backup", fieldManager = Actuator.FIELD_MANAGER)
+public final class BackupReconciler implements Reconciler<EnsembleBackup> {
+    private static final Duration RUNNING_POLL = Duration.ofSeconds(2);
+    private static final Duration PENDING_POLL = Duration.ofSeconds(10);
+
+    private final KubernetesClient client;
+    private final String toolsImage;
+    private final Events events;
+    private final FaultIsolation<EnsembleBackup> faults;
+
+    /** @param ensembles the reconciler whose error metric this one shares */
+    public BackupReconciler(KubernetesClient client, String toolsImage, EnsembleReconciler ensembles) {
+        this.client = client;
+        this.toolsImage = toolsImage;
+        this.events = new Events(client);
+        this.faults =
+                new FaultIsolation<>(client, ensembles.metrics(), Map.of("Ready", Condition.Status.False), each -> {});
+    }
+
+    @Override
+    public UpdateControl<EnsembleBackup> reconcile(EnsembleBackup backup, Context<EnsembleBackup> context) {
+        return faults.run(backup, context, () -> reconcileDecoded(backup, context));
+    }
+
+    private UpdateControl<EnsembleBackup> reconcileDecoded(EnsembleBackup backup, Context<EnsembleBackup> context) {
+        if (isFinal(backup.getStatus())) {
+            return UpdateControl.noUpdate();
+        }
+        Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+        EnsembleBackupStatus status = advance(backup, new BackupStatuses(backup, now));
+        if (!status.equals(backup.getStatus())) {
+            var update = new EnsembleBackup();
+            update.setMetadata(new ObjectMetaBuilder()
+                    .withName(backup.getMetadata().getName())
+                    .withNamespace(backup.getMetadata().getNamespace())
+                    .withUid(backup.getMetadata().getUid())
+                    .build());
+            update.setStatus(status);
+            context.resourceOperations().serverSideApplyPrimaryStatus(update);
+        }
+        if (isFinal(status)) {
+            for (Condition condition : status.conditions()) {
+                if (condition.status() == Condition.Status.True) {
+                    events.inform(backup, condition, now);
+                } else {
+                    events.warn(backup, condition, now);
+                }
+            }
+            return UpdateControl.noUpdate();
+        }
+        return UpdateControl.<EnsembleBackup>noUpdate()
+                .rescheduleAfter(status.phase() == Phase.Running ? RUNNING_POLL : PENDING_POLL);
+    }
+
+    private static boolean isFinal(@Nullable EnsembleBackupStatus status) {
+        return status != null && (status.phase() == Phase.Completed || status.phase() == Phase.Failed);
+    }
+
+    private EnsembleBackupStatus advance(EnsembleBackup backup, BackupStatuses statuses) {
+        String name = backup.getMetadata().getName();
+        Job job = client.batch()
+                .v1()
+                .jobs()
+                .inNamespace(backup.getMetadata().getNamespace())
+                .withName(name)
+                .get();
+        boolean scheduled = BackupStatuses.isScheduled(backup);
+        if (job == null) {
+            return scheduled || BackupStatuses.phase(backup) == Phase.Running
+                    ? statuses.failed("Job " + name + " was deleted before its result was recorded")
+                    : start(backup, statuses);
+        }
+        boolean isOwn = scheduled
+                ? job.getMetadata().getLabels().containsKey(Labels.SCHEDULED)
+                : job.hasOwnerReferenceFor(backup);
+        return isOwn
+                ? statuses.of(JobProgress.read(client, job))
+                : statuses.pending("Another Job is named " + name + ". Delete it, or give the backup another name");
+    }
+
+    private EnsembleBackupStatus start(EnsembleBackup backup, BackupStatuses statuses) {
+        var names = new ResourceNames(
+                backup.getMetadata().getNamespace(), backup.getSpec().ensemble());
+        Ensemble ensemble = client.resources(Ensemble.class)
+                .inNamespace(names.namespace())
+                .withName(names.ensemble())
+                .get();
+        if (ensemble == null || ensemble.getSpec() == null) {
+            return statuses.pending("This namespace has no readable Ensemble " + names.ensemble());
+        }
+        Optional<BackupStorage> destination = Optional.ofNullable(
+                        backup.getSpec().destination())
+                .or(() -> Optional.ofNullable(ensemble.getSpec().backup()).map(BackupSpec::destination));
+        if (destination.isEmpty()) {
+            return statuses.pending("Set spec.destination, or spec.backup.destination of the Ensemble");
+        }
+        Optional<BackupJobs.Members> members = BackupSchedule.members(ensemble);
+        if (members.isEmpty() || ensemble.getStatus().readyMembers() == 0) {
+            return statuses.pending("Waiting for a member of Ensemble " + names.ensemble() + " to be ready");
+        }
+        Job job = new BackupJobs(names, ensemble.getSpec(), toolsImage)
+                .backup(
+                        backup.getMetadata().getName(),
+                        new OwnerReferenceBuilder()
+                                .withApiVersion(backup.getApiVersion())
+                                .withKind(backup.getKind())
+                                .withName(backup.getMetadata().getName())
+                                .withUid(backup.getMetadata().getUid())
+                                .withController(true)
+                                .build(),
+                        members.get(),
+                        destination.get(),
+                        backup.getSpec().at());
+        return statuses.of(JobProgress.read(client, client.resource(job).create()));
+    }
+}

@@ -1,0 +1,130 @@
+package dev.quorate.operator.reconcile;
+
+import dev.quorate.crds.BackupSpec;
+import dev.quorate.crds.Ensemble;
+import dev.quorate.crds.EnsembleBackup;
+import dev.quorate.crds.EnsembleBackupSpec;
+import dev.quorate.crds.EnsembleBackupStatus.Phase;
+import dev.quorate.crds.EnsembleStatus;
+import dev.quorate.crds.MemberStatus;
+import dev.quorate.crds.TlsSpec;
+import dev.quorate.crds.TlsStatus;
+import dev.quorate.operator.act.Actuator;
+import dev.quorate.operator.desired.BackupJobs;
+import dev.quorate.operator.desired.Labels;
+import dev.quorate.operator.desired.Owner;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.net.HttpURLConnection;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Keeps the CronJob of {@code spec.backup.schedule}, and one EnsembleBackup for each of its recent runs. */
+record BackupSchedule(KubernetesClient client, Ensemble ensemble, Owner owner, BackupJobs jobs) {
+    private static final int FAILURES_KEPT = 3;
+
+    /** Returns the members as the status shows them, or empty before the bootstrap. */
+    static Optional<BackupJobs.Members> members(Ensemble ensemble) {
+        EnsembleStatus status = ensemble.getStatus();
+        String clusterId = ensemble.getMetadata().getAnnotations().get(Labels.FOUNDED);
+        if (status == null || clusterId == null || status.members().isEmpty()) {
+            return Optional.empty();
+        }
+        TlsStatus tls = status.tls();
+        return Optional.of(new BackupJobs.Members(
+                clusterId,
+                status.members().stream().map(MemberStatus::id).toList(),
+                tls != null && tls.admin().equals(TlsSpec.AdminMode.Required.name())));
+    }
+
+    /** Returns {@code spec.backup} if it has a schedule. */
+    static Optional<BackupSpec> of(Ensemble ensemble) {
+        return Optional.ofNullable(ensemble.getSpec().backup()).filter(backup -> backup.schedule() != null);
+    }
+
+    /**
+     * @param cached the ensemble's CronJobs in the cache
+     * @return false if another owner's CronJob has the name
+     */
+    boolean applyCronJob(Collection<CronJob> cached) {
+        Optional<BackupSpec> backup = of(ensemble);
+        if (backup.isEmpty()) {
+            cached.stream()
+                    .filter(cronJob -> owner.controls(cronJob.getMetadata()))
+                    .forEach(cronJob -> client.resource(cronJob).delete());
+            return true;
+        }
+        Optional<BackupJobs.Members> members = members(ensemble);
+        if (members.isEmpty()) {
+            return true;
+        }
+        var wanted = client.resource(jobs.schedule(owner.reference(), members.get(), backup.get()));
+        CronJob live = wanted.get();
+        if (live != null && !owner.controls(live.getMetadata())) {
+            return false;
+        }
+        wanted.fieldManager(Actuator.FIELD_MANAGER).forceConflicts().serverSideApply();
+        return true;
+    }
+
+    /** Creates the record of each new Job, and deletes the records of backups that retention has deleted. */
+    void recordRuns(Collection<Job> cachedJobs, Collection<EnsembleBackup> backups) {
+        Set<String> runs = names(cachedJobs.stream()
+                .filter(job -> job.getMetadata().getLabels().containsKey(Labels.SCHEDULED)
+                        && !job.isMarkedForDeletion()));
+        Set<String> recorded = names(backups.stream());
+        runs.stream().filter(name -> !recorded.contains(name)).forEach(this::createRecord);
+        of(ensemble).ifPresent(backup -> expired(backups, backup.keep()).stream()
+                .filter(old -> !runs.contains(old.getMetadata().getName()))
+                .forEach(old -> client.resource(old).delete()));
+    }
+
+    /** Returns the finished scheduled backups beyond the newest {@code keep} and the newest few failures. */
+    static List<EnsembleBackup> expired(Collection<EnsembleBackup> backups, int keep) {
+        return Stream.concat(beyond(backups, Phase.Completed, keep), beyond(backups, Phase.Failed, FAILURES_KEPT))
+                .toList();
+    }
+
+    private static Stream<EnsembleBackup> beyond(Collection<EnsembleBackup> backups, Phase phase, int count) {
+        return backups.stream()
+                .filter(backup -> BackupStatuses.isScheduled(backup) && BackupStatuses.phase(backup) == phase)
+                .sorted(Comparator.comparing(
+                                (EnsembleBackup backup) -> backup.getMetadata().getCreationTimestamp())
+                        .reversed())
+                .skip(count);
+    }
+
+    private void createRecord(String name) {
+        var backup = new EnsembleBackup();
+        backup.setMetadata(owner.common()
+                .addTo(new ObjectMetaBuilder()
+                        .withName(name)
+                        .withNamespace(jobs.names().namespace())
+                        .withLabels(Map.of(Labels.BACKUP_OF, owner.name(), Labels.SCHEDULED, "true"))
+                        .withOwnerReferences(owner.reference())
+                        .build()));
+        backup.setSpec(new EnsembleBackupSpec(
+                owner.name(), of(ensemble).map(BackupSpec::destination).orElse(null), null));
+        try {
+            client.resource(backup).create();
+        } catch (KubernetesClientException e) {
+            if (e.getCode() != HttpURLConnection.HTTP_CONFLICT) {
+                throw e;
+            }
+        }
+    }
+
+    private static Set<String> names(Stream<? extends HasMetadata> objects) {
+        return objects.map(object -> object.getMetadata().getName()).collect(Collectors.toSet());
+    }
+}

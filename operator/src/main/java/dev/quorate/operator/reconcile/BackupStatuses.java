@@ -1,0 +1,94 @@
+package dev.quorate.operator.reconcile;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.quorate.crds.Condition;
+import dev.quorate.crds.Condition.Status;
+import dev.quorate.crds.EnsembleBackup;
+import dev.quorate.crds.EnsembleBackupStatus;
+import dev.quorate.crds.EnsembleBackupStatus.Phase;
+import dev.quorate.operator.desired.BackupJobs;
+import dev.quorate.operator.desired.Labels;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Builds the status of an EnsembleBackup. */
+record BackupStatuses(EnsembleBackup backup, Instant now) {
+    static @Nullable Phase phase(EnsembleBackup backup) {
+        return backup.getStatus() == null ? null : backup.getStatus().phase();
+    }
+
+    static boolean isScheduled(EnsembleBackup backup) {
+        return backup.getMetadata().getLabels().containsKey(Labels.SCHEDULED);
+    }
+
+    EnsembleBackupStatus pending(String message) {
+        return withoutResult(Phase.Pending, StatusReason.BackupPending, message);
+    }
+
+    EnsembleBackupStatus failed(String message) {
+        return withoutResult(Phase.Failed, StatusReason.BackupFailed, message);
+    }
+
+    EnsembleBackupStatus of(JobProgress progress) {
+        if (!progress.isFinished()) {
+            String name = progress.job().getMetadata().getName();
+            return withoutResult(
+                    Phase.Running,
+                    StatusReason.BackupRunning,
+                    progress.obstacle()
+                            .map(obstacle -> "The Pod of Job " + name + " cannot start: " + obstacle)
+                            .orElse("Job " + name + " is taking the backup. If this lasts, see: kubectl -n "
+                                    + backup.getMetadata().getNamespace() + " describe pods -l job-name=" + name));
+        }
+        Optional<JsonNode> result = progress.result(BackupJobs.BACKUP);
+        return result.isPresent() ? completed(result.get(), progress) : failed(progress.failure());
+    }
+
+    private EnsembleBackupStatus completed(JsonNode result, JobProgress progress) {
+        String location = result.path("location").asText();
+        var conditions = new ArrayList<>(List.of(
+                condition("Ready", Status.True, StatusReason.BackupCompleted, "Wrote and verified " + location)));
+        if (isScheduled(backup)) {
+            conditions.add(progress.result(BackupJobs.PRUNE)
+                    .map(pruned -> condition(
+                            "Pruned",
+                            Status.True,
+                            StatusReason.BackupsPruned,
+                            "Older backups deleted: " + pruned.path("deleted").asInt()))
+                    .orElseGet(() -> condition("Pruned", Status.False, StatusReason.PruneFailed, progress.failure())));
+        }
+        return new EnsembleBackupStatus(
+                backup.getMetadata().getGeneration(),
+                Phase.Completed,
+                conditions,
+                (isScheduled(backup) ? BackupJobs.SCHEDULED_FOLDER : "")
+                        + location.substring(location.lastIndexOf('/') + 1),
+                result.path("zxid").asText(),
+                result.path("time").asText(),
+                result.path("created").asText(),
+                result.path("clusterId").asText(),
+                result.path("znodes").asLong(),
+                result.path("bytes").asLong());
+    }
+
+    private EnsembleBackupStatus withoutResult(Phase phase, StatusReason reason, String message) {
+        List<Condition> conditions = List.of(condition("Ready", Status.False, reason, message));
+        return new EnsembleBackupStatus(
+                backup.getMetadata().getGeneration(), phase, conditions, null, null, null, null, null, null, null);
+    }
+
+    private Condition condition(String type, Status status, StatusReason reason, String message) {
+        String since = Stream.ofNullable(backup.getStatus())
+                .flatMap(before -> before.conditions().stream())
+                .filter(old -> old.type().equals(type) && old.status() == status)
+                .map(Condition::lastTransitionTime)
+                .findFirst()
+                .orElse(now.toString());
+        return new Condition(
+                type, status, reason.name(), message, since, backup.getMetadata().getGeneration());
+    }
+}

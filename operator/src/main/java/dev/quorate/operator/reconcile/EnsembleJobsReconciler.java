@@ -1,0 +1,166 @@
+package dev.quorate.operator.reconcile;
+
+import dev.quorate.crds.BackupSpec;
+import dev.quorate.crds.Condition;
+import dev.quorate.crds.Ensemble;
+import dev.quorate.crds.EnsembleBackup;
+import dev.quorate.operator.act.Actuator;
+import dev.quorate.operator.desired.BackupJobs;
+import dev.quorate.operator.desired.CommonMetadata;
+import dev.quorate.operator.desired.Labels;
+import dev.quorate.operator.desired.Owner;
+import dev.quorate.operator.desired.ResourceNames;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.javaoperatorsdk.operator.api.config.informer.InformerEventSourceConfiguration;
+import io.javaoperatorsdk.operator.api.reconciler.Context;
+import io.javaoperatorsdk.operator.api.reconciler.ControllerConfiguration;
+import io.javaoperatorsdk.operator.api.reconciler.EventSourceContext;
+import io.javaoperatorsdk.operator.api.reconciler.Reconciler;
+import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
+import io.javaoperatorsdk.operator.processing.event.ResourceID;
+import io.javaoperatorsdk.operator.processing.event.source.EventSource;
+import io.javaoperatorsdk.operator.api.reconciler.ResourceCache;
+import io.javaoperatorsdk.operator.processing.event.source.informer.InformerEventSource;
+import io.prometheus.client.CollectorRegistry;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reconciles the Jobs of an Ensemble: its backup schedule and its restore. It runs beside {@link EnsembleReconciler},
+ * so that a failing backup never holds up the members. It does not write the Ensemble's status.
+ */
+@ControllerConfiguration(
+        name = "ensemble-jobs",
+        generationAwareEventProcessing = false,
+        fieldManager = Actuator.FIELD_MANAGER)
+public final class EnsembleJobsReconciler implements Reconciler<Ensemble> {
+    private static final Duration RESTORE_POLL = Duration.ofSeconds(2);
+    private static final Duration REFUSAL_RETRY = Duration.ofMinutes(1);
+
+    private final KubernetesClient client;
+    private final String toolsImage;
+    private final Events events;
+    private final BackupMetrics metrics;
+    private volatile @Nullable ResourceCache<Ensemble> ensembles;
+
+    public EnsembleJobsReconciler(KubernetesClient client, String toolsImage, CollectorRegistry registry) {
+        this.client = client;
+        this.toolsImage = toolsImage;
+        this.events = new Events(client);
+        this.metrics = new BackupMetrics(InstantSource.system(), this::exists).register(registry);
+    }
+
+    private boolean exists(ResourceNames names) {
+        ResourceCache<Ensemble> cache = ensembles;
+        return cache != null
+                && cache.get(new ResourceID(names.ensemble(), names.namespace()))
+                        .isPresent();
+    }
+
+    @Override
+    public List<EventSource<?, Ensemble>> prepareEventSources(EventSourceContext<Ensemble> context) {
+        ensembles = context.getPrimaryCache();
+        var backups = InformerEventSourceConfiguration.from(EnsembleBackup.class, Ensemble.class)
+                .withSecondaryToPrimaryMapper(backup -> backup.getSpec() == null
+                        ? Set.of()
+                        : Set.of(new ResourceID(
+                                backup.getSpec().ensemble(),
+                                backup.getMetadata().getNamespace())))
+                .build();
+        return List.of(
+                labeled(CronJob.class, context),
+                labeled(Job.class, context),
+                new InformerEventSource<>(backups, context));
+    }
+
+    private static <T extends HasMetadata> InformerEventSource<T, Ensemble> labeled(
+            Class<T> kind, EventSourceContext<Ensemble> context) {
+        return new InformerEventSource<>(
+                InformerEventSourceConfiguration.from(kind, Ensemble.class)
+                        .withLabelSelector(Labels.BACKUP_OF)
+                        .withSecondaryToPrimaryMapper(object -> Set.of(new ResourceID(
+                                object.getMetadata().getLabels().get(Labels.BACKUP_OF),
+                                object.getMetadata().getNamespace())))
+                        .build(),
+                context);
+    }
+
+    @Override
+    public UpdateControl<Ensemble> reconcile(Ensemble ensemble, Context<Ensemble> context) {
+        if (ensemble.getSpec() == null || ensemble.isMarkedForDeletion()) {
+            return UpdateControl.noUpdate();
+        }
+        var names = new ResourceNames(
+                ensemble.getMetadata().getNamespace(), ensemble.getMetadata().getName());
+        var owner = new Owner(names.ensemble(), ensemble.getMetadata().getUid(), CommonMetadata.of(ensemble.getSpec()));
+        var jobs = new BackupJobs(names, ensemble.getSpec(), toolsImage);
+        reportAge(ensemble, names, context);
+        var restore = new RestoreJob(
+                client,
+                owner,
+                jobs,
+                message -> events.inform(
+                        ensemble, condition("Restored", Condition.Status.True, StatusReason.Restored, message), now()));
+        if (ensemble.getSpec().backupToRestore().map(restore::advance).orElse(false)) {
+            return UpdateControl.<Ensemble>noUpdate().rescheduleAfter(RESTORE_POLL);
+        }
+        return keepSchedule(new BackupSchedule(client, ensemble, owner, jobs), context);
+    }
+
+    private UpdateControl<Ensemble> keepSchedule(BackupSchedule schedule, Context<Ensemble> context) {
+        String cause;
+        try {
+            schedule.recordRuns(
+                    context.getSecondaryResources(Job.class), context.getSecondaryResources(EnsembleBackup.class));
+            if (schedule.applyCronJob(context.getSecondaryResources(CronJob.class))) {
+                return UpdateControl.noUpdate();
+            }
+            cause = "CronJob " + schedule.jobs().names().backupSchedule() + " has another owner: delete or rename it";
+        } catch (KubernetesClientException e) {
+            if (!Actuator.isRefusal(e) || e.getStatus() == null) {
+                throw e;
+            }
+            cause = "The API server refused spec.backup: " + e.getStatus().getMessage();
+        }
+        events.warn(
+                schedule.ensemble(),
+                condition("BackupScheduled", Condition.Status.False, StatusReason.ScheduleRefused, cause),
+                now());
+        return UpdateControl.<Ensemble>noUpdate().rescheduleAfter(REFUSAL_RETRY);
+    }
+
+    /** A schedule that has no CronJob counts from the Ensemble's creation, so that its failure raises the alert. */
+    private void reportAge(Ensemble ensemble, ResourceNames names, Context<Ensemble> context) {
+        Optional<BackupSpec> scheduled = BackupSchedule.of(ensemble);
+        HasMetadata began = context.getSecondaryResources(CronJob.class).stream()
+                .<HasMetadata>map(cronJob -> cronJob)
+                .findFirst()
+                .orElse(ensemble);
+        metrics.report(
+                names,
+                context.getSecondaryResources(EnsembleBackup.class),
+                scheduled.isPresent() ? Instant.parse(began.getMetadata().getCreationTimestamp()) : null,
+                scheduled
+                        .filter(backup -> !Boolean.TRUE.equals(ensemble.getSpec().hibernated()))
+                        .map(backup -> Duration.ofHours(backup.maxAgeHours()))
+                        .orElse(null));
+    }
+
+    private static Condition condition(String type, Condition.Status status, StatusReason reason, String message) {
+        return new Condition(type, status, reason.name(), message, now().toString(), 0);
+    }
+
+    private static Instant now() {
+        return Instant.now().truncatedTo(ChronoUnit.SECONDS);
+    }
+}

@@ -1,0 +1,142 @@
+package dev.quorate.operator.reconcile;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.quorate.crds.BackupSource;
+import dev.quorate.operator.act.Actuator;
+import dev.quorate.operator.desired.BackupJobs;
+import dev.quorate.operator.desired.ClusterIdentity;
+import dev.quorate.operator.desired.InputHash;
+import dev.quorate.operator.desired.Labels;
+import dev.quorate.operator.desired.Owner;
+import io.fabric8.kubernetes.api.model.DeletionPropagation;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the Job that restores a backup into the PVC that the planner has marked for it. Only the success of a Job that
+ * was created for this very PVC removes the mark.
+ *
+ * @param onRestored gets a description of the restored backup
+ */
+record RestoreJob(KubernetesClient client, Owner owner, BackupJobs jobs, Consumer<String> onRestored) {
+    /** Takes the next step. Returns false if no PVC waits for a restore. */
+    boolean advance(BackupSource backup) {
+        Optional<PersistentVolumeClaim> marked = client
+                .persistentVolumeClaims()
+                .inNamespace(jobs.names().namespace())
+                .withLabel(Labels.ENSEMBLE, owner.name())
+                .list()
+                .getItems()
+                .stream()
+                .filter(pvc -> pvc.getMetadata().getAnnotations().containsKey(Labels.RESTORE))
+                .findFirst();
+        Job live = client.batch()
+                .v1()
+                .jobs()
+                .inNamespace(jobs.names().namespace())
+                .withName(jobs.names().restoreJob())
+                .get();
+        if (marked.isPresent() && !marked.get().isMarkedForDeletion()) {
+            advance(backup, marked.get(), live);
+        } else if (live != null && owner.controls(live.getMetadata())) {
+            delete(live); // its Pod would keep the PVC from ever being deleted
+        }
+        return marked.isPresent();
+    }
+
+    private void advance(BackupSource backup, PersistentVolumeClaim pvc, @Nullable Job live) {
+        ClusterIdentity identity = ClusterIdentity.of(pvc);
+        if (identity == null) {
+            return; // the planner reports it
+        }
+        boolean separateLog = pvc.getMetadata().getAnnotations().containsKey(Labels.SEPARATE_LOG);
+        Job wanted = jobs.restore(owner.reference(), identity, separateLog, backup);
+        String hash = InputHash.ofText(
+                pvc.getMetadata().getUid() + client.getKubernetesSerialization().asJson(wanted.getSpec()));
+        String name = jobs.names().restoreJob();
+        if (live == null) {
+            create(pvc, wanted, hash);
+        } else if (!owner.controls(live.getMetadata())) {
+            mark(pvc, "Job " + name + " has another owner. Wait until it is gone, or delete it");
+        } else if (!hash.equals(live.getMetadata().getAnnotations().get(Labels.INPUT_HASH))) {
+            delete(live);
+        } else {
+            follow(pvc, JobProgress.read(client, live));
+        }
+    }
+
+    private void create(PersistentVolumeClaim pvc, Job wanted, String hash) {
+        try {
+            client.resource(new JobBuilder(wanted)
+                            .editMetadata()
+                            .addToAnnotations(Labels.INPUT_HASH, hash)
+                            .endMetadata()
+                            .build())
+                    .create();
+        } catch (KubernetesClientException e) {
+            if (!Actuator.isRefusal(e) || e.getStatus() == null) {
+                throw e;
+            }
+            mark(pvc, "The API server refused the Job: " + e.getStatus().getMessage());
+            return;
+        }
+        mark(pvc, Labels.RESTORE_PENDING);
+    }
+
+    private void follow(PersistentVolumeClaim pvc, JobProgress progress) {
+        String name = jobs.names().restoreJob();
+        if (progress.hasSucceeded()) {
+            mark(pvc, null);
+            onRestored.accept(progress.result(BackupJobs.RESTORE)
+                    .map(result -> result.path("backup"))
+                    .filter(backup -> backup.isObject())
+                    .map(backup -> "Restored " + backup.path("znodes").asLong() + " znodes from "
+                            + backup.path("location").asText())
+                    .orElse("Restored the backup"));
+        } else if (progress.isFinished()) {
+            mark(
+                    pvc,
+                    progress.failure() + ". Correct spec.bootstrap, or remove the cause and try again: "
+                            + jobs.names().kubectl() + "delete job " + name);
+        } else {
+            // The scheduler reports a PVC that is still being provisioned as an obstacle too.
+            mark(
+                    pvc,
+                    progress.obstacle()
+                            .filter(obstacle -> !obstacle.contains("unbound immediate PersistentVolumeClaims"))
+                            .map(obstacle -> "The Pod of Job " + name + " cannot start: " + obstacle)
+                            .orElse(Labels.RESTORE_PENDING));
+        }
+    }
+
+    /** The resource version in the patch makes it fail on a PVC that was changed or recreated meanwhile. */
+    private void mark(PersistentVolumeClaim pvc, @Nullable String state) {
+        if (Objects.equals(state, pvc.getMetadata().getAnnotations().get(Labels.RESTORE))) {
+            return;
+        }
+        var patch = JsonNodeFactory.instance.objectNode();
+        patch.putObject("metadata")
+                .put("resourceVersion", pvc.getMetadata().getResourceVersion())
+                .putObject("annotations")
+                .put(Labels.RESTORE, state);
+        client.resource(pvc).patch(PatchContext.of(PatchType.JSON_MERGE), patch.toString());
+    }
+
+    /** In the foreground, so that a new Job of this name cannot run beside the old one's Pod. */
+    private void delete(Job job) {
+        if (!job.isMarkedForDeletion()) {
+            client.resource(job)
+                    .withPropagationPolicy(DeletionPropagation.FOREGROUND)
+                    .delete();
+        }
+    }
+}

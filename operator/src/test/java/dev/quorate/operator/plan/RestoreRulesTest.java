@@ -1,0 +1,64 @@
+package dev.quorate.operator.plan;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.crds.BackupSource;
+import dev.quorate.crds.BackupStorage;
+import dev.quorate.crds.BootstrapSpec;
+import dev.quorate.crds.PvcStorage;
+import dev.quorate.operator.desired.Labels;
+import dev.quorate.operator.desired.Owner;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** Tests the bootstrap from a backup. The test plays the restore Job by changing the mark on the PVC. */
+class RestoreRulesTest {
+    private static final BootstrapSpec FROM_BACKUP = new BootstrapSpec(
+            new BackupSource(new BackupStorage(null, new PvcStorage("backups", null), null, null), "a.qbk"));
+
+    private final ClusterModel cluster = new ClusterModel(3, new Owner("zk", "cr"));
+
+    @Test
+    void oneMemberIsRestoredAndTheOthersJoinIt() {
+        run(FROM_BACKUP);
+        assertThat(cluster.pvcs).containsOnlyKeys(1);
+        assertThat(first().restore).isEqualTo(Labels.RESTORE_PENDING);
+        assertThat(cluster.pods).isEmpty();
+
+        first().restore = null;
+        run(FROM_BACKUP);
+        assertThat(cluster.voters).containsExactly(1, 2, 3);
+        assertThat(cluster.pvcs.values()).allMatch(pvc -> pvc.restore == null);
+    }
+
+    @Test
+    void noMemberStartsEmptyAfterAFailedOrWithdrawnRestore() {
+        run(FROM_BACKUP);
+        first().restore = "The bucket is unreachable";
+        run(FROM_BACKUP);
+        assertThat(cluster.pods).isEmpty();
+
+        run(null);
+        assertThat(cluster.pods).isEmpty();
+    }
+
+    @Test
+    void runningEnsembleIgnoresTheField() {
+        run(null);
+        cluster.spec = cluster.spec.toBuilder().replicas(5).build();
+        run(FROM_BACKUP);
+
+        assertThat(cluster.serving()).containsExactly(1, 2, 3, 4, 5);
+        assertThat(cluster.pvcs.values()).allMatch(pvc -> pvc.restore == null);
+    }
+
+    private ModelPvc first() {
+        return Objects.requireNonNull(cluster.pvcs.get(1));
+    }
+
+    private void run(@Nullable BootstrapSpec bootstrap) {
+        cluster.spec = cluster.spec.toBuilder().bootstrap(bootstrap).build();
+        new ModelActuator(cluster).rounds();
+    }
+}
