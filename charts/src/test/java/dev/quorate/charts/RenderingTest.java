@@ -121,8 +121,8 @@ class RenderingTest {
                 .filter(object -> object.getKind().equals("CustomResourceDefinition"))
                 .toList();
         assertThat(definition)
-                .singleElement()
-                .satisfies(crd -> assertThat(crd.getMetadata().getAnnotations())
+                .hasSize(2)
+                .allSatisfy(crd -> assertThat(crd.getMetadata().getAnnotations())
                         .containsEntry("helm.sh/resource-policy", "keep")
                         .containsEntry("argocd.argoproj.io/sync-options", "Prune=false,Delete=false"));
         assertThat(Chart.render("crds.install=false")).doesNotContain("CustomResourceDefinition");
@@ -197,7 +197,7 @@ class RenderingTest {
         assertThat(Chart.file("Chart.yaml"))
                 .contains("\nversion: " + version + "\n", "\nappVersion: " + version + "\n");
         assertThat(Path.of("..", "docs", "examples", "ensemble.yaml")).content().contains(":" + version + "\n");
-        assertThat(Path.of("..", "docs", "get-started", "install.md")).content().contains(":" + version + "\n");
+        assertThat(Path.of("..", "docs", "get-started", "plain-hosts.md")).content().contains("-" + version + ".tar");
     }
 
     /** Omits the CRD, which {@link CopiesTest} checks and which would dominate the golden file. */
