@@ -1,7 +1,7 @@
 package dev.quorate.cli.backup;
 
 import static dev.quorate.cli.backup.Clients.connect;
-import static dev.quorate.cli.backup.Clients.create;
+import static dev.quorate.cli.backup.Clients.createZnode;
 import static dev.quorate.cli.backup.Clients.line;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -88,7 +88,7 @@ class BackupRestoreTest {
             SortedMap<String, String> model;
             try (var client = connect(ensemble.clientAddress(leader));
                     var load = new WriteLoad(client)) {
-                create(client, "/large", "x".repeat(600_000));
+                createZnode(client, "/large", "x".repeat(600_000));
                 load.awaitMoreWrites();
                 long acknowledged = load.lastAcknowledgedZxid();
                 Cli.Run run = ensemble.cli().ok(line("backup", backup(), "-e", endpoints, "-o", "json"));
@@ -121,13 +121,13 @@ class BackupRestoreTest {
             var expired = new CountDownLatch(1);
             ZooKeeper old = connect(ensemble.clientAddress(1));
             old.addAuthInfo("digest", Clients.bytes("app:secret"));
-            create(old, "/app", "config");
+            createZnode(old, "/app", "config");
             old.setData("/app", Clients.bytes("changed"), 0);
             old.create("/app/private", null, ZooDefs.Ids.CREATOR_ALL_ACL, CreateMode.PERSISTENT);
             old.create("/app/ttl", null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT_WITH_TTL, null, 3_600_000);
-            create(old, "/app/queue", "");
-            old.delete(create(old, "/app/queue/item-", "", CreateMode.PERSISTENT_SEQUENTIAL), -1);
-            create(old, "/lock", "", CreateMode.EPHEMERAL);
+            createZnode(old, "/app/queue", "");
+            old.delete(createZnode(old, "/app/queue/item-", "", CreateMode.PERSISTENT_SEQUENTIAL), -1);
+            createZnode(old, "/lock", "", CreateMode.EPHEMERAL);
             var before = Clients.read(old, "/app");
             String original = ensemble.status(1).clusterId();
             assertThat(ensemble.cli().ok(line("backup", backup(), "-o", "json")).json().get("sessions").asInt())
@@ -138,7 +138,7 @@ class BackupRestoreTest {
                     .handOver(URI.create("http://" + ensemble.adminAddress(leader)), InProcessEnsemble.TOKEN)
                     .join();
             await().atMost(Clients.LIMIT).until(() -> leader(ensemble) != leader && leader(ensemble) != 0);
-            create(old, "/later", "");
+            createZnode(old, "/later", "");
             old.register(event -> {
                 if (event.getState() == KeeperState.Expired) {
                     expired.countDown();
@@ -157,7 +157,7 @@ class BackupRestoreTest {
                 client.addAuthInfo("digest", Clients.bytes("app:secret"));
                 assertThat(Clients.read(client, "/app")).isEqualTo(before);
                 assertThat(client.getChildren("/", false)).containsExactlyInAnyOrder("app", "zookeeper");
-                assertThat(create(client, "/app/queue/item-", "", CreateMode.PERSISTENT_SEQUENTIAL))
+                assertThat(createZnode(client, "/app/queue/item-", "", CreateMode.PERSISTENT_SEQUENTIAL))
                         .isEqualTo("/app/queue/item-0000000001");
             }
         }
@@ -181,7 +181,7 @@ class BackupRestoreTest {
         try (var ensemble = new InProcessEnsemble(folder, 3, "quorate.peerTimeoutMs=500")) {
             Path other = folder.resolve("other.qbk");
             try (var client = connect(ensemble.clientAddress(1))) {
-                create(client, "/app", "wanted");
+                createZnode(client, "/app", "wanted");
                 ensemble.cli().ok(line("backup", backup()));
                 client.setData("/app", Clients.bytes("other"), -1);
                 ensemble.cli().ok(line("backup", other));

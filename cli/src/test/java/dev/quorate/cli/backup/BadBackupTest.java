@@ -36,8 +36,8 @@ class BadBackupTest {
     void takeBackup(@TempDir Path shared) throws Exception {
         ensemble = new InProcessEnsemble(shared, 1);
         try (var client = Clients.connect(ensemble.clientAddress(1))) {
-            Clients.create(client, "/app", "the secret of the application ".repeat(100));
-            Clients.create(client, "/large", "x".repeat(600_000));
+            Clients.createZnode(client, "/app", "the secret of the application ".repeat(100));
+            Clients.createZnode(client, "/large", "x".repeat(600_000));
         }
         good = shared.resolve("good.qbk");
         ensemble.cli().ok(line("backup", good));

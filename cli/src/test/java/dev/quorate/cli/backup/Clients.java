@@ -34,11 +34,11 @@ final class Clients {
         return client;
     }
 
-    static String create(ZooKeeper client, String path, String data) throws KeeperException, InterruptedException {
-        return create(client, path, data, CreateMode.PERSISTENT);
+    static String createZnode(ZooKeeper client, String path, String data) throws KeeperException, InterruptedException {
+        return createZnode(client, path, data, CreateMode.PERSISTENT);
     }
 
-    static String create(ZooKeeper client, String path, String data, CreateMode mode)
+    static String createZnode(ZooKeeper client, String path, String data, CreateMode mode)
             throws KeeperException, InterruptedException {
         return client.create(path, bytes(data), ZooDefs.Ids.OPEN_ACL_UNSAFE, mode);
     }

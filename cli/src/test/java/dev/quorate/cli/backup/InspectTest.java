@@ -38,7 +38,7 @@ class InspectTest {
         try (var ensemble = new InProcessEnsemble(folder, 1, "snapCount=10")) {
             data = ensemble.dataDir(1);
             try (var client = Clients.connect(ensemble.clientAddress(1))) {
-                Clients.create(client, "/app", "hidden value");
+                Clients.createZnode(client, "/app", "hidden value");
                 await().atMost(Clients.LIMIT).pollInterval(Duration.ofMillis(1)).until(() -> {
                     client.setData("/app", Clients.bytes("hidden value"), -1);
                     return files(data).stream().anyMatch(name -> name.contains("snapshot-"));

@@ -1,7 +1,7 @@
 package dev.quorate.cli.backup;
 
 import static dev.quorate.cli.backup.Clients.connect;
-import static dev.quorate.cli.backup.Clients.create;
+import static dev.quorate.cli.backup.Clients.createZnode;
 import static dev.quorate.cli.backup.Clients.line;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -64,18 +64,18 @@ class PointInTimeTest {
 
     @Test
     void guideUndoesAnAccidentalDelete(@TempDir Path folder) throws Exception {
-        create(client, "/app", "top");
+        createZnode(client, "/app", "top");
         client.create("/app/readable", null, ZooDefs.Ids.READ_ACL_UNSAFE, CreateMode.PERSISTENT);
-        create(client, "/elsewhere", "");
+        createZnode(client, "/elsewhere", "");
         client.delete("/elsewhere", -1);
-        create(client, "/app/queue", "");
+        createZnode(client, "/app/queue", "");
         for (int i = 0; i < 30; i++) {
-            create(client, "/app/queue/item-", "item " + i, CreateMode.PERSISTENT_SEQUENTIAL);
+            createZnode(client, "/app/queue/item-", "item " + i, CreateMode.PERSISTENT_SEQUENTIAL);
         }
         var before = content("/app");
-        create(client, "/app/owner", "", CreateMode.EPHEMERAL);
+        createZnode(client, "/app/owner", "", CreateMode.EPHEMERAL);
         ZKUtil.deleteRecursive(client, "/app");
-        create(client, "/written-afterward", "");
+        createZnode(client, "/written-afterward", "");
 
         String section = Files.readString(GUIDE).split("## Undo an accidental delete", -1)[1].split("\n## ", -1)[0];
         var commands = section.lines().map(String::strip).filter(each -> each.startsWith("quorate ")).toList();
@@ -93,13 +93,13 @@ class PointInTimeTest {
 
         assertThat(content("/app")).isEqualTo(before);
         assertThat(client.exists("/written-afterward", false)).isNotNull();
-        assertThat(create(client, "/app/queue/item-", "", CreateMode.PERSISTENT_SEQUENTIAL))
+        assertThat(createZnode(client, "/app/queue/item-", "", CreateMode.PERSISTENT_SEQUENTIAL))
                 .isEqualTo("/app/queue/item-0000000030");
     }
 
     @Test
     void timeAndZxidSelectTheSameTreeOnlineAndOffline(@TempDir Path folder) throws Exception {
-        create(client, "/clock", "then");
+        createZnode(client, "/clock", "then");
         var then = client.exists("/clock", false);
         await().until(() -> System.currentTimeMillis() > then.getCtime());
         for (int i = 0; i < 100; i++) {
@@ -125,9 +125,9 @@ class PointInTimeTest {
 
     @Test
     void existingZnodesChangeOnlyOnConfirmedRequest(@TempDir Path folder) throws Exception {
-        create(client, "/a", "ancestor");
-        create(client, "/a/b", "old");
-        create(client, "/a/b/c", "leaf");
+        createZnode(client, "/a", "ancestor");
+        createZnode(client, "/a/b", "old");
+        createZnode(client, "/a/b/c", "leaf");
         Path backup = folder.resolve("backup");
         cli.ok(line("backup", backup));
         var before = content("/a");
@@ -148,17 +148,17 @@ class PointInTimeTest {
 
     @Test
     void restoredQueueContinuesItsNumbering(@TempDir Path folder) throws Exception {
-        create(client, "/queue", "");
+        createZnode(client, "/queue", "");
         for (int i = 0; i < 3; i++) {
-            client.delete(create(client, "/queue/item-", "", CreateMode.PERSISTENT_SEQUENTIAL), -1);
+            client.delete(createZnode(client, "/queue/item-", "", CreateMode.PERSISTENT_SEQUENTIAL), -1);
         }
-        create(client, "/queue/item-", "", CreateMode.PERSISTENT_SEQUENTIAL);
+        createZnode(client, "/queue/item-", "", CreateMode.PERSISTENT_SEQUENTIAL);
         cli.ok(line("backup", folder.resolve("backup")));
         ZKUtil.deleteRecursive(client, "/queue");
 
         cli.ok(line("restore", folder.resolve("backup"), "--path", "/queue"));
 
-        create(client, "/queue/item-", "", CreateMode.PERSISTENT_SEQUENTIAL);
+        createZnode(client, "/queue/item-", "", CreateMode.PERSISTENT_SEQUENTIAL);
         assertThat(client.getChildren("/queue", false)).containsExactlyInAnyOrder("item-0000000003", "item-0000000004");
     }
 

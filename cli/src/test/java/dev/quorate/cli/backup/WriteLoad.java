@@ -31,7 +31,7 @@ final class WriteLoad implements AutoCloseable {
     private record Write(String path, @Nullable String data) {}
 
     WriteLoad(ZooKeeper client) throws KeeperException, InterruptedException {
-        Clients.create(client, "/load", "");
+        Clients.createZnode(client, "/load", "");
         Thread.ofPlatform().daemon().start(() -> {
             try {
                 write(client);
