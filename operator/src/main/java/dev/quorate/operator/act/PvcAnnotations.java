@@ -6,8 +6,10 @@ import dev.quorate.operator.desired.Labels;
 import dev.quorate.operator.desired.Owner;
 import dev.quorate.operator.desired.PodInputs;
 import dev.quorate.operator.desired.ResourceNames;
+import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.step.Step;
 import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,6 +42,9 @@ final class PvcAnnotations {
     }
 
     private void recordNode(Step.RecordNodes.Note note, ResourceNames names, Owner owner) {
+        if (note.node() == null && hasActivePod(note.pvc(), names)) {
+            throw new StaleViewException("A new Pod uses PVC " + note.pvc() + " now");
+        }
         ObjectNode patch = patch(Labels.NODE, note.node(), Labels.NODE_CLAIM, note.pvcUid());
         ApiCalls.metadata(patch).put("uid", note.pvcUid()); // The UID is a precondition.
         // The Pod is scheduled, so a PVC that is not terminating now exists at least as long as the Pod.
@@ -49,6 +54,17 @@ final class PvcAnnotations {
         if (note.waiting() != null && pvcIsLive) {
             admit(note.waiting(), names, owner);
         }
+    }
+
+    /** The node of a stopped Pod must not be cleared once its successor may have been admitted. */
+    private boolean hasActivePod(String pvc, ResourceNames names) {
+        int id = Integer.parseInt(pvc.substring(pvc.lastIndexOf('-') + 1));
+        Pod pod = api.client()
+                .pods()
+                .inNamespace(names.namespace())
+                .withName(names.pod(id))
+                .get();
+        return pod != null && pod.getMetadata().getDeletionTimestamp() == null && !ObservedPod.isTerminal(pod);
     }
 
     private void admit(Step.RecordNodes.Waiting pod, ResourceNames names, Owner owner) {

@@ -55,4 +55,16 @@ class PvcAnnotationsTest {
         recordNode(Reply.ok("{\"metadata\":{\"name\":\"data-zk-1\",\"deletionTimestamp\":\"2026-01-01T00:00:00Z\"}}"));
         assertThat(changes).hasSize(1);
     }
+
+    @Test
+    void staleStepDoesNotClearTheNodeOfANewPod() throws IOException {
+        try (var api = new StubApiServer(request -> {
+            changes.add(request.getRequestMethod());
+            return Reply.ok("{\"metadata\":{\"name\":\"zk-1\"},\"status\":{\"phase\":\"Running\"}}");
+        })) {
+            var clear = new Step.RecordNodes(List.of(new Note("data-zk-1", "c", null, null)));
+            assertThatThrownBy(() -> api.perform(clear)).isInstanceOf(StaleViewException.class);
+        }
+        assertThat(changes).containsOnly("GET");
+    }
 }

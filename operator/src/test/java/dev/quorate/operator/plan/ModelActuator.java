@@ -465,6 +465,13 @@ final class ModelActuator {
         if (pvc == null || !pvc.uid.equals(note.pvcUid())) {
             return;
         }
+        boolean active = cluster.pods.entrySet().stream()
+                .anyMatch(pod -> ClusterModel.NAMES.pvc(pod.getKey()).equals(note.pvc())
+                        && !pod.getValue().terminal
+                        && !pod.getValue().terminating);
+        if (note.node() == null && active) {
+            return;
+        }
         pvc.node = note.node();
         pvc.version++;
         if (note.waiting() != null && !pvc.terminating) {
