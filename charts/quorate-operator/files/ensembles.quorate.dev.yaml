@@ -291,8 +291,10 @@ spec:
                     \ quorate.peerTimeoutMs, quorate.replyBytesLimit, quorate.sessionWatchBytesLimit,\
                     \ quorate.slowClientTimeoutMs, quorate.treeBytesLimit, quorate.unappliedLimit,\
                     \ quorate.unreadBytesLimit, quorate.watchBytesLimit, readonlymode.enabled,\
-                    \ security.auth_to_local, skipACL, snapCount, superUser, syncLimit,\
-                    \ tickTime, znode.container.checkIntervalMs, znode.container.maxNeverUsedIntervalMs,\
+                    \ security.auth_to_local, skipACL, snapCount, ssl.ciphersuites,\
+                    \ ssl.enabledProtocols, ssl.protocol, ssl.quorum.ciphersuites,\
+                    \ ssl.quorum.enabledProtocols, ssl.quorum.protocol, superUser,\
+                    \ syncLimit, tickTime, znode.container.checkIntervalMs, znode.container.maxNeverUsedIntervalMs,\
                     \ znode.container.maxPerMinute"
                   rule: "self.all(key, key in ['4lw.commands.whitelist', 'DigestAuthenticationProvider.digestAlg',\
                     \ 'DigestAuthenticationProvider.enabled', 'X509AuthenticationProvider.superUser',\
@@ -310,7 +312,9 @@ spec:
                     \ 'quorate.peerTimeoutMs', 'quorate.replyBytesLimit', 'quorate.sessionWatchBytesLimit',\
                     \ 'quorate.slowClientTimeoutMs', 'quorate.treeBytesLimit', 'quorate.unappliedLimit',\
                     \ 'quorate.unreadBytesLimit', 'quorate.watchBytesLimit', 'readonlymode.enabled',\
-                    \ 'security.auth_to_local', 'skipACL', 'snapCount', 'superUser',\
+                    \ 'security.auth_to_local', 'skipACL', 'snapCount', 'ssl.ciphersuites',\
+                    \ 'ssl.enabledProtocols', 'ssl.protocol', 'ssl.quorum.ciphersuites',\
+                    \ 'ssl.quorum.enabledProtocols', 'ssl.quorum.protocol', 'superUser',\
                     \ 'syncLimit', 'tickTime', 'znode.container.checkIntervalMs',\
                     \ 'znode.container.maxNeverUsedIntervalMs', 'znode.container.maxPerMinute'])"
                 - message: "config values must be quoted numbers, except for 4lw.commands.whitelist,\
@@ -320,14 +324,18 @@ spec:
                     \ kerberos.removeHostFromPrincipal, kerberos.removeRealmFromPrincipal,\
                     \ letAnySaslUserDoX, quorate.adminDetails, quorate.logFormat,\
                     \ quorate.logLevel, readonlymode.enabled, security.auth_to_local,\
-                    \ skipACL, superUser"
+                    \ skipACL, ssl.ciphersuites, ssl.enabledProtocols, ssl.protocol,\
+                    \ ssl.quorum.ciphersuites, ssl.quorum.enabledProtocols, ssl.quorum.protocol,\
+                    \ superUser"
                   rule: "self.all(key, key in ['4lw.commands.whitelist', 'DigestAuthenticationProvider.digestAlg',\
                     \ 'DigestAuthenticationProvider.enabled', 'X509AuthenticationProvider.superUser',\
                     \ 'allowSaslFailedClients', 'audit.enable', 'enforceQuota', 'ensembleAuthName',\
                     \ 'extendedTypesEnabled', 'kerberos.removeHostFromPrincipal',\
                     \ 'kerberos.removeRealmFromPrincipal', 'letAnySaslUserDoX', 'quorate.adminDetails',\
                     \ 'quorate.logFormat', 'quorate.logLevel', 'readonlymode.enabled',\
-                    \ 'security.auth_to_local', 'skipACL', 'superUser'] || self[key].matches('^(-1|[0-9]{1,19})$'))"
+                    \ 'security.auth_to_local', 'skipACL', 'ssl.ciphersuites', 'ssl.enabledProtocols',\
+                    \ 'ssl.protocol', 'ssl.quorum.ciphersuites', 'ssl.quorum.enabledProtocols',\
+                    \ 'ssl.quorum.protocol', 'superUser'] || self[key].matches('^(-1|[0-9]{1,19})$'))"
                 - message: "config.minSessionTimeout must not be greater than config.maxSessionTimeout"
                   rule: "!['minSessionTimeout', 'maxSessionTimeout'].all(key, key\
                     \ in self && self[key].matches('^[1-9][0-9]{0,9}$')) || self['minSessionTimeout'].size()\
