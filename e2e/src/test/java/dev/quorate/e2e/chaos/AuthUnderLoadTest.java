@@ -1,0 +1,146 @@
+package dev.quorate.e2e.chaos;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.quorate.e2e.Clusters;
+import dev.quorate.localcluster.Cluster;
+import io.fabric8.kubernetes.api.model.SecretBuilder;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import javax.security.auth.login.AppConfigurationEntry;
+import javax.security.auth.login.Configuration;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.ZooDefs;
+import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.client.ZKClientConfig;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The peer key and the admin token are rotated while clients write, and then authentication becomes required. */
+@Tag("cluster")
+@EnabledIfSystemProperty(named = "quorate.cluster", matches = "kubernetes")
+class AuthUnderLoadTest {
+    private static final String LOGIN_PREFIX = "login:";
+
+    @AfterEach
+    void restoreLoginConfiguration() {
+        Configuration.setConfiguration(null);
+    }
+
+    @Test
+    void credentialsRotateAndSaslBecomesRequired(@TempDir Path folder) throws Exception {
+        try (var cluster = Clusters.open(folder);
+                var ensemble = new LoadedEnsemble(cluster, "zk")) {
+            cluster.startOperator();
+            ensemble.start(3, 2);
+            ensemble.quietScenario("the credentials rotated", () -> rotate(cluster, ensemble));
+            ensemble.finish();
+
+            // This rolling update needs the new token for its hand-over, and the new key for every connection.
+            List<String> pods = ensemble.uids();
+            ensemble.change("{\"auth\":{\"superUserSecret\":\"super\",\"usersSecret\":\"users\",\"required\":true}}");
+            awaitReason(ensemble, "AuthSecretUnusable");
+            assertThat(ensemble.uids()).isEqualTo(pods);
+            putSecret(cluster, "super", Map.of("password", "secret-of-super\n"));
+            putSecret(cluster, "users", Map.of("alice", "secret-of-alice", "bob", "secret-of-bob"));
+            await().atMost(LoadedEnsemble.LIMIT).until(() -> ensemble.isSettled(ensemble.status(), 3));
+            assertThat(ensemble.uids()).doesNotContainAnyElementsOf(pods);
+
+            checkLogins(cluster.connectString(List.of(ensemble.leader())));
+        }
+    }
+
+    private static void rotate(Cluster cluster, LoadedEnsemble ensemble) {
+        List<String> pods = ensemble.uids();
+        String epoch = ensemble.versionAndEpoch();
+        Map<String, String> before = credentials(cluster);
+        ensemble.resource()
+                .patch(
+                        PatchContext.of(PatchType.JSON_MERGE),
+                        "{\"metadata\":{\"annotations\":{\"quorate.dev/rotate-credentials\":\"now\"}}}");
+        awaitReason(ensemble, "RotatingCredentials");
+        ensemble.awaitSettled(3);
+
+        assertThat(credentials(cluster)).containsOnlyKeys(before.keySet());
+        assertThat(credentials(cluster).values()).doesNotContainAnyElementsOf(before.values());
+        assertThat(cluster.memberStatus(ensemble.leader()).peerKeyIds()).hasSize(1);
+        assertThat(ensemble.uids()).as("no member was restarted").isEqualTo(pods);
+        assertThat(ensemble.versionAndEpoch()).as("no election was needed").isEqualTo(epoch);
+    }
+
+    private static void checkLogins(String address) throws Exception {
+        Configuration.setConfiguration(new Logins());
+        try (var alice = logIn(address, "alice");
+                var bob = logIn(address, "bob");
+                var superuser = logIn(address, "super");
+                var anonymous = new ZooKeeper(address, 30_000, event -> {})) {
+            alice.create("/private", "data".getBytes(UTF_8), ZooDefs.Ids.CREATOR_ALL_ACL, CreateMode.PERSISTENT);
+            assertThatThrownBy(() -> bob.getData("/private", false, null))
+                    .isInstanceOf(KeeperException.NoAuthException.class);
+            assertThat(superuser.getData("/private", false, null)).asString(UTF_8).isEqualTo("data");
+            assertThatThrownBy(() -> anonymous.exists("/", false))
+                    .isInstanceOf(KeeperException.SessionClosedRequireAuthException.class);
+        }
+    }
+
+    private static ZooKeeper logIn(String address, String user) throws Exception {
+        var config = new ZKClientConfig();
+        config.setProperty(ZKClientConfig.LOGIN_CONTEXT_NAME_KEY, LOGIN_PREFIX + user);
+        config.setProperty("zookeeper.fips-mode", "false");
+        return new ZooKeeper(address, 30_000, event -> {}, config);
+    }
+
+    /** Has a section for every user, and none for the clients of other tests. */
+    private static final class Logins extends Configuration {
+        @Override
+        public AppConfigurationEntry @Nullable [] getAppConfigurationEntry(String section) {
+            if (!section.startsWith(LOGIN_PREFIX)) {
+                return null;
+            }
+            String user = section.substring(LOGIN_PREFIX.length());
+            return new AppConfigurationEntry[] {
+                new AppConfigurationEntry(
+                        "org.apache.zookeeper.server.auth.DigestLoginModule",
+                        AppConfigurationEntry.LoginModuleControlFlag.REQUIRED,
+                        Map.of("username", user, "password", "secret-of-" + user))
+            };
+        }
+    }
+
+    private static void awaitReason(LoadedEnsemble ensemble, String reason) {
+        ensemble.awaitStatus(status -> status.conditions().stream()
+                .anyMatch(condition -> condition.reason().equals(reason)));
+    }
+
+    private static Map<String, String> credentials(Cluster cluster) {
+        return cluster.client()
+                .secrets()
+                .inNamespace(cluster.namespace())
+                .withName("zk-credentials")
+                .require()
+                .getData();
+    }
+
+    private static void putSecret(Cluster cluster, String name, Map<String, String> data) {
+        cluster.client()
+                .resource(new SecretBuilder()
+                        .withNewMetadata()
+                        .withName(name)
+                        .withNamespace(cluster.namespace())
+                        .endMetadata()
+                        .withStringData(data)
+                        .build())
+                .create();
+    }
+}
