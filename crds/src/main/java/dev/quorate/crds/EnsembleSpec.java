@@ -162,7 +162,12 @@ public record EnsembleSpec(
         @JsonPropertyDescription("The data with which a new ensemble starts. It has no effect once the ensemble has "
                 + "PVCs.")
         @Nullable
-        BootstrapSpec bootstrap) {
+        BootstrapSpec bootstrap,
+
+        @JsonPropertyDescription("The superuser, the SASL users and Kerberos, and whether clients must authenticate. "
+                + "A change of these fields causes a rolling restart.")
+        @Nullable
+        AuthSpec auth) {
 
     /** The default of {@code replicas}. */
     public static final int DEFAULT_REPLICAS = 3;
@@ -217,6 +222,7 @@ public record EnsembleSpec(
                 heal,
                 maintenance,
                 recovery,
+                null,
                 null,
                 null,
                 null,

@@ -26,6 +26,7 @@ public final class EnsembleSpecBuilder {
     private @Nullable Map<String, String> commonAnnotations;
     private @Nullable TlsSpec tls;
     private @Nullable NetworkPolicySpec networkPolicy;
+    private @Nullable AuthSpec auth;
     private @Nullable BackupSpec backup;
     private @Nullable BootstrapSpec bootstrap;
 
@@ -51,6 +52,7 @@ public final class EnsembleSpecBuilder {
         commonAnnotations = spec.commonAnnotations();
         tls = spec.tls();
         networkPolicy = spec.networkPolicy();
+        auth = spec.auth();
         backup = spec.backup();
         bootstrap = spec.bootstrap();
     }
@@ -155,6 +157,11 @@ public final class EnsembleSpecBuilder {
         return this;
     }
 
+    public EnsembleSpecBuilder auth(@Nullable AuthSpec value) {
+        auth = value;
+        return this;
+    }
+
     public EnsembleSpecBuilder networkPolicy(@Nullable NetworkPolicySpec value) {
         networkPolicy = value;
         return this;
@@ -194,6 +201,7 @@ public final class EnsembleSpecBuilder {
                 tls,
                 networkPolicy,
                 backup,
-                bootstrap);
+                bootstrap,
+                auth);
     }
 }

@@ -89,6 +89,8 @@ public final class Actuator {
             case Step.CreateCredentials credentials ->
                 api.create(Credentials.secret(names, owner, randomSecret(), randomSecret()));
             case Step.IssueCertificate issue -> secrets.write(CertificateIssuer.issue(issue), names);
+            case Step.OfferCredentials offer ->
+                secrets.write(Credentials.withAlternates(offer.secret(), this::randomSecret), names);
             case Step.WriteSecret write -> secrets.write(write.secret(), names);
             case Step.StartMembers start -> start(start.starts(), names, owner);
             case Step.ApplyObjects apply -> apply(apply.objects());

@@ -46,7 +46,8 @@ public final class MemberStatusMapper {
                 new Disk(status.diskShort(), status.writesRefused()),
                 status.awaitsReadmission(),
                 status.treeSize() != null && status.treeSize().full(),
-                tls(status.tls()));
+                tls(status.tls()),
+                status.peerKeyIds());
     }
 
     private static Committed committed(MemberStatus status) {

@@ -1,11 +1,17 @@
 package dev.quorate.operator.desired;
 
+import dev.quorate.admin.PeerKeyId;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
-/** Builds the ensemble's credentials Secret. The operator creates it once and never changes it. */
+/** Builds the ensemble's credentials Secret. The operator changes it only when a rotation is requested. */
 public final class Credentials {
     /** The shared key with which members authenticate each other. */
     public static final String PEER_KEY = "peer.key";
@@ -13,7 +19,40 @@ public final class Credentials {
     /** The token that mutating admin commands require. */
     public static final String ADMIN_TOKEN = "admin.token";
 
+    /** The keys of the Secret outside a rotation. */
+    public static final List<String> KEYS = List.of(PEER_KEY, ADMIN_TOKEN);
+
+    /** On Ensembles: each new value requests a new key and token. The Secret repeats it when the rotation begins. */
+    public static final String ROTATE = "quorate.dev/rotate-credentials";
+
+    /** On the Secret: the phase of the rotation in progress. */
+    public static final String ROTATION_PHASE = "quorate.dev/rotation-phase";
+
     private Credentials() {}
+
+    /** Returns the key of the value that members accept besides the one in {@code key}. */
+    public static String alternate(String key) {
+        return key + ".alt";
+    }
+
+    /** Returns the Secret with a generated alternate for the key and for the token. */
+    public static Secret withAlternates(Secret secret, Supplier<String> generator) {
+        var builder = new SecretBuilder(secret);
+        for (String key : KEYS) {
+            byte[] value = generator.get().getBytes(StandardCharsets.US_ASCII);
+            builder.addToData(alternate(key), Base64.getEncoder().encodeToString(value));
+        }
+        return builder.build();
+    }
+
+    /** Returns the {@code peerKeyIds} of a member that has loaded this complete Secret. */
+    public static List<String> peerKeyIds(Secret secret) {
+        return Stream.of(PEER_KEY, alternate(PEER_KEY))
+                .flatMap(key -> Stream.ofNullable(secret.getData().get(key)))
+                .map(value -> new String(Base64.getDecoder().decode(value), StandardCharsets.ISO_8859_1))
+                .map(key -> PeerKeyId.of(key.strip().getBytes(StandardCharsets.ISO_8859_1)))
+                .toList();
+    }
 
     /** Builds the Secret from a key and a token that the caller has generated. */
     public static Secret secret(ResourceNames names, Owner owner, String peerKey, String adminToken) {

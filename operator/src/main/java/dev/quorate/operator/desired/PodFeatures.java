@@ -6,7 +6,7 @@ import java.util.stream.Stream;
 
 /** Lists the optional features of the members' Pods. */
 public final class PodFeatures {
-    static final List<PodFeature> ALL = List.of(new JvmOptions(), new MemberTls());
+    static final List<PodFeature> ALL = List.of(new JvmOptions(), new MemberTls(), new MemberAuth());
 
     private PodFeatures() {}
 

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.quorate.crds.AuthSpec;
 import dev.quorate.crds.EnsembleSpec;
 import dev.quorate.crds.JvmSpec;
 import dev.quorate.crds.PodTemplate;
@@ -28,7 +29,8 @@ public record PodInputs(
         @Nullable PodTemplate podTemplate,
         @Nullable JvmSpec jvm,
         @Nullable String restartedAt,
-        @Nullable TlsModes tls) {
+        @Nullable TlsModes tls,
+        @Nullable AuthSpec auth) {
     private static final ObjectMapper JSON = JsonMapper.builder()
             .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
             .build();
@@ -43,7 +45,8 @@ public record PodInputs(
                 spec.podTemplate(),
                 spec.jvm(),
                 spec.restartedAt(),
-                tls.usesTls() ? tls : null);
+                tls.usesTls() ? tls : null,
+                spec.auth());
     }
 
     /** Parses the annotation of a Pod or PVC. Returns empty if it is missing or malformed. */
@@ -76,6 +79,7 @@ public record PodInputs(
                 .podTemplate(podTemplate)
                 .jvm(jvm)
                 .restartedAt(restartedAt)
+                .auth(auth)
                 .tls(tls == null ? null : tls.into(spec.tls()))
                 .build();
     }

@@ -60,6 +60,8 @@ public final class Diagnosis {
             VolumeRules.lowDiskSpace(observed).ifPresent(problems::add);
             TreeSizeRules.full(observed, membership).ifPresent(problems::add);
             OptionalObjects.foreign(requested).ifPresent(problems::add);
+            AuthSecretGate.problem(requested).ifPresent(problems::add);
+            CredentialRotation.problem(observed).ifPresent(problems::add);
             problems.addAll(TlsProgress.problems(requested));
             problems.addAll(PendingChanges.of(observed, membership));
             AddressRules.problem(observed, membership).ifPresent(problems::add);

@@ -122,6 +122,7 @@ public final class Planner {
 
     /** No rule depends on these. Expansion is last because the storage provider may refuse it indefinitely. */
     private static final List<Rule<Rule.Input>> HOUSEKEEPING = List.of(
+            rule("rotate-credentials", CredentialRotation::next).dispensable(),
             rule("prune-config", ObjectRules::pruneConfig).dispensable(),
             rule("metadata", MetadataRules::update).dispensable(),
             rule("grow-volumes", VolumeRules::grow));
@@ -163,7 +164,7 @@ public final class Planner {
 
     /** Returns the observed state with the spec that members can be given now, on the way to the requested one. */
     static ObservedState applicable(ObservedState requested) {
-        return TlsRollout.apply(UpgradeGate.apply(requested));
+        return TlsRollout.apply(UpgradeGate.apply(AuthSecretGate.apply(requested)));
     }
 
     /** The observed state has a time only if the identity is known. */

@@ -1,8 +1,10 @@
 package dev.quorate.operator.reconcile;
 
 import dev.quorate.crds.Ensemble;
+import dev.quorate.operator.desired.MemberAuth;
 import dev.quorate.operator.desired.ResourceNames;
 import dev.quorate.operator.desired.TlsObjects;
+import dev.quorate.operator.plan.CredentialRotation;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.ObservedTls;
 import io.fabric8.certmanager.api.model.v1.Certificate;
@@ -20,8 +22,8 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Reads the objects of TLS and the NetworkPolicy by name, in every reconciliation of an ensemble that uses them. They are
- * not watched, because the operator must run without cert-manager and cannot list Secrets.
+ * Reads the objects of TLS, authentication and the NetworkPolicy by name, in every reconciliation of an ensemble that
+ * uses them. They are not watched, because the operator must run without cert-manager and cannot list Secrets.
  */
 final class OptionalObjectReader {
     private final KubernetesClient client;
@@ -37,6 +39,13 @@ final class OptionalObjectReader {
     ObservedState addTo(ObservedState observed, Ensemble ensemble) {
         ResourceNames names = observed.names();
         ObservedState all = withPolicyAndCertificate(observed, ensemble);
+        for (MemberAuth.Mount mount : MemberAuth.mounts(observed.spec())) {
+            all = withSecret(all, mount.secret());
+        }
+        // The cached Secret is from before the rotation or from one of its phases, so it still shows it as pending.
+        if (CredentialRotation.isPending(observed)) {
+            all = withSecret(all, names.credentials());
+        }
         boolean needsCertificate = ObservedTls.needsCertificate(observed);
         if (needsCertificate) {
             all = withSecret(all, names.memberCertificates());

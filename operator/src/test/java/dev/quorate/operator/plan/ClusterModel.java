@@ -87,6 +87,7 @@ final class ClusterModel {
     final Map<String, String> annotations = new TreeMap<>();
 
     final ModelTls tls = new ModelTls(this);
+    final ModelCredentials keys = new ModelCredentials(this);
     private final ModelObserver observer = new ModelObserver(this);
     int leader;
 

@@ -89,6 +89,8 @@ final class ModelActuator {
                 put(cluster.credentials);
             }
             case Step.IssueCertificate issue -> cluster.tls.write(CertificateIssuer.issue(issue));
+            case Step.OfferCredentials offer ->
+                cluster.tls.write(Credentials.withAlternates(offer.secret(), cluster::uid));
             case Step.WriteSecret write -> cluster.tls.write(write.secret());
             case Step.CreateObject create -> put(create.object());
             case Step.StartMembers start -> {

@@ -229,6 +229,7 @@ final class ModelObserver {
                 new MemberReport.Disk(cluster.full.contains(id), cluster.full.size() > cluster.voters.size() / 2),
                 false,
                 cluster.treeFull,
-                cluster.tls.report(member));
+                cluster.tls.report(member),
+                cluster.keys.keyIds(id, member));
     }
 }

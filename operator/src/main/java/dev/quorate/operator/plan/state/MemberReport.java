@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  *     disk
  * @param treeFull whether the tree has reached 90% of its size limit; at feature level 1, of the limit of level 2
  * @param tls what it reports about TLS, or null if it uses none
+ * @param peerKeyIds the fingerprints of its peer key and the alternate, or null if its release cannot rotate keys
  */
 public record MemberReport(
         long atMs,
@@ -48,7 +49,8 @@ public record MemberReport(
         Disk disk,
         boolean awaitsReadmission,
         boolean treeFull,
-        @Nullable TlsReport tls) {
+        @Nullable TlsReport tls,
+        @Nullable List<String> peerKeyIds) {
     /**
      * The admin API version that this operator supports. It never voluntarily disrupts a member with another version.
      */
@@ -95,6 +97,7 @@ public record MemberReport(
                 disk,
                 awaitsReadmission,
                 treeFull,
+                null,
                 null);
     }
 
@@ -243,6 +246,7 @@ public record MemberReport(
                 disk,
                 awaitsReadmission,
                 treeFull,
-                tls);
+                tls,
+                peerKeyIds);
     }
 }

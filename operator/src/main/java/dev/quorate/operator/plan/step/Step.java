@@ -35,6 +35,7 @@ public sealed interface Step {
                 case Bootstrap unused -> StepReason.Bootstrap;
                 case CreateCredentials unused -> StepReason.MakeCredentials;
                 case IssueCertificate unused -> StepReason.IssueCertificate;
+                case OfferCredentials unused -> StepReason.WriteSecret;
                 case WriteSecret unused -> StepReason.WriteSecret;
                 case StartMembers unused -> StepReason.StartMembers;
                 case ApplyObjects unused -> StepReason.ApplyObjects;
@@ -100,6 +101,15 @@ public sealed interface Step {
         @Override
         public String summary() {
             return (newCaValidity == null ? "Issuing a certificate" : "Creating a CA") + " because " + why;
+        }
+    }
+
+    /** Writes the credentials Secret as {@link WriteSecret} does, with a new key and token added as alternates. */
+    record OfferCredentials(Secret secret) implements Action {
+        @Override
+        public String summary() {
+            return "Adding a new peer key and admin token to Secret "
+                    + secret.getMetadata().getName();
         }
     }
 
