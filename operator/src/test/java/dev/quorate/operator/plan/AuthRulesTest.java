@@ -62,7 +62,8 @@ class AuthRulesTest {
         cluster.spec = cluster.spec.toBuilder()
                 .auth(new AuthSpec(null, null, null, true))
                 .build();
-        assertProblem(Reason.InvalidSpec, "spec.auth.required needs");
+        assertThat(problems().getFirst().reason()).isEqualTo(Reason.InvalidSpec);
+        assertThat(problems().getFirst().message()).contains("spec.auth.required needs");
     }
 
     @Test
