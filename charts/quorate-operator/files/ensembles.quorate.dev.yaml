@@ -59,6 +59,59 @@ spec:
             default: {}
             description: "The desired state of the ensemble."
             properties:
+              auth:
+                description: "The superuser, the SASL users and Kerberos, and whether\
+                  \ clients must authenticate. A change of these fields causes a rolling\
+                  \ restart."
+                properties:
+                  kerberos:
+                    description: "Authenticates clients by their Kerberos tickets."
+                    properties:
+                      keytabSecret:
+                        description: "A Secret whose key keytab holds the keys of\
+                          \ zookeeper/HOST, for each HOST by which clients name a\
+                          \ member. New keys need no restart."
+                        type: "string"
+                        x-kubernetes-validations:
+                        - message: "auth.kerberos.keytabSecret must be the name of\
+                            \ a Secret in the Ensemble's namespace"
+                          rule: "self.size() <= 253 && self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')"
+                      realm:
+                        description: "The local realm. The kerberos.* settings of\
+                          \ spec.config shorten only its principals, unless security.auth_to_local\
+                          \ has other rules."
+                        type: "string"
+                        x-kubernetes-validations:
+                        - message: "auth.kerberos.realm must be a realm such as EXAMPLE.COM"
+                          rule: "self.size() <= 253 && self.matches('^[-A-Za-z0-9._]+$')"
+                    required:
+                    - "keytabSecret"
+                    - "realm"
+                    type: "object"
+                  required:
+                    description: "Disconnects clients that have neither logged in\
+                      \ by SASL nor presented a TLS certificate. If omitted, they\
+                      \ may do what the ACLs allow."
+                    type: "boolean"
+                  superUserSecret:
+                    description: "A Secret whose key password holds the password of\
+                      \ the user super, who bypasses all ACLs and logs in by digest\
+                      \ or by SASL DIGEST-MD5. A new password needs no restart."
+                    type: "string"
+                    x-kubernetes-validations:
+                    - message: "auth.superUserSecret must be the name of a Secret\
+                        \ in the Ensemble's namespace"
+                      rule: "self.size() <= 253 && self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')"
+                  usersSecret:
+                    description: "A Secret with the users of SASL DIGEST-MD5. Each\
+                      \ key is a user name, and its value is the password. A change\
+                      \ of the users needs no restart."
+                    type: "string"
+                    x-kubernetes-validations:
+                    - message: "auth.usersSecret must be the name of a Secret in the\
+                        \ Ensemble's namespace"
+                      rule: "self.size() <= 253 && self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')"
+                type: "object"
               backup:
                 description: "The destination and the schedule of backups. Deleting\
                   \ the Ensemble deletes no backup."
