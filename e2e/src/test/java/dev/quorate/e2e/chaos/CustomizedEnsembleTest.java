@@ -60,7 +60,7 @@ class CustomizedEnsembleTest {
                 volumeMounts: [{name: shared, mountPath: /shared}]
                 sidecars:
                   - name: idle
-                    image: %s
+                    image: SIDECAR_IMAGE
                     securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
                     volumeMounts: [{name: data, mountPath: /data, readOnly: true}]
             """;
@@ -79,7 +79,7 @@ class CustomizedEnsembleTest {
     void start() {
         assumeFalse(cluster.spareNodes().isEmpty(), "skipped: the nodes are not the test's own");
         cluster.startOperator();
-        client.resource(MANIFEST.formatted(pauseImage()))
+        client.resource(MANIFEST.replace("SIDECAR_IMAGE", pauseImage()))
                 .inNamespace(cluster.namespace())
                 .create();
         ensemble.start(1, 2);

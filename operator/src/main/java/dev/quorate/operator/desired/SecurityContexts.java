@@ -25,7 +25,7 @@ final class SecurityContexts {
         }
         // OnRootMismatch avoids walking every file of the volume at each start.
         PodSecurityContext defaults = new PodSecurityContextBuilder()
-                .withRunAsNonRoot(own != null && isRoot(own.getRunAsUser()) ? null : true)
+                .withRunAsNonRoot((own != null && isRoot(own.getRunAsUser())) ? null : true)
                 .withRunAsUser(USER)
                 .withRunAsGroup(USER)
                 .withFsGroup(USER)

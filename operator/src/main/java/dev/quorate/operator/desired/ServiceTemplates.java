@@ -30,7 +30,7 @@ public final class ServiceTemplates {
      */
     public static boolean advertisesMembers(EnsembleSpec spec) {
         ServicesSpec services = spec.services();
-        return services != null && services.advertiseMembers() != null
+        return (services != null && services.advertiseMembers() != null)
                 ? services.advertiseMembers()
                 : of(spec).values().stream().noneMatch(ServiceTemplate::reachesOutside);
     }

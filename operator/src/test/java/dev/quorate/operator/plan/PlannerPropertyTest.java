@@ -93,7 +93,7 @@ class PlannerPropertyTest {
         cluster.nodesReturn();
 
         assertThat(converge(cluster)).isInstanceOf(Step.Done.class);
-        assertThat(cluster.serving()).hasSize(3).isEqualTo(cluster.voters).noneMatch(cluster.replace::contains);
+        assertThat(cluster.serving()).hasSize(3).isEqualTo(cluster.voters).noneMatch(id -> cluster.replace.contains(id));
         assertThat(cluster.pods.values()).extracting(member -> member.node).doesNotHaveDuplicates();
     }
 
