@@ -55,7 +55,10 @@ final class PlacementRules {
                 .flatMap(id -> Stream.ofNullable(observed.pods().get(id)))
                 .filter(pod -> pod.ours() && pod.node() != null)
                 .toList();
-        if (predecessors.stream().anyMatch(pod -> !pending.placement().replaces().contains(pod.id()))) {
+        // The scheduler may take minutes to retry a Pod after the predecessor that repelled it was recreated.
+        if (predecessors.stream()
+                .anyMatch(pod -> !pending.placement().replaces().contains(pod.id())
+                        || pending.createdAt().isBefore(pod.createdAt()))) {
             return Optional.of(new Step.DeleteObject(
                     "Pod", pending.name(), pending.uid(), "it is recreated to run next to the member that it replaces"));
         }
