@@ -71,7 +71,7 @@ public final class AuditLog implements AutoCloseable {
     }
 
     public void onClientOperation(AuditEvent event) {
-        long bytes = BYTES_PER_EVENT + event.path().length();
+        long bytes = (long) BYTES_PER_EVENT + event.path().length();
         for (Acl entry : event.acl()) {
             bytes += BYTES_PER_ACL_ENTRY
                     + entry.identity().scheme().length()
@@ -143,7 +143,7 @@ public final class AuditLog implements AutoCloseable {
             reportedDrops = drops;
         } catch (IOException failed) {
             dropped.addAndGet(events);
-            log.warn(nowMs(), "failure", "Cannot write the audit log, so events are dropped: {}", failed.getMessage());
+            log.warn(nowMs(), "failure", "Cannot write the audit log, so events are dropped: {}", failed.toString());
         }
         return last;
     }

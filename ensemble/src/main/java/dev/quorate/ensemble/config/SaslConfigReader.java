@@ -79,7 +79,8 @@ final class SaslConfigReader {
         if (!file.has(Settings.JAAS_FILE)) {
             return List.of();
         }
-        Path jaasFile = values.get(Settings.JAAS_FILE);
+        // The JDK also accepts a file: URL, and a second = that excludes other login configurations.
+        Path jaasFile = Path.of(values.get(Settings.JAAS_FILE).toString().replaceFirst("^=?(file:)?", ""));
         String name = values.get(Settings.JAAS_SECTION);
         try {
             var section = JaasFile.parse(TextFiles.read(jaasFile), System::getProperty)

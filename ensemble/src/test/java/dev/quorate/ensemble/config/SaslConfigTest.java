@@ -77,6 +77,12 @@ class SaslConfigTest {
                 .containsExactlyInAnyOrder("a", "by flag");
     }
 
+    @Test
+    void fileMayBeNamedAsTheJdkAllows() throws Exception {
+        String setting = "java.security.auth.login.config==file://" + folder.resolve("my jaas.conf");
+        assertThat(load("Server { " + MODULE + " required; };", setting).sasl()).isNotNull();
+    }
+
     private static SaslSettings sasl(Config config) {
         return Objects.requireNonNull(config.sasl());
     }
