@@ -50,7 +50,7 @@ public final class LogFuzzer {
         StorageRig rig;
         try {
             rig = StorageRig.open(disk);
-        } catch (UncheckedIOException refused) {
+        } catch (UncheckedIOException | UnusableDataDirException refused) {
             return;
         }
         assertThat(rig.load().loaded.stream().map(Entry::zxid).toList())

@@ -2,6 +2,7 @@ package dev.quorate.ensemble.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.ensemble.tree.model.UnknownFeatureLevelException;
 import dev.quorate.ensemble.tree.DataTree;
 import dev.quorate.ensemble.tree.FeatureLevels;
 import java.util.Arrays;
@@ -14,7 +15,7 @@ public final class SnapshotFuzzer {
         DataTree tree;
         try {
             tree = load(input);
-        } catch (MalformedPacketException expected) {
+        } catch (MalformedPacketException | UnknownFeatureLevelException expected) {
             return;
         }
         var writer = new SnapshotCodec.Writer();
