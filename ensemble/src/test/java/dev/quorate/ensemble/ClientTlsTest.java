@@ -42,6 +42,7 @@ import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.client.ZKClientConfig;
+import org.apache.zookeeper.data.Id;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -105,6 +106,25 @@ class ClientTlsTest {
                 .contains("secureClientPort=" + securePort)
                 .doesNotContain("secret");
         assertThat(member.config().tls().toString()).doesNotContain("secret");
+    }
+
+    @Test
+    void certificateSubjectIsTheX509Identity() throws Exception {
+        var own = ca.issue("CN=member", "localhost", TlsTests.HOST).writePem(folder.resolve("tls"));
+        servers.start(
+                        "member",
+                        "secureClientPort=" + securePort,
+                        TlsTests.pemLines("ssl.", own),
+                        "enforce.auth.enabled=true",
+                        "enforce.auth.schemes=x509",
+                        "X509AuthenticationProvider.superUser=CN=alice")
+                .awaitServing();
+
+        try (var client = connect()) {
+            client.create("/a", new byte[0], ZooDefs.Ids.CREATOR_ALL_ACL, CreateMode.PERSISTENT);
+            assertThat(client.getACL("/a", null).getFirst().getId()).isEqualTo(new Id("x509", "CN=alice"));
+            assertThat(SaslClients.identities(client)).containsExactly("x509:CN=alice", "super:");
+        }
     }
 
     @ParameterizedTest
