@@ -1,15 +1,12 @@
 package dev.quorate.operator.plan;
 
-import dev.quorate.crds.TlsSpec.AdminMode;
 import dev.quorate.crds.TlsSpec.ClientMode;
-import dev.quorate.crds.TlsSpec.PeerMode;
 import dev.quorate.operator.desired.TlsModes;
 import dev.quorate.operator.plan.state.CertificateBundle;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.ObservedTls;
 import java.util.IntSummaryStatistics;
 import java.util.List;
-import java.util.function.Function;
 
 /**
  * Switches TLS on and off by giving the planner one intermediate spec after another, each an ordinary rolling update.
@@ -41,22 +38,21 @@ final class TlsRollout {
         boolean mayRaise = hasCertificateFor(observed, wanted);
         ClientMode clients = ClientPortGate.isClosed(observed) ? ClientMode.Optional : wanted.clients();
         return new TlsModes(
-                PeerMode.values()[toward(wanted.peers().ordinal(), range(used, TlsModes::peers), mayRaise)],
-                AdminMode.values()[toward(wanted.admin().ordinal(), range(used, TlsModes::admin), mayRaise)],
-                ClientMode.values()[toward(clients.ordinal(), range(used, TlsModes::clients), mayRaise)],
+                toward(wanted.peers(), used.stream().map(TlsModes::peers).toList(), mayRaise),
+                toward(wanted.admin(), used.stream().map(TlsModes::admin).toList(), mayRaise),
+                toward(clients, used.stream().map(TlsModes::clients).toList(), mayRaise),
                 // Clients that are identified by their certificates keep their identity until TLS is off.
                 wanted.clients() == ClientMode.Disabled
                         ? used.stream().map(TlsModes::clientAuth).max(Enum::compareTo).orElseThrow()
                         : wanted.clientAuth());
     }
 
-    private static IntSummaryStatistics range(List<TlsModes> used, Function<TlsModes, Enum<?>> port) {
-        return used.stream().mapToInt(modes -> port.apply(modes).ordinal()).summaryStatistics();
-    }
-
-    private static int toward(int wanted, IntSummaryStatistics used, boolean mayRaise) {
-        int highest = Math.min(used.getMin() + 1, mayRaise ? Integer.MAX_VALUE : used.getMax());
-        return Math.min(Math.max(wanted, used.getMax() - 1), highest);
+    /** The modes of a port are declared in order, from plain text to TLS only. */
+    private static <M extends Enum<M>> M toward(M wanted, List<M> used, boolean mayRaise) {
+        List<M> order = List.of(wanted.getDeclaringClass().getEnumConstants());
+        IntSummaryStatistics range = used.stream().mapToInt(order::indexOf).summaryStatistics();
+        int highest = Math.min(range.getMin() + 1, mayRaise ? Integer.MAX_VALUE : range.getMax());
+        return order.get(Math.min(Math.max(order.indexOf(wanted), range.getMax() - 1), highest));
     }
 
     private static boolean hasCertificateFor(ObservedState observed, TlsModes wanted) {

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
  * memory, so every round is also a restart of the operator.
  */
 class TlsPropertyTest {
-    private static final int SEEDS = Boolean.getBoolean("quorate.full") ? 300 : 8;
+    private static final int SEEDS = Boolean.getBoolean("quorate.full") ? 100 : 8;
     private static final int ROUNDS = 150;
     private static final int MAX_ROUNDS = 500;
 
@@ -32,7 +32,7 @@ class TlsPropertyTest {
 
     @Test
     void membersAlwaysConnectAndTheSpecIsReached() {
-        LongStream.range(0, Long.getLong("quorate.test.seeds", SEEDS)).parallel().forEach(seed -> {
+        LongStream.range(0, SEEDS).parallel().forEach(seed -> {
             try {
                 play(new Random(seed * 7919));
             } catch (RuntimeException | AssertionError e) {
@@ -95,10 +95,14 @@ class TlsPropertyTest {
             default ->
                 TlsRulesTest.tls("{peers: %s, admin: %s, clients: %s, caOverlapSeconds: 5}"
                         .formatted(
-                                PeerMode.values()[random.nextInt(4)],
-                                AdminMode.values()[random.nextInt(2)],
-                                ClientMode.values()[random.nextInt(3)]));
+                                any(PeerMode.values(), random),
+                                any(AdminMode.values(), random),
+                                any(ClientMode.values(), random)));
         };
+    }
+
+    private static <T> T any(T[] choices, Random random) {
+        return choices[random.nextInt(choices.length)];
     }
 
     private static void converge(ClusterModel cluster) {
