@@ -99,6 +99,7 @@ public final class Actuator {
             case Step.DeleteObject delete -> delete(delete, names);
             case Step.MarkBootstrapped mark -> markBootstrapped(mark, names, owner);
             case Step.RecordNodes recording -> pvcAnnotations.recordNodes(recording, names, owner);
+            case Step.RecordRequirementsMet met -> annotate(Labels.REQUIREMENTS_MET, met.value(), names, owner);
             case Step.RecordInputs recording -> pvcAnnotations.recordInputs(recording, names, owner);
             case Step.SetPvcOwners own -> setOwners(own.pvcs(), names);
             case Step.UpdateMetadata update -> new MetadataPatches(client).update(update, names);
@@ -328,12 +329,7 @@ public final class Actuator {
      */
     private boolean markBootstrapped(Step.MarkBootstrapped step, ResourceNames names, Owner owner) {
         if (step.ensemble()) {
-            ObjectNode patch = api.annotationPatch(Labels.FOUNDED, step.clusterId());
-            ApiCalls.metadata(patch).put("uid", owner.uid());
-            client.resources(Ensemble.class)
-                    .inNamespace(names.namespace())
-                    .withName(names.ensemble())
-                    .patch(ApiCalls.merge(FIELD_MANAGER), patch.toString());
+            annotate(Labels.FOUNDED, step.clusterId(), names, owner);
         }
         String bootstrappedPatch = api.annotationPatch(Labels.FOUNDED, "true").toString();
         client
@@ -349,6 +345,17 @@ public final class Actuator {
         for (String pvc : step.pvcs()) {
             api.patchPvc(names, pvc, api.annotationPatch(Labels.FOUNDED, step.clusterId()));
         }
+        return true;
+    }
+
+    /** Annotates the Ensemble, unless another one has taken its name. */
+    private boolean annotate(String key, String value, ResourceNames names, Owner owner) {
+        ObjectNode patch = api.annotationPatch(key, value);
+        ApiCalls.metadata(patch).put("uid", owner.uid());
+        client.resources(Ensemble.class)
+                .inNamespace(names.namespace())
+                .withName(names.ensemble())
+                .patch(ApiCalls.merge(FIELD_MANAGER), patch.toString());
         return true;
     }
 

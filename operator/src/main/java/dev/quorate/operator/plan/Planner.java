@@ -94,6 +94,7 @@ public final class Planner {
                     .alsoOnInvalidSpec()
                     .alsoWithoutCredentials(),
             rule("labels", MemberRules::labels).alsoOnInvalidSpec(),
+            rule("note-requirements", UpgradeGate::recordOpen),
             rule("note-inputs", StartupSpecSelector::recordInputs).dispensable());
 
     /** Restarting a member that is not serving costs nothing, and may unblock the changes below. */

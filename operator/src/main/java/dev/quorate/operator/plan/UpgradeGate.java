@@ -1,16 +1,20 @@
 package dev.quorate.operator.plan;
 
 import dev.quorate.crds.EnsembleSpec;
+import dev.quorate.operator.desired.DesiredState;
+import dev.quorate.operator.desired.Labels;
 import dev.quorate.operator.desired.PodFeatures;
 import dev.quorate.operator.desired.PodInputs;
 import dev.quorate.operator.desired.Requirement;
 import dev.quorate.operator.desired.ServerSettings;
 import dev.quorate.operator.desired.SpecCheck;
 import dev.quorate.operator.plan.state.MemberReport;
+import dev.quorate.operator.plan.state.Membership;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.state.Problem.Reason;
+import dev.quorate.operator.plan.step.Step;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -101,7 +105,7 @@ final class UpgradeGate {
 
     /**
      * Returns the requirements that a member is known not to meet. While no member reports, those that no member has
-     * been Ready with count too, unless a member fails without them.
+     * been Ready with count too, unless they are recorded as met or a member fails without them.
      */
     private static List<Requirement> unmet(ObservedState observed) {
         List<Requirement> all = requirements(observed);
@@ -116,10 +120,44 @@ final class UpgradeGate {
         if (observed.pods().values().stream().anyMatch(ObservedPod::crashing)) {
             return List.of();
         }
+        return isRecordedAsMet(observed) ? List.of() : unproven(observed);
+    }
+
+    private static List<Requirement> unproven(ObservedState observed) {
         List<Requirement> proven = provenInputs(observed).stream()
                 .flatMap(inputs -> PodFeatures.requirements(inputs.into(observed.spec())).stream())
                 .toList();
-        return all.stream().filter(each -> !proven.contains(each)).toList();
+        return requirements(observed).stream()
+                .filter(each -> !proven.contains(each))
+                .toList();
+    }
+
+    /**
+     * Records that the gate is open for a single member. No member reports while that one restarts, so the gate would
+     * close, the member would come back with its earlier inputs, and the update would restart it again without end.
+     */
+    static Optional<Step> recordOpen(ObservedState observed, DesiredState desired, Membership membership) {
+        return membership.known()
+                        && membership.all().size() == 1
+                        && !provenInputs(observed).isEmpty()
+                        && !unproven(observed).isEmpty()
+                        && unmet(observed).isEmpty()
+                        && reportsOfImage(observed).findAny().isPresent()
+                        && !isRecordedAsMet(observed)
+                ? Optional.of(new Step.RecordRequirementsMet(requirementsText(observed)))
+                : Optional.empty();
+    }
+
+    private static boolean isRecordedAsMet(ObservedState observed) {
+        return requirementsText(observed)
+                .equals(observed.planningInputs().annotations().get(Labels.REQUIREMENTS_MET));
+    }
+
+    /** Returns the image, and the supported and the active feature level that the spec needs. */
+    private static String requirementsText(ObservedState observed) {
+        List<Requirement> all = requirements(observed);
+        return observed.spec().image() + " " + highest(all, Requirement::supportedLevel) + " "
+                + highest(all, Requirement::activeLevel);
     }
 
     private static List<Requirement> tooNewForImage(ObservedState observed) {

@@ -10,9 +10,9 @@ import dev.quorate.operator.desired.PodInputs;
 import dev.quorate.operator.desired.ServerSettings;
 import dev.quorate.operator.plan.state.ObservedPvc.NodeState;
 import dev.quorate.operator.plan.state.VoterBudget;
-import dev.quorate.operator.plan.step.Step;
 import dev.quorate.operator.plan.step.Step.ChangeMembers;
 import dev.quorate.operator.plan.step.Step.Contact;
+import dev.quorate.operator.plan.step.Step;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
@@ -91,6 +91,7 @@ final class ModelActuator {
             case Step.IssueCertificate issue -> cluster.tls.write(CertificateIssuer.issue(issue));
             case Step.OfferCredentials offer ->
                 cluster.tls.write(Credentials.withAlternates(offer.secret(), cluster::uid));
+            case Step.RecordRequirementsMet met -> cluster.annotations.put(Labels.REQUIREMENTS_MET, met.value());
             case Step.WriteSecret write -> cluster.tls.write(write.secret());
             case Step.CreateObject create -> put(create.object());
             case Step.StartMembers start -> {

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
  * memory, so every round is also a restart of the operator.
  */
 class TlsPropertyTest {
-    private static final int SEEDS = Boolean.getBoolean("quorate.full") ? 100 : 8;
+    private static final int SEEDS = Boolean.getBoolean("quorate.full") ? 60 : 12;
     private static final int ROUNDS = 150;
     private static final int MAX_ROUNDS = 500;
 

@@ -142,6 +142,16 @@ class TlsRulesTest {
     }
 
     @Test
+    void singleMemberIsRestartedOnceForEachStep() {
+        var cluster = running(1, null);
+
+        assertThat(change(cluster, "{clients: Optional}"))
+                .filteredOn(Step.EvictMember.class::isInstance)
+                .hasSize(3);
+        assertThat(cluster.tls.modes()).containsExactly(TlsModes.of(cluster.spec.tls()));
+    }
+
+    @Test
     void clientThatIsBrieflyDisconnectedKeepsThePortOpen() {
         var cluster = running(1, tls("{clients: Optional}"));
         cluster.spec = cluster.spec.toBuilder().tls(TlsSpec.defaults()).build();

@@ -44,6 +44,7 @@ public sealed interface Step {
                 case DeleteObject unused -> StepReason.DeleteObject;
                 case MarkBootstrapped unused -> StepReason.MarkFounded;
                 case RecordNodes unused -> StepReason.NoteNodes;
+                case RecordRequirementsMet unused -> StepReason.NoteInputs;
                 case RecordInputs unused -> StepReason.NoteInputs;
                 case SetPvcOwners unused -> StepReason.OwnClaims;
                 case UpdateMetadata unused -> StepReason.UpdateMetadata;
@@ -212,6 +213,14 @@ public sealed interface Step {
                     .collect(Collectors.joining(", "));
             return "Recording the members' nodes on their PVCs"
                     + (waiting.isEmpty() ? "" : ", so that " + waiting + " can start as the only user of the volume");
+        }
+    }
+
+    /** Sets {@link Labels#REQUIREMENTS_MET} on the Ensemble. */
+    record RecordRequirementsMet(String value) implements Action {
+        @Override
+        public String summary() {
+            return "Recording that the member's release can run the spec";
         }
     }
 
