@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  * @param tls the TLS modes and the loaded certificates; null if the member's release has no TLS
  * @param peerKeyIds the {@link PeerKeyId} of the peer key and then of its alternate; null if the member's release cannot
  *     rotate keys
+ * @param heap the use of the JVM's heap; null if the member's release does not report it
  * @param settings the runtime settings that are set, by zoo.cfg key
  */
 public record MemberStatus(
@@ -79,6 +80,7 @@ public record MemberStatus(
         @MayBeAbsent @Nullable TreeSize treeSize,
         @MayBeAbsent @Nullable TlsStatus tls,
         @MayBeAbsent @Nullable List<String> peerKeyIds,
+        @MayBeAbsent @Nullable Heap heap,
         SortedMap<String, String> settings) {
 
     /** The version of the admin API. */
@@ -88,6 +90,9 @@ public record MemberStatus(
     public boolean isServing() {
         return inSync && stayOutReason == null;
     }
+
+    /** The JVM's heap. {@code usedBytes} includes garbage that is not collected yet. */
+    public record Heap(long usedBytes, long maxBytes) {}
 
     /** A member's current role in the protocol. */
     public enum Role {

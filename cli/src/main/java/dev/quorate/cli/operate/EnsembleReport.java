@@ -109,6 +109,10 @@ public record EnsembleReport(boolean healthy, List<Row> members, List<String> pr
         }
     }
 
+    private static @Nullable String heapUse(MemberStatus.@Nullable Heap heap) {
+        return heap == null ? null : 100 * heap.usedBytes() / heap.maxBytes() + "% of " + Units.bytes(heap.maxBytes());
+    }
+
     /** Prints the table of members and the problems. */
     public void print(Terminal terminal) {
         var table = new Table(
@@ -130,7 +134,7 @@ public record EnsembleReport(boolean healthy, List<Row> members, List<String> pr
                     status.connections(),
                     status.znodes(),
                     tree == null ? null : Units.bytes(tree.bytes()),
-                    null,
+                    heapUse(status.heap()),
                     Units.bytes(status.diskUsableBytes()));
         }
         terminal.print(table);

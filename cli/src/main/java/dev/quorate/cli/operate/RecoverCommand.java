@@ -119,11 +119,12 @@ public final class RecoverCommand extends CliCommand {
         return Admin.change(endpoint, admin.client().recover(endpoint.uri(), token, RecoverRequest.of(lost)));
     }
 
+    /** The member's log is empty until it has restarted with the quarantined data. */
     private static void awaitRestart(Admin admin, Endpoint endpoint) throws InterruptedException {
         long deadlineNs = System.nanoTime() + RESTART_LIMIT.toNanos();
         while (System.nanoTime() - deadlineNs < 0) {
             MemberStatus status = admin.statusOrNull(endpoint);
-            if (status != null && status.setAside() == null) {
+            if (status != null && status.lastLoggedZxid() != 0) {
                 return;
             }
             Thread.sleep(POLL_INTERVAL);

@@ -205,6 +205,7 @@ final class ModelMembers {
                 null,
                 null,
                 null,
+                null,
                 new TreeMap<>()));
     }
 }

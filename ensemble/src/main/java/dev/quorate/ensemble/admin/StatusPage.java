@@ -91,7 +91,13 @@ final class StatusPage {
                         tree.size().isFull()),
                 tls.get(),
                 peerKeyIds.get(),
+                heap(),
                 settings.get());
+    }
+
+    private static MemberStatus.Heap heap() {
+        var runtime = Runtime.getRuntime();
+        return new MemberStatus.Heap(runtime.totalMemory() - runtime.freeMemory(), runtime.maxMemory());
     }
 
     private static MemberStatus.Role role(PeerView peer) {

@@ -44,7 +44,7 @@ class AdminPagesTest {
     void statusHasTheReleasedFormat() throws Exception {
         var page = get(Runnable::run, leader(), "/v1/status");
         assertThat(page).startsWith("200 application/json ");
-        assertThat(page.substring(page.indexOf('{')))
+        assertThat(page.substring(page.indexOf('{')).replaceFirst("\"usedBytes\":[1-9]\\d*,\"maxBytes\":[1-9]\\d*", ""))
                 .isEqualTo("{\"apiVersion\":\"v1\",\"version\":\"1.2.3\",\"id\":1,"
                         + "\"clusterId\":\"c\",\"incarnation\":\"ff\",\"boot\":3,\"level\":1,\"supportedLevel\":2,"
                         + "\"role\":\"leader\",\"epoch\":2,\"leader\":1,\"lastLoggedZxid\":\"0x200000009\",\"committedZxid\":\"0x200000008\","
@@ -62,7 +62,7 @@ class AdminPagesTest {
                         + "\"tls\":{\"secureClientPort\":0,\"clientPort\":\"plain\",\"peerPort\":\"plain\","
                         + "\"adminPort\":\"plain\",\"dialsWithTls\":false,\"plainSessions\":1,\"tlsSessions\":0,"
                         + "\"client\":null,\"quorum\":null},\"peerKeyIds\":[],"
-                        + "\"settings\":{\"snapCount\":\"500\"}}\n");
+                        + "\"heap\":{},\"settings\":{\"snapCount\":\"500\"}}\n");
         assertThat(fields(page.substring(page.indexOf('{')))).contains("stayOutReason", "digest");
     }
 
