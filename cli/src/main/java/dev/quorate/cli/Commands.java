@@ -10,6 +10,8 @@ import dev.quorate.cli.kube.AuthorizeRecoveryCommand;
 import dev.quorate.cli.kube.EnsembleStatusCommand;
 import dev.quorate.cli.kube.ReplaceCommand;
 import dev.quorate.cli.kube.RestartCommand;
+import dev.quorate.cli.migrate.ExportCommand;
+import dev.quorate.cli.migrate.ImportCommand;
 import dev.quorate.cli.operate.ChangeMembersCommand;
 import dev.quorate.cli.operate.HandOverCommand;
 import dev.quorate.cli.operate.LevelCommand;
@@ -50,6 +52,8 @@ final class Commands {
         commands.add(new PruneCommand());
         commands.add(new RestoreCommand());
         commands.add(new InspectCommand());
+        commands.add(new ImportCommand());
+        commands.add(new ExportCommand());
         return commands;
     }
 

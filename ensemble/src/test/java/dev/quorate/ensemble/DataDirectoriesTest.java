@@ -56,7 +56,7 @@ class DataDirectoriesTest {
                 .resolve(file));
         assertThatThrownBy(() -> servers.start("data", ANY_PORT, "dataLogDir=" + folder.resolve("log")))
                 .isInstanceOf(UnusableDataDirException.class)
-                .hasMessageContainingAll("ZooKeeper", "Set " + key);
+                .hasMessageContainingAll("ZooKeeper", "Set " + key, "quorate import --from '", "--from-log '");
     }
 
     @ParameterizedTest

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The mixin for {@code --key-file}. */
-final class KeyOption {
+public final class KeyOption {
     private static final String NAME = "--key-file";
 
     @Option(
@@ -16,8 +16,7 @@ final class KeyOption {
     private @Nullable Path file;
 
     /** Returns null if the option is not set. */
-    @Nullable
-    BackupKey read() {
+    public @Nullable BackupKey read() {
         return file == null ? null : BackupKey.read(NAME, file);
     }
 }

@@ -16,8 +16,8 @@ import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
 
 /** A backup that was read and verified completely. */
-record StoredBackup(BackupSummary summary, BackupHeader header, DataTree tree) {
-    static StoredBackup read(Location location, @Nullable BackupKey key, Terminal terminal) throws IOException {
+public record StoredBackup(BackupSummary summary, BackupHeader header, DataTree tree) {
+    public static StoredBackup read(Location location, @Nullable BackupKey key, Terminal terminal) throws IOException {
         try (InputStream in = location.open()) {
             return read(in, location, key, terminal);
         }
@@ -34,7 +34,7 @@ record StoredBackup(BackupSummary summary, BackupHeader header, DataTree tree) {
         }
     }
 
-    static CliException heapTooSmall() {
+    public static CliException heapTooSmall() {
         return new CliException(
                 ExitCode.FAILED,
                 "The tree does not fit into the heap of " + Units.bytes(Runtime.getRuntime().maxMemory())

@@ -97,8 +97,20 @@ final class DataDirRecovery {
                 && disk.list(root + "/version-2").stream()
                         .anyMatch(name -> name.startsWith("snapshot.") || name.startsWith("log."))) {
             throw new UnusableDataDirException(root + " holds the data of an Apache ZooKeeper server in version-2,"
-                    + " which cannot be read. Set " + key + " to an empty directory.");
+                    + " which a member cannot read. Set " + key + " to an empty directory. To bring the data along,"
+                    + " stop ZooKeeper and run: " + importCommand());
         }
+    }
+
+    private String importCommand() {
+        String logs = settings.dataLogDir().equals(settings.dataDir())
+                ? ""
+                : " --from-log " + shellWord(settings.dataLogDir());
+        return "quorate import --from " + shellWord(settings.dataDir()) + logs + " --config zoo.cfg";
+    }
+
+    private static String shellWord(String text) {
+        return "'" + text.replace("'", "'\\''") + "'";
     }
 
     private RecoveredDataDir resetWipedDisk(DiskState state) throws IOException {

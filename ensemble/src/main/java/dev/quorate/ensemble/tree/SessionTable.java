@@ -110,7 +110,9 @@ final class SessionTable {
     }
 
     boolean isValidPassword(long id, Bytes password) {
-        return MessageDigest.isEqual(password(id).array(), password.toArray());
+        Session session = sessions.get(id);
+        Bytes imported = session == null ? null : session.importedPassword();
+        return MessageDigest.isEqual((imported == null ? password(id) : imported).toArray(), password.toArray());
     }
 
     /** The number is limited because one transaction deletes all of them and blocks all other requests meanwhile. */
@@ -144,6 +146,8 @@ final class SessionTable {
     }
 
     private static long hash(Session session) {
-        return Hash.mix(Hash.mix(session.id(), session.timeoutMs()), session.owner());
+        long hash = Hash.mix(Hash.mix(session.id(), session.timeoutMs()), session.owner());
+        Bytes imported = session.importedPassword();
+        return imported == null ? hash : Hash.mix(hash, Hash.bytes(imported.toArray(), 0, imported.length()));
     }
 }

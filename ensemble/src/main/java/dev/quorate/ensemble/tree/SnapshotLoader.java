@@ -66,17 +66,27 @@ public final class SnapshotLoader {
 
     /** @throws IllegalArgumentException if the snapshot is incomplete or its digest does not match */
     public DataTree finish() {
-        link(Integer.MAX_VALUE);
+        DataTree tree = finishWithoutDigest();
         SnapshotRecord.Header first = Objects.requireNonNull(header);
+        require(
+                state.digest() == first.digest(),
+                "the digest of the snapshot is 0x" + Long.toHexString(first.digest()) + " but its records have 0x"
+                        + Long.toHexString(state.digest()));
+        return tree;
+    }
+
+    /**
+     * Ignores the header's digest. This is for records that were converted from another system's tree.
+     *
+     * @throws IllegalArgumentException if the snapshot is incomplete
+     */
+    public DataTree finishWithoutDigest() {
+        link(Integer.MAX_VALUE);
         require(
                 linker.linked == state.znodes.count(),
                 (state.znodes.count() - linker.linked) + " znodes have no parent");
         state.znodes.releaseUnused();
         state.commit();
-        require(
-                state.digest() == first.digest(),
-                "the digest of the snapshot is 0x" + Long.toHexString(first.digest()) + " but its records have 0x"
-                        + Long.toHexString(state.digest()));
         return new DataTree(state, watchSink, levels);
     }
 

@@ -123,6 +123,9 @@ final class TxnApplier {
             return fail(ErrorCode.QUOTA_EXCEEDED);
         }
         long id = state.lastZxid;
+        if (state.sessions.get(id) != null) {
+            return fail(ErrorCode.NODE_EXISTS); // an imported session has this id
+        }
         Bytes password = state.sessions.password(id);
         state.sessions.put(new Session(id, create.timeoutMs(), origin.id()));
         return new Outcome.SessionCreated(id, create.timeoutMs(), password);
@@ -134,7 +137,7 @@ final class TxnApplier {
             return new Outcome.SessionRefused(attach.sessionId());
         }
         if (session.owner() != origin.id()) {
-            state.sessions.put(new Session(session.id(), session.timeoutMs(), origin.id()));
+            state.sessions.put(session.withOwner(origin.id()));
         }
         return new Outcome.SessionAttached(session.id(), session.timeoutMs(), attach.password());
     }

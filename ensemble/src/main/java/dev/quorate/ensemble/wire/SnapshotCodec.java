@@ -33,6 +33,7 @@ import java.util.List;
  * 10 TTL_ZNODE  ttlMs 8, the fields of ZNODE
  *
  * 20 SIZE_LIMIT  member id 4, bytes 8 (feature level 2)
+ * 40 IMPORTED_SESSION  the fields of SESSION, password bytes (feature level 2)
  * </pre>
  *
  * <p>HEADER is first and END is last. The other records come in any order, so a child may precede its parent. The root
@@ -53,6 +54,7 @@ public final class SnapshotCodec {
     private static final int END = 5;
     private static final int SIZE_LIMIT = 20;
     private static final int TTL_ZNODE = 10;
+    private static final int IMPORTED_SESSION = 40;
 
     private SnapshotCodec() {}
 
@@ -193,10 +195,14 @@ public final class SnapshotCodec {
                 out.writeLong(row.origin().seq());
             }
             case SnapshotRecord.SessionRow row -> {
-                out.writeByte(SESSION);
+                Bytes password = row.session().importedPassword();
+                out.writeByte(password == null ? SESSION : IMPORTED_SESSION);
                 out.writeLong(row.session().id());
                 out.writeInt(row.session().timeoutMs());
                 out.writeInt(row.session().owner());
+                if (password != null) {
+                    out.writeBytes(password);
+                }
             }
             case SnapshotRecord.SizeLimitRow row -> {
                 out.writeByte(SIZE_LIMIT);
@@ -261,6 +267,9 @@ public final class SnapshotCodec {
                 new SnapshotRecord.OriginRow(
                         new OriginSeq(new Origin(in.readInt(), in.readLong(), in.readLong()), in.readLong()));
             case SESSION -> new SnapshotRecord.SessionRow(new Session(in.readLong(), in.readInt(), in.readInt()));
+            case IMPORTED_SESSION ->
+                new SnapshotRecord.SessionRow(new Session(
+                        in.readLong(), in.readInt(), in.readInt(), new Bytes(in.readBytes().toArray())));
             case SIZE_LIMIT -> new SnapshotRecord.SizeLimitRow(in.readInt(), in.readLong());
             case ZNODE -> readZnode(0, in);
             case TTL_ZNODE -> readZnode(in.readLong(), in);

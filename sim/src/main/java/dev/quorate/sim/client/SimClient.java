@@ -93,6 +93,12 @@ public final class SimClient implements SimClientConnection.Inbound {
         workload.addKeeperExtensions(stream);
     }
 
+    /** Starts with a session that it opened on another system. */
+    void adoptSession(long id, byte[] itsPassword) {
+        sessionId = id;
+        password = itsPassword.clone();
+    }
+
     public void start() {
         soon(0, this::connect);
         scheduleRequest();

@@ -60,7 +60,7 @@ public record NewEnsemble(String clusterId, List<ConfigMember> members, Bytes cl
         return ByteBuffer.wrap(hmac(clusterKey, text.toString())).getLong();
     }
 
-    static byte[] hmac(Bytes key, String text) {
+    public static byte[] hmac(Bytes key, String text) {
         try {
             var mac = Mac.getInstance("HmacSHA256");
             mac.init(new SecretKeySpec(key.toArray(), "HmacSHA256"));

@@ -13,6 +13,7 @@ public final class Client {
     private Caller caller;
     private int identityBytes;
     private boolean closed;
+    private boolean readOnly;
     private AuthGate.@Nullable Negotiation negotiation;
     /** True once the client has read {@link KeeperFeatureFlags}. */
     private boolean keeperDialect;
@@ -63,7 +64,11 @@ public final class Client {
 
     /** Whether the client has a session of {@link ReadOnlyMode}, which only this member knows. */
     boolean isReadOnly() {
-        return ReadOnlyMode.isReadOnlySession(sessionId());
+        return readOnly;
+    }
+
+    void markReadOnly() {
+        readOnly = true;
     }
 
     boolean isClosed() {

@@ -31,9 +31,9 @@ final class ReadOnlyMode {
         this.replica = replica;
     }
 
-    /** Read-only sessions have negative ids. The id of a replicated session is a zxid, which is positive. */
-    static boolean isReadOnlySession(long sessionId) {
-        return sessionId < 0;
+    /** Read-only sessions have negative ids. The id of a replicated session is positive, unless it was imported. */
+    boolean isReadOnlySession(long sessionId) {
+        return sessionId < 0 && replica.tree().session(sessionId) == null;
     }
 
     boolean isEnabled() {

@@ -67,7 +67,7 @@ final class SessionHandshake {
         if (!client.connection().acceptsReadOnly()) {
             refusals.onNotReadOnlyClient(client, sessionId);
             sessions.close(client);
-        } else if (ReadOnlyMode.isReadOnlySession(sessionId)) {
+        } else if (mode.isReadOnlySession(sessionId)) {
             refuseAsExpired(client, sessionId); // it ended with its connection
         } else if (sessionId != 0) {
             // Only the leader knows whether the session is alive, so the client must not be told either way.
@@ -78,6 +78,7 @@ final class SessionHandshake {
                     client, lastZxidSeen, replica.tree().lastZxid());
             sessions.close(client);
         } else {
+            client.markReadOnly();
             establish(
                     client,
                     mode.nextSessionId(),
@@ -144,6 +145,8 @@ final class SessionHandshake {
                     // Without a response, the client retries. An expired session would make it give up.
                     refusals.onSessionLimit(client, replica.tree().sizeLimit().maxSessions());
                     sessions.close(client);
+                } else if (failed.error() == ErrorCode.NODE_EXISTS) {
+                    sessions.close(client); // the id belongs to an imported session, and the retry gets another
                 } else {
                     refuseAsExpired(client, sessionId);
                 }

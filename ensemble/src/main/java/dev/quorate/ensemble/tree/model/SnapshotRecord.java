@@ -28,7 +28,12 @@ public sealed interface SnapshotRecord {
 
     record OriginRow(OriginSeq origin) implements SnapshotRecord {}
 
-    record SessionRow(Session session) implements SnapshotRecord {}
+    record SessionRow(Session session) implements SnapshotRecord {
+        @Override
+        public int requiredLevel() {
+            return session.importedPassword() == null ? FeatureLevel.ONE : FeatureLevel.TWO;
+        }
+    }
 
     /** The size of the tree that a member has announced it can hold. */
     record SizeLimitRow(int memberId, long bytes) implements SnapshotRecord {

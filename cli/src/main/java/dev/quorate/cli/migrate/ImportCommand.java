@@ -1,0 +1,208 @@
+package dev.quorate.cli.migrate;
+
+import dev.quorate.cli.backup.restore.NewEnsemble;
+import dev.quorate.cli.backup.restore.RestoreTarget;
+import dev.quorate.cli.backup.restore.TargetOptions;
+import dev.quorate.cli.command.CliCommand;
+import dev.quorate.cli.command.Examples;
+import dev.quorate.cli.command.OutputOption;
+import dev.quorate.cli.connect.SecretFiles;
+import dev.quorate.cli.migrate.files.History;
+import dev.quorate.cli.migrate.files.ServerFiles;
+import dev.quorate.cli.terminal.CliException;
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.Units;
+import dev.quorate.ensemble.config.ConfigException;
+import dev.quorate.ensemble.config.ConfigReview;
+import dev.quorate.ensemble.storage.DataDirImport;
+import dev.quorate.ensemble.tree.DataTree;
+import dev.quorate.ensemble.tree.model.Bytes;
+import dev.quorate.ensemble.zab.MemberIds;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Writes the data directory of one member of a new ensemble from the files of Apache ZooKeeper. */
+@Command(
+        name = "import",
+        header = "Start a new ensemble from the files of Apache ZooKeeper.",
+        description = {
+            "It reads the directories of stopped ZooKeeper servers, 3.4 to 3.9, and never writes to them. It fills the"
+                    + " empty data directory of one member with the newest history, including the sessions.",
+            "Run it for each member, with the same directories, members, cluster id and secret."
+        })
+@Examples({
+    "quorate import --check --zookeeper-config /etc/zookeeper/zoo.cfg",
+    "quorate import --from /var/lib/zookeeper --data-dir /var/lib/quorate",
+    "quorate import --from zk1 --from zk2 --from zk3 --config zoo.cfg --cluster-id zk-2026 --secret-file secret"
+})
+public final class ImportCommand extends CliCommand {
+    private static final String SECRET_OPTION = "--secret-file";
+    private static final int SECRET_BYTES = 32;
+
+    @Mixin
+    private SourceOptions sources = new SourceOptions();
+
+    @Option(
+            names = "--zookeeper-config",
+            paramLabel = "FILE",
+            description = "ZooKeeper's zoo.cfg, which is checked too. Without --from, it names the directories.")
+    private @Nullable Path zooKeeperConfig;
+
+    @Option(names = "--check", description = "Write nothing. Report what would not work, and which settings to use.")
+    private boolean check;
+
+    @Option(names = "--allow-problems", description = "Import although --check reports a problem.")
+    private boolean allowProblems;
+
+    @Mixin
+    private TargetOptions targetOptions = new TargetOptions();
+
+    @Option(
+            names = SECRET_OPTION,
+            paramLabel = "FILE",
+            description = "One line of at least 32 random characters, the same for all members, from which the"
+                    + " passwords of new sessions are derived. A single member needs none.")
+    private @Nullable Path secretFile;
+
+    @Mixin
+    private OutputOption output = new OutputOption();
+
+    /**
+     * @param source the directory with the newest history
+     * @param digest of the imported member; null with {@code --check}
+     */
+    record Result(
+            String source,
+            String sourceZxid,
+            int znodes,
+            int sessions,
+            @Nullable String digest,
+            List<Finding> findings) {}
+
+    /** @param epoch the first that no client of ZooKeeper can have seen */
+    private record Converted(Path source, long epoch, DataTree tree, List<Finding> findings) {
+        Result result(long sourceZxid, @Nullable String digest) {
+            return new Result(
+                    source.toString(), Units.hex(sourceZxid), tree.znodeCount(), tree.sessionCount(), digest, findings);
+        }
+
+        String summary() {
+            return Units.count(tree.znodeCount(), "znode") + " and " + Units.count(tree.sessionCount(), "session")
+                    + " of " + source;
+        }
+
+        boolean hasProblems() {
+            return findings.stream().anyMatch(finding -> finding.kind() == Finding.Kind.PROBLEM);
+        }
+    }
+
+    @Override
+    protected void run() throws IOException {
+        ConfigReview config = reviewConfig();
+        List<ServerFiles> servers = sources.list(config);
+        try {
+            if (check) {
+                report(convert(servers, config));
+            } else {
+                importMember(servers, config);
+            }
+        } catch (OutOfMemoryError e) {
+            throw new CliException(
+                    ExitCode.FAILED,
+                    "The tree does not fit into the heap of " + Units.bytes(Runtime.getRuntime().maxMemory())
+                            + ": give this command twice ZooKeeper's heap, as with QUORATE_CLI_JVM_FLAGS=-Xmx8g",
+                    e);
+        }
+    }
+
+    private @Nullable ConfigReview reviewConfig() {
+        try {
+            return zooKeeperConfig == null ? null : ConfigReview.of(zooKeeperConfig);
+        } catch (ConfigException e) {
+            throw new CliException(ExitCode.USAGE, String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private Converted convert(List<ServerFiles> servers, @Nullable ConfigReview config) throws IOException {
+        History history = sources.readNewest(servers, terminal());
+        DataTree tree = TreeConversion.convert(history.state(), history.lastZxid());
+        var findings = new ArrayList<>(Compatibility.ofData(history.state(), tree));
+        if (config != null) {
+            findings.addAll(Compatibility.ofConfig(config));
+        }
+        findings.sort(Comparator.comparing(Finding::kind));
+        if (history.acceptedEpoch() >= Integer.MAX_VALUE - 1) {
+            throw new CliException(ExitCode.CONFLICT, "No zxids are left after epoch " + history.acceptedEpoch());
+        }
+        return new Converted(history.files().dataDir(), history.acceptedEpoch() + 1, tree, findings);
+    }
+
+    private void report(Converted converted) {
+        if (!output.isJson()) {
+            converted.findings().forEach(finding -> terminal().println(finding.toString()));
+        }
+        output.print(
+                terminal(),
+                converted.result(converted.tree().lastZxid(), null),
+                "Verified " + converted.summary() + ". Nothing was written");
+        if (converted.hasProblems()) {
+            throw new CliException(ExitCode.UNHEALTHY, "The check found problems");
+        }
+    }
+
+    private void importMember(List<ServerFiles> servers, @Nullable ConfigReview config) throws IOException {
+        RestoreTarget member = targetOptions.resolve(terminal().environment());
+        var ensemble = new NewEnsemble(member.clusterId(), member.members(), clusterKey(member));
+        try (DataDirImport directory = member.begin()) {
+            Converted converted = convert(servers, config);
+            for (ServerFiles files : servers) {
+                if (files.hasChanged()) {
+                    throw new CliException(
+                            ExitCode.CONFLICT,
+                            "The files of " + files.dataDir() + " changed while they were read. Stop ZooKeeper first");
+                }
+            }
+            converted.findings().forEach(finding -> terminal().note(finding.toString()));
+            if (converted.hasProblems() && !allowProblems) {
+                throw new CliException(
+                        ExitCode.CONFLICT, "Nothing was imported. Correct the problems, or add --allow-problems");
+            }
+            DataTree tree = converted.tree();
+            long sourceZxid = tree.lastZxid();
+            ensemble.write(tree, converted.epoch(), member.memberId(), directory);
+            String digest = Units.hex(tree.digest());
+            output.print(
+                    terminal(),
+                    converted.result(sourceZxid, digest),
+                    "Imported " + converted.summary() + " to " + member.dataDir() + ": member "
+                            + MemberIds.number(member.memberId()) + " of cluster " + member.clusterId()
+                            + ", with digest " + digest);
+        }
+    }
+
+    /** ZooKeeper's files hold no secret from which all members could derive the same key. */
+    private Bytes clusterKey(RestoreTarget member) {
+        if (secretFile != null) {
+            String secret = SecretFiles.read(SECRET_OPTION, secretFile);
+            if (secret.length() < SECRET_BYTES) {
+                throw CliException.usage(SECRET_OPTION + ": " + secretFile + " has fewer than 32 characters");
+            }
+            return new Bytes(NewEnsemble.hmac(Bytes.utf8(secret), member.clusterId()));
+        }
+        if (member.members().size() > 1) {
+            throw CliException.usage("All members need the same " + SECRET_OPTION
+                    + ". Create it with: head -c 32 /dev/urandom | base64 > secret");
+        }
+        var key = new byte[SECRET_BYTES];
+        new SecureRandom().nextBytes(key);
+        return new Bytes(key);
+    }
+}

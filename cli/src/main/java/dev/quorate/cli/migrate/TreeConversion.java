@@ -1,0 +1,119 @@
+package dev.quorate.cli.migrate;
+
+import dev.quorate.cli.migrate.files.Owners;
+import dev.quorate.cli.migrate.files.ZooKeeperState;
+import dev.quorate.ensemble.tree.DataTree;
+import dev.quorate.ensemble.tree.FeatureLevels;
+import dev.quorate.ensemble.tree.SnapshotLoader;
+import dev.quorate.ensemble.tree.model.Acl;
+import dev.quorate.ensemble.tree.model.AuthIdentity;
+import dev.quorate.ensemble.tree.model.Bytes;
+import dev.quorate.ensemble.tree.model.FeatureLevel;
+import dev.quorate.ensemble.tree.model.Membership;
+import dev.quorate.ensemble.tree.model.Session;
+import dev.quorate.ensemble.tree.model.SnapshotRecord;
+import dev.quorate.ensemble.zab.ConfigMember;
+import dev.quorate.ensemble.zab.Configuration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.concurrent.atomic.LongAccumulator;
+import org.apache.zookeeper.data.ACL;
+import org.apache.zookeeper.data.StatPersisted;
+import org.apache.zookeeper.server.DataNode;
+
+/** Converts ZooKeeper's tree and sessions to Quorate's. Equal states give equal trees, whichever server had them. */
+final class TreeConversion {
+    /** ZooKeeper derives a session's password from its id and this constant, in every release. */
+    private static final long PASSWORD_SEED = 0xB3415C00L;
+
+    private static final int PASSWORD_BYTES = 16;
+    private static final int NO_PARENT = -1;
+    private static final int NO_MEMBER = 0;
+
+    private final ZooKeeperState source;
+    private final SnapshotLoader loader = new SnapshotLoader(event -> {}, FeatureLevels.SUPPORTED);
+    private final Map<List<ACL>, List<Acl>> acls = new HashMap<>();
+
+    /** The ids of the last znode and its ancestors, by depth. */
+    private final List<Integer> ancestors = new ArrayList<>();
+
+    private int znodeCount;
+
+    private TreeConversion(ZooKeeperState source) {
+        this.source = source;
+    }
+
+    /**
+     * Returns a tree at feature level 2 whose configuration is a placeholder.
+     *
+     * @param source must have finished its replay
+     */
+    static DataTree convert(ZooKeeperState source, long lastZxid) {
+        return new TreeConversion(source).run(lastZxid);
+    }
+
+    private DataTree run(long lastZxid) {
+        var lastTimeMs = new LongAccumulator(Math::max, 0);
+        source.forEach((path, node) -> lastTimeMs.accumulate(stat(path, node).getMtime()));
+        var placeholder = new Configuration(0, FeatureLevel.TWO, 1, List.of(new ConfigMember(1, 0, true, "")), null);
+        loader.load(new SnapshotRecord.Header(
+                lastZxid, lastTimeMs.get(), 0, "", new Bytes(new byte[1]), new Membership(placeholder, 0, null)));
+        source.sessions()
+                .forEach((id, timeoutMs) ->
+                        loader.load(new SnapshotRecord.SessionRow(new Session(id, timeoutMs, NO_MEMBER, password(id)))));
+        source.forEach(this::add);
+        loader.load(new SnapshotRecord.End(znodeCount, source.sessions().size()));
+        return loader.finishWithoutDigest();
+    }
+
+    private static Bytes password(long sessionId) {
+        var password = new byte[PASSWORD_BYTES];
+        new Random(sessionId ^ PASSWORD_SEED).nextBytes(password);
+        return new Bytes(password);
+    }
+
+    /** The configuration's stat differs between ZooKeeper's servers, and the new ensemble overwrites it. */
+    private static StatPersisted stat(String path, DataNode node) {
+        return path.equals(ZooKeeperState.CONFIG)
+                ? new StatPersisted(0, 0, 0, 0, 0, 0, node.stat.getAversion(), 0, 0)
+                : node.stat;
+    }
+
+    private void add(String path, DataNode node) {
+        int depth = path.equals("/") ? 0 : (int) path.chars().filter(c -> c == '/').count();
+        ancestors.subList(depth, ancestors.size()).clear();
+        StatPersisted stat = stat(path, node);
+        byte[] data = path.equals(ZooKeeperState.CONFIG) ? new byte[0] : node.getData();
+        loader.load(new SnapshotRecord.Znode(
+                znodeCount,
+                depth == 0 ? NO_PARENT : ancestors.getLast(),
+                Bytes.utf8(path.substring(path.lastIndexOf('/') + 1)),
+                stat.getCzxid(),
+                stat.getMzxid(),
+                stat.getPzxid(),
+                stat.getCtime(),
+                stat.getMtime(),
+                stat.getVersion(),
+                stat.getCversion(),
+                stat.getAversion(),
+                source.sessionOf(node),
+                stat.getEphemeralOwner() == Owners.CONTAINER,
+                acls.computeIfAbsent(source.tree().getACL(node), TreeConversion::convertAcl),
+                data == null ? null : new Bytes(data),
+                source.ttlMsOf(node)));
+        ancestors.add(znodeCount++);
+    }
+
+    private static List<Acl> convertAcl(List<ACL> acl) {
+        return acl.stream()
+                .map(entry -> new Acl(
+                        entry.getPerms(),
+                        new AuthIdentity(
+                                entry.getId().getScheme(), Objects.requireNonNullElse(entry.getId().getId(), ""))))
+                .toList();
+    }
+}

@@ -1,0 +1,85 @@
+package dev.quorate.cli.migrate.files;
+
+import dev.quorate.cli.terminal.CliException;
+import dev.quorate.cli.terminal.ExitCode;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The files of one ZooKeeper server at the time of listing.
+ *
+ * @param snapshots ascending by zxid
+ * @param logs ascending by zxid
+ */
+public record ServerFiles(Path dataDir, Path dataLogDir, List<DataFile> snapshots, List<DataFile> logs) {
+    static final String SUBDIRECTORY = "version-2";
+
+    private static final Pattern SNAPSHOT = Pattern.compile("snapshot\\.([0-7]?[0-9a-f]{1,15})(\\.gz|\\.snappy)?");
+    private static final Pattern LOG = Pattern.compile("log\\.([0-7]?[0-9a-f]{1,15})");
+
+    /** @param zxid the one in its name */
+    public record DataFile(Path path, long zxid, FileTime modified) {}
+
+    /** Each directory is either the one in zoo.cfg, or its {@code version-2}. */
+    public static ServerFiles list(Path dataDir, Path dataLogDir) throws IOException {
+        Path snapshotDir = resolve(dataDir);
+        Path logDir = resolve(dataLogDir);
+        var files = new ServerFiles(snapshotDir, logDir, list(snapshotDir, SNAPSHOT), list(logDir, LOG));
+        if (files.snapshots.isEmpty() && files.logs.isEmpty()) {
+            throw new CliException(ExitCode.NOT_FOUND, dataDir + " holds no snapshot or log of ZooKeeper");
+        }
+        return files;
+    }
+
+    private static Path resolve(Path directory) {
+        if (!Files.isDirectory(directory)) {
+            throw new CliException(ExitCode.NOT_FOUND, directory + " is not a directory");
+        }
+        return Files.notExists(directory.resolve(SUBDIRECTORY)) ? directory : directory.resolve(SUBDIRECTORY);
+    }
+
+    private static List<DataFile> list(Path directory, Pattern name) throws IOException {
+        var found = new ArrayList<DataFile>();
+        try (Stream<Path> entries = Files.list(directory)) {
+            for (Path path : entries.sorted().toList()) {
+                Matcher matcher = name.matcher(path.getFileName().toString());
+                if (matcher.matches()) {
+                    found.add(new DataFile(path, Long.parseLong(matcher.group(1), 16), Files.getLastModifiedTime(path)));
+                }
+            }
+        }
+        found.sort(Comparator.comparingLong(DataFile::zxid));
+        return found;
+    }
+
+    /** Returns whether something has written to the directories since they were listed. */
+    public boolean hasChanged() throws IOException {
+        return !equals(list(dataDir, dataLogDir));
+    }
+
+    /** Returns the number in {@code currentEpoch} or {@code acceptedEpoch}. A standalone server has neither: 0. */
+    long readEpoch(String name) throws IOException {
+        Path file = dataDir.resolve(name);
+        if (Files.notExists(file)) {
+            return 0;
+        }
+        String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8).replace("\uFEFF", "").strip();
+        if (!text.matches("[0-9]{1,10}")) {
+            throw damaged(file + " does not hold a number");
+        }
+        return Long.parseLong(text);
+    }
+
+    static CliException damaged(String message) {
+        return new CliException(ExitCode.DAMAGED, message);
+    }
+}

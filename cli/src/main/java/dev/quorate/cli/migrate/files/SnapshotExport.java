@@ -1,0 +1,159 @@
+package dev.quorate.cli.migrate.files;
+
+import dev.quorate.cli.backup.restore.Znodes;
+import dev.quorate.cli.terminal.CliException;
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.ensemble.tree.DataTree;
+import dev.quorate.ensemble.tree.model.Acl;
+import dev.quorate.ensemble.tree.model.Bytes;
+import dev.quorate.ensemble.tree.model.Session;
+import dev.quorate.ensemble.tree.model.SnapshotRecord;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import java.util.zip.Adler32;
+import java.util.zip.CheckedOutputStream;
+import org.apache.jute.BinaryOutputArchive;
+import org.apache.jute.OutputArchive;
+import org.apache.zookeeper.data.ACL;
+import org.apache.zookeeper.data.Id;
+import org.apache.zookeeper.data.StatPersisted;
+import org.apache.zookeeper.server.DataNode;
+import org.apache.zookeeper.server.persistence.FileHeader;
+import org.apache.zookeeper.server.persistence.FileSnap;
+import org.apache.zookeeper.server.persistence.SnapStream;
+
+/** Writes a tree as a snapshot of ZooKeeper. It has no trailers, so that every release from 3.4 on loads it. */
+public final class SnapshotExport {
+    private final DataTree tree;
+    private final Znodes znodes;
+    private final Map<List<Acl>, Long> aclKeys = new LinkedHashMap<>();
+    private long containers;
+    private long ttlZnodes;
+
+    /** @param path empty for the root, as in the file */
+    private record Visit(String path, SnapshotRecord.Znode znode) {}
+
+    public SnapshotExport(DataTree tree) {
+        this.tree = tree;
+        znodes = new Znodes(tree);
+        for (Deque<Visit> pending = root(); !pending.isEmpty(); ) {
+            SnapshotRecord.Znode znode = next(pending).znode();
+            aclKeys.putIfAbsent(znode.acl(), aclKeys.size() + 1L);
+            containers += znode.container() ? 1 : 0;
+            ttlZnodes += znode.ttlMs() == 0 ? 0 : 1;
+        }
+    }
+
+    public long containers() {
+        return containers;
+    }
+
+    public long ttlZnodes() {
+        return ttlZnodes;
+    }
+
+    /** Fails if ZooKeeper would mix the snapshot with other files. */
+    public static void checkEmpty(Path dataDir) throws IOException {
+        Path directory = dataDir.resolve(ServerFiles.SUBDIRECTORY);
+        if (Files.exists(directory)) {
+            try (Stream<Path> entries = Files.list(directory)) {
+                if (entries.findAny().isPresent()) {
+                    throw new CliException(
+                            ExitCode.CONFLICT, directory + " is not empty. Move it away, or choose another directory");
+                }
+            }
+        }
+    }
+
+    /** Writes the snapshot durably into a {@code dataDir} without data, and returns the file. */
+    public Path writeTo(Path dataDir) throws IOException {
+        checkEmpty(dataDir);
+        Path directory = Files.createDirectories(dataDir.resolve(ServerFiles.SUBDIRECTORY));
+        Path file = directory.resolve("snapshot." + Long.toHexString(tree.lastZxid()));
+        Path partial = Files.createFile(directory.resolve("export.tmp"));
+        try (var channel = FileChannel.open(partial, StandardOpenOption.WRITE)) {
+            write(new BufferedOutputStream(Channels.newOutputStream(channel), 1 << 16));
+            channel.force(true);
+            Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
+        } finally {
+            Files.deleteIfExists(partial);
+        }
+        try (var channel = FileChannel.open(directory)) {
+            channel.force(true);
+        }
+        return file;
+    }
+
+    private void write(OutputStream file) throws IOException {
+        var out = new CheckedOutputStream(file, new Adler32());
+        OutputArchive archive = BinaryOutputArchive.getArchive(out);
+        new FileHeader(FileSnap.SNAP_MAGIC, SnapshotFile.FORMAT, -1).serialize(archive, "header");
+        archive.writeInt(tree.sessionCount(), "sessions");
+        for (Session session : tree.sessions()) {
+            archive.writeLong(session.id(), "id");
+            archive.writeInt(session.timeoutMs(), "timeout");
+        }
+        archive.writeInt(aclKeys.size(), "acls");
+        for (Map.Entry<List<Acl>, Long> acl : aclKeys.entrySet()) {
+            archive.writeLong(acl.getValue(), "key");
+            archive.writeInt(acl.getKey().size(), "entries");
+            for (Acl entry : acl.getKey()) {
+                new ACL(entry.perms(), new Id(entry.identity().scheme(), entry.identity().id()))
+                        .serialize(archive, "entry");
+            }
+        }
+        for (Deque<Visit> pending = root(); !pending.isEmpty(); ) {
+            Visit visit = next(pending);
+            archive.writeString(visit.path(), "path");
+            convert(visit).serialize(archive, "node");
+        }
+        archive.writeString("/", "end");
+        SnapStream.sealStream(out, archive);
+        out.flush();
+    }
+
+    private DataNode convert(Visit visit) {
+        SnapshotRecord.Znode znode = visit.znode();
+        // Clients such as Curator follow the members in this znode, so it must not name Quorate's.
+        Bytes data = visit.path().equals(ZooKeeperState.CONFIG) ? Bytes.EMPTY : znode.data();
+        long owner = znode.ttlMs() == 0 ? znode.ephemeralOwner() : Owners.ofTtl(znode.ttlMs());
+        var stat = new StatPersisted(
+                znode.czxid(),
+                znode.mzxid(),
+                znode.ctimeMs(),
+                znode.mtimeMs(),
+                znode.version(),
+                znode.createdChildren(),
+                znode.aversion(),
+                znode.container() ? Owners.CONTAINER : owner,
+                znode.pzxid());
+        return new DataNode(data == null ? null : data.toArray(), aclKeys.get(znode.acl()), stat);
+    }
+
+    private Deque<Visit> root() {
+        return new ArrayDeque<>(List.of(new Visit("", Objects.requireNonNull(znodes.find("/")))));
+    }
+
+    /** Takes the next znode of a walk in which parents come first. */
+    private Visit next(Deque<Visit> pending) {
+        Visit visit = pending.pop();
+        for (SnapshotRecord.Znode child : znodes.children(visit.znode())) {
+            pending.push(new Visit(visit.path() + "/" + child.name().text(), child));
+        }
+        return visit;
+    }
+}

@@ -1,0 +1,111 @@
+package dev.quorate.cli.migrate.files;
+
+import dev.quorate.cli.terminal.CliException;
+import java.io.BufferedInputStream;
+import java.io.DataInputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.atomic.LongAccumulator;
+import java.util.zip.Adler32;
+import java.util.zip.CheckedInputStream;
+import org.apache.jute.BinaryInputArchive;
+import org.apache.zookeeper.server.persistence.FileHeader;
+import org.apache.zookeeper.server.persistence.FileSnap;
+import org.apache.zookeeper.server.persistence.SnapStream;
+import org.apache.zookeeper.server.util.SerializeUtils;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A snapshot of ZooKeeper whose checksums are verified. It is fuzzy: it has all transactions up to the zxid in its
+ * name, and any part of those that were applied while it was written.
+ *
+ * @param highestZxid the newest transaction that has left a trace in it
+ * @param digest null if it has none
+ */
+record SnapshotFile(ZooKeeperState state, long highestZxid, @Nullable Digest digest) {
+    static final int FORMAT = 2;
+
+    /** Far above any {@code jute.maxbuffer} in use. */
+    static final int MAX_RECORD_BYTES = 256 << 20;
+
+    // The trailers have no tags, and each depends on a setting of the server. Their sizes include a checksum.
+    private static final int DIGEST_TRAILER_BYTES = 33;
+    private static final int ZXID_TRAILER_BYTES = 21;
+
+    /** ZooKeeper's digest of its tree after a transaction. */
+    record Digest(long zxid, int version, long value) {}
+
+    /** Returns null if the file ends early, as it does when the server was killed while writing it. */
+    static @Nullable SnapshotFile read(Path file) throws IOException {
+        try (InputStream readable = Files.newInputStream(file)) {
+            // Snappy's own header has 16 bytes, and its decoder does not report a shorter file as ending early.
+            if (readable.readNBytes(16).length < 16) {
+                return null;
+            }
+        }
+        try (var in = new BufferedInputStream(SnapStream.getInputStream(file.toFile()), 1 << 16)) {
+            return read(in);
+        } catch (EOFException e) {
+            return null;
+        } catch (IOException | RuntimeException e) {
+            if (file.toString().endsWith(".snappy") && !SnapStream.isValidSnapshot(file.toFile())) {
+                return null;
+            }
+            throw ServerFiles.damaged(file + " is damaged: " + CliException.describe(e) + ". Use another server's"
+                    + " files, or a copy without this snapshot, which is then rebuilt from an older one and the logs");
+        }
+    }
+
+    private static SnapshotFile read(BufferedInputStream buffered) throws IOException {
+        // The checksum must cover only what is consumed, so it is computed above the buffer.
+        var in = new CheckedInputStream(buffered, new Adler32());
+        var archive = new BinaryInputArchive(new DataInputStream(in), MAX_RECORD_BYTES, 0);
+        var header = new FileHeader();
+        header.deserialize(archive, "header");
+        if (header.getMagic() != FileSnap.SNAP_MAGIC || header.getVersion() != FORMAT) {
+            throw new IOException("it is not a snapshot of ZooKeeper 3.4 to 3.9");
+        }
+        var state = new ZooKeeperState();
+        SerializeUtils.deserializeSnapshot(state.tree(), archive, state.sessions());
+        checkSeal(in, archive);
+
+        int trailerBytes = DIGEST_TRAILER_BYTES + ZXID_TRAILER_BYTES;
+        buffered.mark(trailerBytes + 1);
+        int rest = buffered.readNBytes(trailerBytes + 1).length;
+        buffered.reset();
+        Digest digest = null;
+        if (rest == DIGEST_TRAILER_BYTES || rest >= trailerBytes) {
+            digest = new Digest(archive.readLong("zxid"), archive.readInt("version"), archive.readLong("digest"));
+            checkSeal(in, archive);
+        }
+        if (rest != 0 && rest != DIGEST_TRAILER_BYTES) {
+            if (rest != ZXID_TRAILER_BYTES && rest < trailerBytes) {
+                throw new EOFException();
+            }
+            archive.readLong("lastZxid");
+            checkSeal(in, archive);
+        }
+        state.markUnknownAcls();
+        return new SnapshotFile(state, highestZxid(state), digest);
+    }
+
+    private static void checkSeal(CheckedInputStream in, BinaryInputArchive archive) throws IOException {
+        long computed = in.getChecksum().getValue();
+        if (archive.readLong("checksum") != computed || !"/".equals(archive.readString("end"))) {
+            throw new IOException("wrong checksum");
+        }
+    }
+
+    private static long highestZxid(ZooKeeperState state) {
+        var highest = new LongAccumulator(Math::max, 0);
+        state.forEach((path, node) -> {
+            if (!path.equals(ZooKeeperState.CONFIG)) {
+                highest.accumulate(Math.max(node.stat.getMzxid(), node.stat.getPzxid()));
+            }
+        });
+        return highest.get();
+    }
+}

@@ -1,0 +1,130 @@
+package dev.quorate.cli.migrate.files;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.ZooDefs;
+import org.apache.zookeeper.data.ACL;
+import org.apache.zookeeper.data.Id;
+import org.apache.zookeeper.server.DataNode;
+import org.apache.zookeeper.server.DataTree;
+import org.apache.zookeeper.server.TxnLogEntry;
+import org.apache.zookeeper.txn.CreateSessionTxn;
+import org.apache.zookeeper.txn.TxnHeader;
+
+/** ZooKeeper's tree and sessions, which ZooKeeper's own code keeps up to date. */
+public final class ZooKeeperState {
+    /** The znode with the members. Each server writes it without a transaction. */
+    public static final String CONFIG = ZooDefs.CONFIG_NODE;
+
+    /** Stands for an ACL that is newer than a fuzzy snapshot's ACL table. No client can set it. */
+    private static final List<ACL> UNKNOWN_ACL = List.of(new ACL(0, new Id("", "")));
+
+    private final DataTree tree = new DataTree();
+    private final Map<Long, Integer> sessions = new TreeMap<>();
+
+    public DataTree tree() {
+        return tree;
+    }
+
+    /** Returns the timeouts in milliseconds by session id. */
+    public Map<Long, Integer> sessions() {
+        return sessions;
+    }
+
+    /** Applies a transaction. One that a fuzzy snapshot already contains does no harm. */
+    public void apply(TxnLogEntry entry) {
+        TxnHeader header = entry.getHeader();
+        if (entry.getTxn() instanceof CreateSessionTxn created) {
+            sessions.put(header.getClientId(), created.getTimeOut());
+        } else if (header.getType() == ZooDefs.OpCode.closeSession) {
+            sessions.remove(header.getClientId());
+        }
+        tree.processTxn(header, entry.getTxn());
+    }
+
+    /** Visits all znodes depth-first, with siblings in the order of their names. */
+    public void forEach(BiConsumer<String, DataNode> visitor) {
+        var pending = new ArrayDeque<>(List.of("/"));
+        while (!pending.isEmpty()) {
+            String path = pending.pop();
+            DataNode node = tree.getNode(path);
+            visitor.accept(path, node);
+            String prefix = path.equals("/") ? path : path + "/";
+            node.getChildren().stream().sorted(Comparator.reverseOrder()).forEach(name -> pending.push(prefix + name));
+        }
+    }
+
+    /**
+     * Prepares a fuzzy snapshot for the replay. Its ACL table was written before its znodes, so it may lack ACLs that
+     * the log will set. ZooKeeper's code would fail on such a znode, or reuse its key for another ACL.
+     */
+    void markUnknownAcls() {
+        var paths = new ArrayList<String>();
+        forEach((path, node) -> {
+            try {
+                tree.getACL(node);
+            } catch (RuntimeException missing) {
+                paths.add(path);
+            }
+        });
+        for (String path : paths) {
+            // The marker may get one of the missing keys, and setACL releases a reference to the former key.
+            tree.getReferenceCountedAclCache().convertAcls(UNKNOWN_ACL);
+            try {
+                tree.setACL(path, UNKNOWN_ACL, tree.getNode(path).stat.getAversion());
+            } catch (KeeperException.NoNodeException e) {
+                throw new IllegalStateException(e);
+            }
+        }
+    }
+
+    /**
+     * Does what ZooKeeper does after its replay: deletes the ephemeral znodes whose session has ended.
+     *
+     * @return the number of deleted znodes
+     */
+    public int finishReplay(long lastZxid) {
+        if (tree.getNode(CONFIG) == null) {
+            tree.addConfigNode(); // 3.4 has none
+        }
+        var orphans = new ArrayList<String>();
+        forEach((path, node) -> {
+            if (tree.getACL(node).equals(UNKNOWN_ACL)) {
+                throw ServerFiles.damaged("The ACL of " + path + " is neither in the snapshot nor in the log");
+            }
+            long session = sessionOf(node);
+            if (session != 0 && !node.getChildren().isEmpty()) {
+                throw ServerFiles.damaged("The ephemeral znode " + path + " has children");
+            }
+            if (session != 0 && !sessions.containsKey(session)) {
+                orphans.add(path);
+            }
+        });
+        for (String path : orphans) {
+            try {
+                tree.deleteNode(path, lastZxid);
+            } catch (KeeperException.NoNodeException e) {
+                throw new IllegalStateException(e);
+            }
+        }
+        return orphans.size();
+    }
+
+    /** Returns the session that owns the znode, or 0. */
+    public long sessionOf(DataNode node) {
+        long owner = node.stat.getEphemeralOwner();
+        return owner == Owners.CONTAINER || ttlMsOf(node) != 0 ? 0 : owner;
+    }
+
+    /** Returns the znode's time to live, or 0. */
+    public long ttlMsOf(DataNode node) {
+        long owner = node.stat.getEphemeralOwner();
+        return sessions.containsKey(owner) ? 0 : Owners.ttlMs(owner);
+    }
+}

@@ -1,0 +1,5 @@
+/** Reads and writes the files of Apache ZooKeeper 3.4 to 3.9. */
+@NullMarked
+package dev.quorate.cli.migrate.files;
+
+import org.jspecify.annotations.NullMarked;

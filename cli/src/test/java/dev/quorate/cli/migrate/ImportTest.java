@@ -1,0 +1,197 @@
+package dev.quorate.cli.migrate;
+
+import static dev.quorate.cli.migrate.Trees.line;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.quorate.cli.Cli;
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.ensemble.InProcessEnsemble;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import org.apache.zookeeper.ZooDefs;
+import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.data.ACL;
+import org.apache.zookeeper.data.Id;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Imports directories with known content and known damage. */
+class ImportTest {
+    private static final String FIRST_LOG = "log.100000001";
+    private static final int SYSTEM_ZNODES = 4;
+
+    /** The file header, then the checksum of the first record. */
+    private static final int FIRST_LENGTH_AT = 16 + 8;
+
+    @TempDir
+    Path folder;
+
+    private WrittenServer server(String name) throws IOException {
+        return new WrittenServer(folder.resolve(name));
+    }
+
+    private static JsonNode check(WrittenServer server, String... options) {
+        var words = new ArrayList<>(List.of(line("import", "--check", "--from", server.dataDir, "-o", "json")));
+        words.addAll(List.of(options));
+        return new Cli().ok(words.toArray(String[]::new)).json();
+    }
+
+    private static int znodes(WrittenServer server, String... options) {
+        return check(server, options).get("znodes").asInt() - SYSTEM_ZNODES;
+    }
+
+    private String refusal(WrittenServer server, ExitCode code) {
+        Path target = folder.resolve("target");
+        String error = new Cli().fails(code, line("import", "--from", server.dataDir, "--data-dir", target));
+        assertThat(target.toFile().list()).containsExactly("lock");
+        return error;
+    }
+
+    @Test
+    void tornLastRecordIsIgnored() throws IOException {
+        var server = server("zk").create("/a", "/b").stop();
+        assertThat(znodes(server)).isEqualTo(2);
+        server.overwrite(FIRST_LOG, server.endOf(FIRST_LOG), 0);
+        Files.createFile(server.file("log.100000004"));
+        assertThat(znodes(server)).isEqualTo(1);
+    }
+
+    @Test
+    void tornRecordBeforeTheEndIsRefused() throws IOException {
+        var server = server("zk").create("/a").beginEpoch(2).create("/b").stop();
+        server.overwrite(FIRST_LOG, server.endOf(FIRST_LOG), 0);
+        assertThat(refusal(server, ExitCode.DAMAGED)).contains(FIRST_LOG, "torn record");
+    }
+
+    @Test
+    void wrongChecksumOfTheLastRecordIsRefused() throws IOException {
+        var server = server("zk").create("/a").stop();
+        server.overwrite(FIRST_LOG, server.endOf(FIRST_LOG) - 20, 0x55);
+        assertThat(refusal(server, ExitCode.DAMAGED)).contains(FIRST_LOG, "wrong checksum");
+    }
+
+    @Test
+    void damagedLengthIsNotTakenForTheEnd() throws IOException {
+        var server = server("zk").create("/a", "/b").stop();
+        server.overwrite(FIRST_LOG, FIRST_LENGTH_AT + 2, 8);
+        assertThat(refusal(server, ExitCode.DAMAGED)).contains("wrong length");
+    }
+
+    @Test
+    void gapIsRefused() throws IOException {
+        var server = server("zk").rollLog().create("/a").rollLog().create("/b").stop();
+        Files.delete(server.file("log.100000002"));
+        assertThat(refusal(server, ExitCode.DAMAGED)).contains("gap: 0x100000001 is followed by 0x100000003");
+    }
+
+    @Test
+    void fuzzySnapshotNeedsItsLog() throws IOException {
+        var server = server("zk").rollLog().create("/a").snapshot(0x100000001L).stop();
+        Files.delete(server.file("log.100000002"));
+        assertThat(refusal(server, ExitCode.DAMAGED)).contains("A log is missing", "0x100000002");
+    }
+
+    @Test
+    void snapshotWithoutLogsNeedsTheOption() throws IOException {
+        var server = server("zk").create("/a").snapshot(0x100000002L).stop();
+        Files.delete(server.file(FIRST_LOG));
+        assertThat(refusal(server, ExitCode.DAMAGED)).contains("--from-log");
+        assertThat(znodes(server, "--allow-no-log")).isEqualTo(1);
+    }
+
+    @Test
+    void wrongDigestIsRefused() throws IOException {
+        var server = server("zk").create("/a").withWrongDigests().create("/b", "/c").stop();
+        assertThat(refusal(server, ExitCode.DAMAGED)).contains("digest from transaction 0x100000003");
+        assertThat(znodes(server, "--allow-wrong-digest")).isEqualTo(3);
+    }
+
+    @Test
+    void damagedSnapshotIsRefusedAndAnIncompleteOneIsSkipped() throws IOException {
+        var server = server("zk").create("/a").snapshot(0x100000002L).stop();
+        server.overwrite("snapshot.100000002", 21, 0x55);
+        assertThat(refusal(server, ExitCode.DAMAGED)).contains("snapshot.100000002", "wrong checksum");
+        Path snapshot = server.file("snapshot.100000002");
+        Files.write(snapshot, Arrays.copyOf(Files.readAllBytes(snapshot), 100));
+        assertThat(znodes(server)).isEqualTo(1);
+    }
+
+    @Test
+    void closeSessionWithoutPathsDeletesTheEphemerals() throws IOException {
+        var server = server("zk").create("/e", ZooDefs.Ids.OPEN_ACL_UNSAFE, true).closeSession().stop();
+        assertThat(znodes(server)).isZero();
+    }
+
+    @Test
+    void laterEpochWinsOverALongerLog() throws IOException {
+        var deposed = server("deposed").create("/a", "/uncommitted").stop();
+        var current = server("current").create("/a").beginEpoch(2).stop();
+        JsonNode result = check(deposed, "--from", current.dataDir.toString());
+        assertThat(result.get("source").asText()).contains("current");
+        assertThat(result.get("sourceZxid").asText()).isEqualTo("0x100000002");
+    }
+
+    @Test
+    void checkReportsProblemsAndSettingsAndWritesNothing() throws IOException {
+        var server = server("zk")
+                .create("/custom", List.of(new ACL(1, new Id("ldap", "x"))), false)
+                .create("/kerberos", List.of(new ACL(1, new Id("sasl", "x"))), false)
+                .stop();
+        Path config = Files.writeString(
+                folder.resolve("zoo.cfg"),
+                "\uFEFFdataDir=" + server.dataDir + "\r\nclientPort=2181\r\ntickTime=3000\r\ninitLimit=5\r\n"
+                        + "oraclePath=/oracle\r\nssl.keyStore.password=hidden\r\n");
+        var before = Trees.fingerprint(folder);
+        String report = new Cli()
+                .start(line("import", "--check", "--zookeeper-config", config))
+                .exits(ExitCode.UNHEALTHY)
+                .out();
+        assertThat(report)
+                .contains("problem: ACL entries of the scheme 'ldap'", "/custom", "problem: oraclePath")
+                .contains("setting: tickTime=3000", "for sasl ACLs", "no effect here: initLimit")
+                .doesNotContain("hidden");
+        assertThat(Trees.fingerprint(folder)).isEqualTo(before);
+        assertThat(refusal(server, ExitCode.CONFLICT)).contains("--allow-problems");
+    }
+
+    @Test
+    void sourceIsRefusedAsTarget() throws IOException {
+        var server = server("zk").stop();
+        var before = Trees.fingerprint(folder);
+        new Cli().fails(ExitCode.CONFLICT, line("import", "--from", server.dataDir, "--data-dir", server.dataDir));
+        new Cli().fails(ExitCode.CONFLICT, line("export", folder.resolve("zk.qbk"), "--to", server.dataDir));
+        assertThat(Trees.fingerprint(folder)).isEqualTo(before);
+    }
+
+    @Test
+    void threeMembersFormAnEnsembleOnWhichASessionWithANegativeIdWrites() throws Exception {
+        var server = server("zk").create("/lock", ZooDefs.Ids.OPEN_ACL_UNSAFE, true).stop();
+        Path secret = Files.writeString(folder.resolve("secret"), "s".repeat(32) + "\n");
+        var password = new byte[16];
+        new Random(WrittenServer.SESSION ^ 0xB3415C00L).nextBytes(password);
+        try (var ensemble = new InProcessEnsemble(folder.resolve("new"), 3)) {
+            for (int id = 1; id <= 3; id++) {
+                ensemble.stop(id);
+                Files.move(ensemble.dataDir(id), folder.resolve("unused-" + id));
+                Path config = folder.resolve("new/zoo-" + id + ".cfg");
+                new Cli().ok(line("import", "--from", server.dataDir, "--config", config, "--id", id, "--cluster-id",
+                        "moved", "--secret-file", secret));
+            }
+            for (int id = 1; id <= 3; id++) {
+                ensemble.start(id);
+            }
+            ensemble.awaitServing();
+            try (var client =
+                    new ZooKeeper(ensemble.clientAddress(2), 30_000, event -> {}, WrittenServer.SESSION, password)) {
+                assertThat(client.setData("/lock", null, 0).getEphemeralOwner()).isEqualTo(WrittenServer.SESSION);
+            }
+            assertThat(Trees.read(ensemble.clientAddress(3))).doesNotContainKey("/lock");
+        }
+    }
+}

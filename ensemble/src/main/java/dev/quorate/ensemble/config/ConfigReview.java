@@ -1,0 +1,53 @@
+package dev.quorate.ensemble.config;
+
+import dev.quorate.ensemble.settings.Setting;
+import dev.quorate.ensemble.settings.Settings;
+import dev.quorate.ensemble.tree.model.ServerLine;
+import dev.quorate.ensemble.zab.MemberIds;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a member would make of the zoo.cfg of a ZooKeeper server.
+ *
+ * @param dataDir null if the file sets none
+ * @param dataLogDir null if the file sets none
+ * @param problems what would prevent a start
+ * @param settings the lines that take effect here, without the directories and without the values of secrets
+ */
+public record ConfigReview(
+        @Nullable Path dataDir,
+        @Nullable Path dataLogDir,
+        List<String> problems,
+        List<String> warnings,
+        List<String> ignoredKeys,
+        List<String> settings) {
+    /** @throws ConfigException if the file cannot be read at all */
+    public static ConfigReview of(Path path) throws ConfigException {
+        var file = new ConfigFile(path, new Properties());
+        List<ServerLine> servers = file.servers();
+        // The review does not depend on a myid file.
+        int id = servers.isEmpty() ? 1 : MemberIds.number(servers.getFirst().id());
+        List<String> problems = List.of();
+        try {
+            new ConfigReader(file, Map.of("QUORATE_ID", Integer.toString(id)), null).read();
+        } catch (ConfigException e) {
+            problems = String.valueOf(e.getMessage()).lines().toList();
+        }
+        List<String> settings = Settings.all().stream()
+                .filter(setting -> file.has(setting) && !setting.is(Setting.Trait.IGNORED))
+                .filter(setting -> !setting.equals(Settings.DATA_DIR) && !setting.equals(Settings.DATA_LOG_DIR))
+                .map(setting -> setting.key() + "=" + (setting.is(Setting.Trait.SECRET) ? "..." : file.text(setting)))
+                .toList();
+        return new ConfigReview(
+                file.has(Settings.DATA_DIR) ? file.parse(Settings.DATA_DIR) : null,
+                file.has(Settings.DATA_LOG_DIR) ? file.parse(Settings.DATA_LOG_DIR) : null,
+                problems,
+                file.warnings(),
+                file.ignoredKeys(),
+                settings);
+    }
+}
