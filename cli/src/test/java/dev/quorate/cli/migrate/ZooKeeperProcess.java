@@ -20,8 +20,8 @@ final class ZooKeeperProcess implements AutoCloseable {
     private final Process process;
 
     ZooKeeperProcess(String release, Path dataDir, Path logDir, String address, String compression) throws IOException {
-        Path folder = Files.createDirectories(dataDir).getParent();
-        Path config = Files.writeString(folder.resolve("zookeeper.cfg"), """
+        Files.createDirectories(dataDir);
+        Path config = Files.writeString(dataDir.resolveSibling("zookeeper.cfg"), """
                 dataDir=%s
                 dataLogDir=%s
                 clientPortAddress=127.0.0.1
@@ -47,7 +47,7 @@ final class ZooKeeperProcess implements AutoCloseable {
                         "org.apache.zookeeper.server.ZooKeeperServerMain",
                         config.toString())
                 .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(folder.resolve("zookeeper.out").toFile()))
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(dataDir.resolveSibling("zookeeper.out").toFile()))
                 .start();
     }
 
