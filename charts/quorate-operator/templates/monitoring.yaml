@@ -9,7 +9,7 @@ metadata:
   name: {{ $name }}
   namespace: {{ $.Release.Namespace | quote }}
   labels:
-    {{- merge (dict) .labels (fromYaml $labels) | toYaml | nindent 4 }}
+    {{- merge (dict) (default dict .labels) (fromYaml $labels) | toYaml | nindent 4 }}
 spec:
   selector:
     matchLabels:
@@ -46,7 +46,7 @@ metadata:
   name: {{ $name }}
   namespace: {{ $.Release.Namespace | quote }}
   labels:
-    {{- merge (dict) .labels (fromYaml $labels) | toYaml | nindent 4 }}
+    {{- merge (dict) (default dict .labels) (fromYaml $labels) | toYaml | nindent 4 }}
 spec:
   selector:
     matchLabels:
@@ -67,7 +67,7 @@ metadata:
   name: {{ $name }}-members
   namespace: {{ $.Release.Namespace | quote }}
   labels:
-    {{- merge (dict) .labels (fromYaml $labels) | toYaml | nindent 4 }}
+    {{- merge (dict) (default dict .labels) (fromYaml $labels) | toYaml | nindent 4 }}
 spec:
   namespaceSelector:
     {{- if $.Values.watch.allNamespaces }}
@@ -96,7 +96,7 @@ metadata:
   name: {{ $name }}-members
   namespace: {{ $.Release.Namespace | quote }}
   labels:
-    {{- merge (dict) .labels (fromYaml $labels) | toYaml | nindent 4 }}
+    {{- merge (dict) (default dict .labels) (fromYaml $labels) | toYaml | nindent 4 }}
 spec:
   namespaceSelector:
     {{- if $.Values.watch.allNamespaces }}
@@ -125,7 +125,7 @@ metadata:
   name: {{ $name }}
   namespace: {{ $.Release.Namespace | quote }}
   labels:
-    {{- merge (dict) .labels (fromYaml $labels) | toYaml | nindent 4 }}
+    {{- merge (dict) (default dict .labels) (fromYaml $labels) | toYaml | nindent 4 }}
 spec:
   {{- with .docsUrl }}
   {{- $spec := $.Files.Get "files/alerts.yaml" | fromYaml }}
@@ -150,7 +150,7 @@ metadata:
   name: {{ $name }}-dashboard
   namespace: {{ $.Release.Namespace | quote }}
   labels:
-    {{- merge (dict) .labels (fromYaml $labels) | toYaml | nindent 4 }}
+    {{- merge (dict) (default dict .labels) (fromYaml $labels) | toYaml | nindent 4 }}
 data:
   quorate.json: |-
     {{- $.Files.Get "files/dashboard.json" | nindent 4 }}

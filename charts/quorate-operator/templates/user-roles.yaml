@@ -1,6 +1,7 @@
 {{- /* A release without any other cluster-scoped object must stay installable by a namespace's administrator. */}}
 {{- $clusterScoped := or .Values.crds.install .Values.rbac.readNodes .Values.watch.allNamespaces }}
-{{- if and .Values.rbac.create .Values.rbac.aggregateRoles $clusterScoped }}
+{{- /* The value is absent after helm upgrade --reuse-values from an older chart. */}}
+{{- if and .Values.rbac.create (dig "aggregateRoles" true .Values.rbac) $clusterScoped }}
 {{- $name := printf "%s-%s" .Release.Namespace (include "operator.fullname" .) }}
 {{- $readable := list }}
 {{- $writable := list }}

@@ -288,7 +288,6 @@ metadata:
     quorate.dev/ensemble: "zk"
     quorate.dev/member-id: "1"
     team: "a"
-    velero.io/exclude-from-backup: "true"
   name: "zk-1"
   namespace: "prod"
   ownerReferences:

@@ -275,7 +275,6 @@ metadata:
     app.kubernetes.io/name: "quorate"
     quorate.dev/ensemble: "zk"
     quorate.dev/member-id: "1"
-    velero.io/exclude-from-backup: "true"
   name: "zk-1"
   namespace: "prod"
   ownerReferences:

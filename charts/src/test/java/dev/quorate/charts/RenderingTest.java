@@ -165,6 +165,20 @@ class RenderingTest {
         assertThat(Chart.render("rbac.aggregateRoles=false")).doesNotContain("aggregate-to");
     }
 
+    /** {@code helm upgrade --reuse-values} does not add the defaults of new values. A null removes a value. */
+    @Test
+    void valuesThatTheFirstReleaseLacksHaveTheirDefaults() {
+        assertThat(Chart.render("rbac.aggregateRoles=null", "serverImage=null", "toolsImage=null", "ensemble=null"))
+                .isEqualTo(Chart.render());
+    }
+
+    @Test
+    void monitoringLabelsMayBeRemoved() {
+        assertThat(Chart.render("metrics.dashboard.enabled=true", "metrics.dashboard.labels=null"))
+                .contains("quorate.json")
+                .doesNotContain("grafana_dashboard");
+    }
+
     @Test
     void releaseForOneNamespaceNeedsNoClusterRole() {
         assertThat(Chart.render("crds.install=false", "rbac.readNodes=false")).doesNotContain("ClusterRole");

@@ -191,12 +191,12 @@ public final class Actuator {
 
     private boolean start(Start start, String admission) {
         try {
-            return api.create(DesiredState.withStartGate(start.pod(), admission));
+            return OpenShiftFallback.send(DesiredState.withStartGate(start.pod(), admission), api::create);
         } catch (KubernetesClientException e) {
             if (start.former() == null || !ApiCalls.isRefusal(e)) {
                 throw e;
             }
-            return api.create(DesiredState.withStartGate(start.former(), admission));
+            return OpenShiftFallback.send(DesiredState.withStartGate(start.former(), admission), api::create);
         }
     }
 

@@ -274,7 +274,9 @@ final class MemberSteps {
 
     private Optional<KubernetesClientException> dryRun(HasMetadata object) {
         try {
-            api.noRetries(client -> client.resource(object).dryRun().create());
+            OpenShiftFallback.send(
+                    object,
+                    each -> api.noRetries(client -> client.resource(each).dryRun().create()));
             return Optional.empty();
         } catch (KubernetesClientException e) {
             boolean dryRunUnsupported = message(e).contains("does not support dry run");

@@ -30,7 +30,7 @@ final class PodStartGate {
     /**
      * Velero restores Pods. A restored Pod that found its ConfigMap would mistake the restored PVC for the original.
      */
-    static final String NOT_IN_BACKUPS = "velero.io/exclude-from-backup";
+    private static final String NOT_IN_BACKUPS = "velero.io/exclude-from-backup";
 
     private static final String VARIABLE = "QUORATE_ADMITTED";
     private static final String KEY = "admitted";

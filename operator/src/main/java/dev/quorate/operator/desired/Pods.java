@@ -131,10 +131,7 @@ final class Pods {
     }
 
     private static Map<String, String> labels(ResourceNames names, PodTemplate template, int id) {
-        var labels = new TreeMap<String, String>();
-        // Velero restores a Pod without its owner. It could never start, and would hold the member's name.
-        labels.put(PodStartGate.NOT_IN_BACKUPS, "true");
-        labels.putAll(Objects.requireNonNullElse(template.labels(), Map.of()));
+        var labels = new TreeMap<>(Objects.requireNonNullElse(template.labels(), Map.of()));
         labels.putAll(Labels.common(names));
         labels.put(Labels.MEMBER_ID, Integer.toString(id));
         return labels;

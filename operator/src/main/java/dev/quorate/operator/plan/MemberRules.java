@@ -80,7 +80,7 @@ final class MemberRules {
                 : Optional.of(new Step.RecordNodes.Note(pvc.name(), pvc.uid(), node, null));
     }
 
-    private static boolean waitsForAdmission(ObservedState observed, ObservedPod pod) {
+    static boolean waitsForAdmission(ObservedState observed, ObservedPod pod) {
         return pod.admission() != null
                 && observed.live("ConfigMap", pod.admission()).isEmpty();
     }

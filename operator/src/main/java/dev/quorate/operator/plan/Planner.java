@@ -32,7 +32,8 @@ public final class Planner {
     private static final List<Rule<ObservedState>> POD_ADMISSION = List.of(
             podRule("note-nodes", MemberRules::recordNodes),
             podRule("admit-pods", MemberRules::admitPods).dispensable(),
-            podRule("remove-bereft-pod", MemberRules::removePodWithLostPvc));
+            podRule("remove-bereft-pod", MemberRules::removePodWithLostPvc),
+            podRule("remove-restored-pod", RestoredPods::remove).dispensable());
 
     /**
      * Also runs before the blockers, because certificates expire whatever else is wrong. These rules disrupt no member,

@@ -29,7 +29,8 @@ public final class SpecYaml {
         return new DesiredState(NAMES, owner, spec, identity, identity.initialMembers());
     }
 
-    static Pod pod(String fields) {
+    /** Returns the Pod of member 1. */
+    public static Pod pod(String fields) {
         assertThat(SpecCheck.problems(spec(fields))).isEmpty();
         return desired(fields).pod(1, "pvc", true, List.of());
     }

@@ -1,0 +1,48 @@
+package dev.quorate.operator.act;
+
+import dev.quorate.crds.PodTemplate;
+import dev.quorate.operator.desired.Labels;
+import dev.quorate.operator.desired.PodInputs;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Retries a Pod that OpenShift refuses, with the user's security context alone. The defaults that are merged into it
+ * name ids outside the namespace's range, and OpenShift assigns the missing ids itself.
+ */
+final class OpenShiftFallback {
+    private static final String REFUSAL = "security context constraint";
+
+    private OpenShiftFallback() {}
+
+    /** Sends the object, and sends it once more without the default security context if OpenShift refuses it. */
+    static <T> T send(HasMetadata object, Function<HasMetadata, T> call) {
+        try {
+            return call.apply(object);
+        } catch (KubernetesClientException e) {
+            if (object instanceof Pod pod
+                    && ApiCalls.isRefusal(e)
+                    && Objects.toString(e.getMessage(), "").contains(REFUSAL)) {
+                return call.apply(withoutDefaults(pod).orElseThrow(() -> e));
+            }
+            throw e;
+        }
+    }
+
+    private static Optional<Pod> withoutDefaults(Pod pod) {
+        return PodInputs.parse(ApiCalls.annotation(pod, Labels.INPUTS))
+                .map(PodInputs::podTemplate)
+                .map(PodTemplate::securityContext)
+                .filter(own -> !own.equals(pod.getSpec().getSecurityContext()))
+                .map(own -> new PodBuilder(pod)
+                        .editSpec()
+                        .withSecurityContext(own)
+                        .endSpec()
+                        .build());
+    }
+}
