@@ -217,6 +217,20 @@ class ClientTlsTest {
         assertThat(exchange(newer, "ruok")).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({"TLSv1.2, ''", "TLSv1.3, imok"})
+    void renegotiationIsRefusedButKeyUpdateIsNot(String protocol, String answer) throws Exception {
+        start("ssl.enabledProtocols=" + protocol);
+        var context = alice.context();
+        assertThat(ruok(context, securePort)).isEqualTo("imok");
+        assertThat(ruok(context, securePort)).as("with a resumed session").isEqualTo("imok");
+
+        var socket = secure(context, securePort);
+        socket.startHandshake();
+        socket.startHandshake();
+        assertThat(exchange(socket, "ruok")).isEqualTo(answer);
+    }
+
     @Test
     void revocationListIsFetchedFromTheDistributionPoint() throws Exception {
         var http = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -286,7 +300,7 @@ class ClientTlsTest {
 
     /** Netty's SNI handler allocated the 16 MiB that nine bytes announced. The same kind: CVE-2026-45416. */
     @Test
-    void cve202334462HugeClientHelloIsRefusedAtOnce() throws Exception {
+    void cve_2023_34462_hugeClientHelloIsRefusedAtOnce() throws Exception {
         start("quorate.handshakeTimeoutMs=600000");
         try (var socket = plain(securePort)) {
             socket.getOutputStream().write(new byte[] {0x16, 0x03, 0x01, 0x00, 0x04, 0x01, -1, -1, -1});
@@ -297,7 +311,7 @@ class ClientTlsTest {
 
     /** A fragmented ClientHello made Netty's SNI handler skip client authentication. See also CVE-2026-75596. */
     @Test
-    void cve202675595FragmentedClientHelloStillNeedsACertificate() throws Exception {
+    void cve_2026_75595_fragmentedClientHelloStillNeedsACertificate() throws Exception {
         start("quorate.handshakeTimeoutMs=60000");
         assertThat(ruokInFragments(alice.context())).isEqualTo("imok");
         assertThat(ruokInFragments(ca.anonymousContext())).isEmpty();

@@ -124,19 +124,19 @@ class PeerTlsTest {
 
     /** The address of member 2 is 127.0.0.1, whose reverse lookup gives the name in its certificate. */
     @Test
-    void cve202624281ReverseLookupDoesNotMakeACertificateValid() throws Exception {
+    void cve_2026_24281_reverseLookupDoesNotMakeACertificateValid() throws Exception {
         assertHostIsChecked(TLS_ONLY + "\nssl.quorum.allowReverseDnsLookup=true", ca.issue("CN=member", "localhost"));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {TLS_ONLY + "\nfips-mode=true", TLS_ONLY + "\nfips-mode=false", DIALS_TLS})
-    void cve202659969HostIsCheckedInEveryMode(String mode) throws Exception {
+    void cve_2026_59969_hostIsCheckedInEveryMode(String mode) throws Exception {
         assertHostIsChecked(mode, ca.issue("CN=member", "localhost"));
     }
 
     /** ZooKeeper skipped its check of a peer whose identity had no host. The same kind: CVE-2018-8012. */
     @Test
-    void cve202344981CertificateWithoutAnyHostIsRefused() throws Exception {
+    void cve_2023_44981_certificateWithoutAnyHostIsRefused() throws Exception {
         assertHostIsChecked(TLS_ONLY + "\n" + peerKey(), ca.issue("CN=" + HOST));
     }
 

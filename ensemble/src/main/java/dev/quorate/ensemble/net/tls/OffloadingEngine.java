@@ -15,9 +15,15 @@ import org.jspecify.annotations.Nullable;
  * <p>The JDK's engine delegates most of the work, but processes a Finished message on the calling thread. On the dialing
  * side that step includes the signature with the private key, which takes milliseconds with RSA.
  *
+ * <p>It refuses to renegotiate, as ZooKeeper does. A second handshake would skip the checks of {@link TlsGate}, and
+ * would let one connection keep the handshake threads busy.
+ *
  * <p>It expects one whole record for each call of {@link #unwrap}, and no call while a task runs, as netty ensures.
  */
 final class OffloadingEngine extends SSLEngine {
+    /** The content type of a handshake record. TLS 1.3 sends its later messages, such as key updates, as data. */
+    private static final byte HANDSHAKE_RECORD = 0x16;
+
     private final SSLEngine engine;
 
     /** A record that was consumed and is not processed yet. */
@@ -31,6 +37,9 @@ final class OffloadingEngine extends SSLEngine {
 
     @Override
     public SSLEngineResult unwrap(ByteBuffer source, ByteBuffer[] targets, int offset, int length) throws SSLException {
+        if (established && source.hasRemaining() && source.get(source.position()) == HANDSHAKE_RECORD) {
+            throw new SSLException("TLS renegotiation is not allowed");
+        }
         if (established || !source.hasRemaining() || engine.getHandshakeStatus() == HandshakeStatus.NEED_WRAP) {
             return observe(engine.unwrap(source, targets, offset, length));
         }
