@@ -34,7 +34,7 @@ final class ConfigFile {
     private static final String SERVER_PREFIX = "server.";
 
     private final Properties lines = new Properties();
-    /** Whether a number that is out of range is replaced, with a warning, instead of being a problem. */
+    /** Whether a value that only ZooKeeper accepts is replaced, with a warning, instead of being a problem. */
     private final boolean substitutes;
     /** Sets, so that a finding that is detected twice is reported once. */
     private final Set<String> problems = new LinkedHashSet<>();
@@ -87,12 +87,13 @@ final class ConfigFile {
 
     /**
      * Removes whitespace, quotes and a trailing comment. ZooKeeper takes quotes and comments as part of a path, so data
-     * may exist under that name.
+     * may exist under that name. It also takes them as part of a password.
      */
     private static String clean(String key, String value) {
         var text = value.strip();
         boolean isDirectory = key.equals(Settings.DATA_DIR.key()) || key.equals(Settings.DATA_LOG_DIR.key());
-        if (isDirectory && new File(text).isDirectory()) {
+        boolean isPassword = key.endsWith("Store.password") || key.equals(Settings.SASL_SUPER_PASSWORD.key());
+        if (isPassword || (isDirectory && new File(text).isDirectory())) {
             return text;
         }
         var unquoted = TextFiles.unquote(text);
@@ -137,7 +138,8 @@ final class ConfigFile {
         }
         T substitute = substitutes ? setting.substitute(text) : null;
         if (substitute != null) {
-            warning(source + "=" + text + " is outside the range " + setting.accepted() + ": using " + substitute);
+            var defect = substitute instanceof Boolean || substitute instanceof Enum ? " is not " : " is outside the range ";
+            warning(source + "=" + text + defect + setting.accepted() + ": using " + substitute);
             return substitute;
         }
         problem(source + (setting.is(Setting.Trait.SECRET) ? "" : "=" + text) + ": expected " + setting.accepted());

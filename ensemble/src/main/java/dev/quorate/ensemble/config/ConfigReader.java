@@ -58,7 +58,7 @@ final class ConfigReader {
         checkDirectoriesExist();
         var sasl = new SaslConfigReader(file, values).read(secrets::superPassword);
         ClientAuthChecks.check(file, values, sasl != null);
-        var secure = secureClientAddress();
+        var secure = secureClientAddress(own);
         boolean secureOnly = secure != null && hasNoPlainPort(own, secure.getPort());
         var tls = new TlsConfigReader(file, values).read(secure, secureOnly);
         var config = new Config(
@@ -254,9 +254,20 @@ final class ConfigReader {
         }
     }
 
-    private @Nullable InetSocketAddress secureClientAddress() {
+    private @Nullable InetSocketAddress secureClientAddress(@Nullable ServerLine own) {
         int port = values.get(Settings.SECURE_CLIENT_PORT);
-        return port < 0 ? null : address(file.text(Settings.SECURE_CLIENT_PORT_ADDRESS), port);
+        if (port < 0) {
+            return null;
+        }
+        var host = file.text(Settings.SECURE_CLIENT_PORT_ADDRESS);
+        // Requiring TLS on the client port must not open that port on further interfaces.
+        boolean replacesClientPort =
+                hasNoPlainPort(own, port) && (file.has(Settings.CLIENT_PORT) || (own != null && own.clientPort() != 0));
+        return address(host == null && replacesClientPort ? clientHost(own) : host, port);
+    }
+
+    private @Nullable String clientHost(@Nullable ServerLine own) {
+        return own == null || own.clientHost().isEmpty() ? file.text(Settings.CLIENT_PORT_ADDRESS) : own.clientHost();
     }
 
     /** The secure port may take the place of the client port, whose number the ensemble's configuration publishes. */
@@ -278,11 +289,9 @@ final class ConfigReader {
             file.problem("clientPort=" + keyPort + " differs from the client port " + linePort
                     + " in this member's server.N line: make them equal or remove one");
         }
-        var lineHost = own == null || own.clientHost().isEmpty() ? null : own.clientHost();
-        var clientHost = lineHost == null ? file.text(Settings.CLIENT_PORT_ADDRESS) : lineHost;
         var client = onlySecure != null
                 ? onlySecure
-                : address(clientHost, linePort == 0 ? Math.max(0, keyPort) : linePort);
+                : address(clientHost(own), linePort == 0 ? Math.max(0, keyPort) : linePort);
         var admin = values.get(Settings.ADMIN_ENABLED)
                 ? address(file.text(Settings.ADMIN_ADDRESS), values.get(Settings.ADMIN_PORT))
                 : null;

@@ -27,6 +27,8 @@ record SettingType<T>(String accepted, Function<String, @Nullable T> parser, Fun
     static final SettingType<Boolean> BOOLEAN = new SettingType<>(
             "true or false",
             text -> (text.equalsIgnoreCase("true") || text.equalsIgnoreCase("false")) ? Boolean.valueOf(text) : null);
+    /** A switch that demands security. A word such as {@code yes} is refused, because ZooKeeper takes it for false. */
+    static final SettingType<Boolean> DEMAND = BOOLEAN.whenOff(false);
     /** ZooKeeper turns such a setting on only for {@code yes}, so even {@code true} means no. */
     static final SettingType<Boolean> YES = new SettingType<>("yes; anything else means no", "yes"::equals);
 
@@ -40,6 +42,20 @@ record SettingType<T>(String accepted, Function<String, @Nullable T> parser, Fun
 
     SettingType(String accepted, Function<String, @Nullable T> parser) {
         this(accepted, parser, text -> null);
+    }
+
+    /** A switch that accepts any text, as in ZooKeeper. Text that says neither true nor off gives the default. */
+    static SettingType<Boolean> lenientSwitch(boolean defaultValue) {
+        return new SettingType<>(BOOLEAN.accepted(), BOOLEAN.parser(), text -> defaultValue && !meansOff(text));
+    }
+
+    /** Substitutes {@code off} for a word such as {@code no}, with which the first release starts. */
+    SettingType<T> whenOff(T off) {
+        return new SettingType<>(accepted, parser, text -> meansOff(text) ? off : null);
+    }
+
+    private static boolean meansOff(String text) {
+        return text.matches("(?i)false|no|none|-1");
     }
 
     /** Like {@link #integer}, and substitutes the nearest bound for a number that is out of range. */

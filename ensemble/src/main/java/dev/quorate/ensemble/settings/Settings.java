@@ -5,12 +5,14 @@ import static dev.quorate.ensemble.settings.Setting.Trait.IN_CONF;
 import static dev.quorate.ensemble.settings.Setting.Trait.LIVE;
 import static dev.quorate.ensemble.settings.Setting.Trait.SECRET;
 import static dev.quorate.ensemble.settings.SettingType.BOOLEAN;
+import static dev.quorate.ensemble.settings.SettingType.DEMAND;
 import static dev.quorate.ensemble.settings.SettingType.FOUR_LETTER_WORDS;
 import static dev.quorate.ensemble.settings.SettingType.HOST;
 import static dev.quorate.ensemble.settings.SettingType.PATH;
 import static dev.quorate.ensemble.settings.SettingType.PORT;
 import static dev.quorate.ensemble.settings.SettingType.clamped;
 import static dev.quorate.ensemble.settings.SettingType.integer;
+import static dev.quorate.ensemble.settings.SettingType.lenientSwitch;
 import static dev.quorate.ensemble.settings.SettingType.number;
 import static dev.quorate.ensemble.settings.SettingType.oneOf;
 
@@ -258,7 +260,7 @@ public final class Settings {
             "letAnySaslUserDoX", SettingType.TEXT, "", "A `sasl` ACL entry with this id matches every SASL user.");
     public static final Setting<Boolean> ALLOW_SASL_FAILED_CLIENTS = define(
             "allowSaslFailedClients",
-            BOOLEAN,
+            lenientSwitch(false),
             "false",
             "Keeps a client connected, without an identity, after its SASL authentication fails.");
     public static final Setting<String> AUTH_TO_LOCAL = define(
@@ -269,10 +271,10 @@ public final class Settings {
             "",
             "The realm to which the rule `DEFAULT` applies; the default realm of krb5.conf if unset.");
     public static final Setting<Boolean> KERBEROS_REMOVE_HOST = define(
-            "kerberos.removeHostFromPrincipal", BOOLEAN, "false", "Omits the host from the `sasl` id of a principal.");
+            "kerberos.removeHostFromPrincipal", lenientSwitch(false), "false", "Omits the host from the `sasl` id of a principal.");
     public static final Setting<Boolean> KERBEROS_REMOVE_REALM = define(
             "kerberos.removeRealmFromPrincipal",
-            BOOLEAN,
+            lenientSwitch(false),
             "false",
             "Omits the realm from the `sasl` id of a principal.");
     public static final Setting<String> X509_SUPER_USER = optional(
@@ -282,18 +284,18 @@ public final class Settings {
             "The subject of the client certificate that bypasses all ACLs, as `whoami` prints it.");
     public static final Setting<Boolean> ENFORCE_AUTH = define(
             "enforce.auth.enabled",
-            BOOLEAN,
+            DEMAND,
             "false",
             "Disconnects clients that have no identity in one of `enforce.auth.schemes`.");
     public static final Setting<Set<String>> ENFORCED_SCHEMES =
             optional("enforce.auth.schemes", SettingType.NAMES, Set.of(), "Any of `sasl`, `x509`, `digest` and `ip`.");
     public static final Setting<Boolean> REQUIRE_SASL = define(
             "sessionRequireClientSASLAuth",
-            BOOLEAN,
+            DEMAND,
             "false",
             "Disconnects clients that have no `sasl` identity. Overrides `enforce.auth.*`.");
     public static final Setting<Boolean> AUDIT_ENABLED =
-            define("audit.enable", BOOLEAN, "false", "Logs each write of this member's clients as a line of JSON.");
+            define("audit.enable", lenientSwitch(false), "false", "Logs each write of this member's clients as a line of JSON.");
     public static final Setting<Path> AUDIT_FILE = optional(
             "quorate.auditFile", PATH, Path.of(""), "File to append the audit log to; standard output if unset.");
 
@@ -383,29 +385,29 @@ public final class Settings {
     // TLS.
     public static final Setting<Integer> SECURE_CLIENT_PORT = optional(
             "secureClientPort",
-            integer(-1, 65_535, "port"),
+            integer(-1, 65_535, "port").whenOff(-1),
             -1,
             "A client port that accepts only TLS. If `clientPort` is equal or unset, there is no plaintext port.");
     public static final Setting<String> SECURE_CLIENT_PORT_ADDRESS = optional(
             "secureClientPortAddress", HOST, "", "Listen address of the secure client port; all addresses if unset.");
     public static final Setting<Boolean> CLIENT_PORT_UNIFICATION =
-            define("client.portUnification", BOOLEAN, "false", "Accepts both TLS and plain text on `clientPort`.");
+            define("client.portUnification", lenientSwitch(false), "false", "Accepts both TLS and plain text on `clientPort`.");
     public static final TlsKeys CLIENT_TLS = TlsKeys.declare("ssl.", "the client ports", "clients", false);
     public static final Setting<Boolean> SSL_QUORUM = define(
-            "sslQuorum", BOOLEAN, "false", "Connects to peers with TLS. Without `portUnification`, also accepts only TLS.");
+            "sslQuorum", DEMAND, "false", "Connects to peers with TLS. Without `portUnification`, also accepts only TLS.");
     public static final Setting<Boolean> PEER_PORT_UNIFICATION =
-            define("portUnification", BOOLEAN, "false", "Accepts both TLS and plain text on the peer port.");
+            define("portUnification", lenientSwitch(false), "false", "Accepts both TLS and plain text on the peer port.");
     public static final TlsKeys QUORUM_TLS =
             TlsKeys.declare("ssl.quorum.", "the peer port and the admin port", "peers", true);
     public static final Setting<Boolean> ADMIN_PORT_UNIFICATION =
-            define("admin.portUnification", BOOLEAN, "false", "Accepts both HTTPS and HTTP on the admin port.");
+            define("admin.portUnification", lenientSwitch(false), "false", "Accepts both HTTPS and HTTP on the admin port.");
     public static final Setting<Boolean> ADMIN_FORCE_HTTPS = define(
             "admin.forceHttps",
-            BOOLEAN,
+            DEMAND,
             "false",
             "Requires HTTPS on the admin port, except for `/livez`, `/readyz` and `/metrics`.");
     public static final Setting<Boolean> ADMIN_NEED_CLIENT_AUTH = define(
-            "admin.needClientAuth", BOOLEAN, "false", "Requires a certificate from a CA of the peers for HTTPS.");
+            "admin.needClientAuth", DEMAND, "false", "Requires a certificate from a CA of the peers for HTTPS.");
 
     // Administration and the process.
     public static final Setting<Set<String>> WORDS = define(

@@ -1,7 +1,7 @@
 package dev.quorate.ensemble.settings;
 
-import static dev.quorate.ensemble.settings.SettingType.BOOLEAN;
 import static dev.quorate.ensemble.settings.SettingType.PATH;
+import static dev.quorate.ensemble.settings.SettingType.lenientSwitch;
 import static dev.quorate.ensemble.settings.Settings.define;
 import static dev.quorate.ensemble.settings.Settings.optional;
 
@@ -66,25 +66,25 @@ public record TlsKeys(
                         "Cipher suites in the order of preference; those of the JDK if unset."),
                 define(
                         prefix + "clientAuth",
-                        SettingType.oneOf(ClientAuth.class),
+                        SettingType.oneOf(ClientAuth.class).whenOff(ClientAuth.NONE),
                         "need",
                         "Whether " + remote + " that connect must present a certificate."),
                 define(
                         prefix + "hostnameVerification",
-                        BOOLEAN,
+                        lenientSwitch(true),
                         "true",
                         "If false, the host names of " + remote + " are never checked."),
                 define(
                         prefix + "clientHostnameVerification",
-                        BOOLEAN,
+                        lenientSwitch(verifiesClientHost),
                         Boolean.toString(verifiesClientHost),
                         "Checks the host names of " + remote + " that connect to this member."),
                 define(
                         prefix + "crl",
-                        BOOLEAN,
+                        lenientSwitch(false),
                         "false",
                         "Checks certificates against the revocation lists at their distribution points."),
-                define(prefix + "ocsp", BOOLEAN, "false", "Checks certificates with their OCSP responders."));
+                define(prefix + "ocsp", lenientSwitch(false), "false", "Checks certificates with their OCSP responders."));
     }
 
     private static Store declareStore(String prefix, String description) {

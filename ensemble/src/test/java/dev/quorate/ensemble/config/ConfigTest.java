@@ -7,6 +7,7 @@ import dev.quorate.ensemble.net.client.ClientLimits;
 import dev.quorate.ensemble.settings.Setting;
 import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.tree.model.ServerLine;
+import dev.quorate.testca.TestCa;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -334,6 +335,59 @@ class ConfigTest {
                 quorum.auth.enableSasl=false
                 quorum.auth.learner.saslLoginContext=QuorumLearner
                 """).ignoredKeys()).hasSize(2);
+    }
+
+    /** The first release starts with each of these lines. */
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            enforce.auth.enabled=no, false
+            sessionRequireClientSASLAuth=none, false
+            sslQuorum=No, false
+            admin.forceHttps=no, false
+            admin.needClientAuth=-1, false
+            secureClientPort=none, -1
+            ssl.clientAuth=false, NONE
+            audit.enable=0, false
+            client.portUnification=off, false
+            ssl.hostnameVerification=no, false
+            ssl.quorum.hostnameVerification=yes, true
+            """)
+    void securitySwitchInOtherWordsStartsWithAWarning(String line, String used) throws Exception {
+        assertThat(load("clientPort=1\n" + line).warnings())
+                .singleElement()
+                .asString()
+                .startsWith(line)
+                .endsWith("using " + used);
+    }
+
+    @Test
+    void unclearDemandForSecurityIsRefused() {
+        assertThatThrownBy(() -> load("clientPort=1\nenforce.auth.enabled=yes"))
+                .hasMessageContaining("expected true or false");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"\"quoted\"", "one # two"})
+    void passwordIsTakenAsWritten(String password) throws Exception {
+        var config = load("clientPort=1\nssl.keyStore.password=" + password);
+        assertThat(config.get(Settings.CLIENT_TLS.keyStore().password())).isEqualTo(password);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2281, 127.0.0.1:2281", "2181, 127.0.0.1:2181"})
+    void securePortKeepsTheAddressOfTheClientPortThatItReplaces(int clientPort, String address) throws Exception {
+        new TestCa("ca").issue("CN=member").writePem(folder);
+        var config = load("""
+                clientPort=%d
+                clientPortAddress=127.0.0.1
+                secureClientPort=2281
+                ssl.clientAuth=none
+                quorate.ssl.certFile=%2$s/tls.crt
+                quorate.ssl.keyFile=%2$s/tls.key
+                """.formatted(clientPort, folder));
+        assertThat(config.ports().client()).hasToString("/" + address);
+        assertThat(config.tls().secureClientPort())
+                .matches(secure -> secure.getAddress().isAnyLocalAddress() == (clientPort != 2281));
     }
 
     @Test
