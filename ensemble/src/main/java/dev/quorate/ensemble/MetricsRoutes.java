@@ -20,7 +20,13 @@ record MetricsRoutes(AdminPages pages) implements HttpServer.Handler {
     }
 
     @Override
-    public void post(String path, String bearer, String body, Consumer<HttpServer.Answer> answer) {
+    public void post(
+            String path,
+            String from,
+            String bearer,
+            String body,
+            Consumer<HttpServer.Answer> answer,
+            HttpServer.Streamer streamer) {
         answer.accept(NOT_FOUND);
     }
 }

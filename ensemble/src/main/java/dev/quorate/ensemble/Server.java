@@ -343,23 +343,19 @@ public final class Server implements AutoCloseable {
             @Override
             public void post(
                     String path,
+                    String from,
                     String bearer,
                     String body,
                     Consumer<HttpServer.Answer> answer,
                     HttpServer.Streamer streamer) {
                 if (path.equals(Routes.HISTORY)) {
-                    history.post(bearer, body, auditedReplyTo(path, answer), type -> {
-                        security.onAdminCommand(path, 200);
+                    history.post(bearer, body, auditedReplyTo(path, from, answer), type -> {
+                        security.onAdminCommand(path, from, 200);
                         return streamer.begin(type);
                     });
                 } else {
-                    post(path, bearer, body, answer);
+                    commands.post(path, bearer, body, auditedReplyTo(path, from, answer));
                 }
-            }
-
-            @Override
-            public void post(String path, String bearer, String body, Consumer<HttpServer.Answer> answer) {
-                commands.post(path, bearer, body, auditedReplyTo(path, answer));
             }
 
             @Override
@@ -374,9 +370,9 @@ public final class Server implements AutoCloseable {
         };
     }
 
-    private AdminPages.Reply auditedReplyTo(String path, Consumer<HttpServer.Answer> answer) {
+    private AdminPages.Reply auditedReplyTo(String path, String from, Consumer<HttpServer.Answer> answer) {
         return replyTo(result -> {
-            security.onAdminCommand(path, result.status());
+            security.onAdminCommand(path, from, result.status());
             answer.accept(result);
         });
     }

@@ -79,6 +79,7 @@ class AuditTest {
         assertThat(lines.get(1).toString())
                 .contains("\"session\":\"" + session + "\",\"user\":[\"digest:alice\"],\"ip\":\"127.0.0.1\"")
                 .contains("\"znode_type\":\"persistent\",\"acl\":[\"world:anyone:cdrwa\"]");
+        assertThat(lines.get(10).toString()).contains("\"ip\":\"127.0.0.1\",\"operation\":\"admin\"");
         assertThat(Files.readString(file)).doesNotContain("confidential");
     }
 }

@@ -81,8 +81,9 @@ final class AuditLine {
         };
     }
 
-    static Fields ofAdminCommand(String route, int httpStatus) {
+    static Fields ofAdminCommand(String route, String from, int httpStatus) {
         return json -> {
+            json.writeStringField("ip", from);
             json.writeStringField("operation", "admin");
             json.writeStringField("route", route);
             json.writeNumberField("status", httpStatus);

@@ -80,8 +80,8 @@ public final class AuditLog implements AutoCloseable {
         add(AuditLine.ofClient(event), bytes);
     }
 
-    public void onAdminCommand(String route, int httpStatus) {
-        add(AuditLine.ofAdminCommand(route, httpStatus), BYTES_PER_EVENT + route.length());
+    public void onAdminCommand(String route, String from, int httpStatus) {
+        add(AuditLine.ofAdminCommand(route, from, httpStatus), BYTES_PER_EVENT + route.length());
     }
 
     /** Returns the number of events that were not written. */

@@ -93,16 +93,12 @@ public final class HttpServer implements AutoCloseable {
         void get(String path, Consumer<Answer> answer);
 
         /**
-         * Handles a POST request. See {@link #get}.
+         * Handles a POST request, which is answered through either {@code answer} or {@code streamer}. See {@link #get}.
          *
+         * @param from the address of the connection; no header affects it
          * @param bearer the token from the header {@code Authorization: Bearer TOKEN}, or empty if there is none
          */
-        void post(String path, String bearer, String body, Consumer<Answer> answer);
-
-        /** Handles a POST request that may be answered with a stream instead of with {@code answer}. */
-        default void post(String path, String bearer, String body, Consumer<Answer> answer, Streamer streamer) {
-            post(path, bearer, body, answer);
-        }
+        void post(String path, String from, String bearer, String body, Consumer<Answer> answer, Streamer streamer);
     }
 
     /** Starts a response with status 200 and a body of unknown length. */
@@ -258,8 +254,9 @@ public final class HttpServer implements AutoCloseable {
             } else if (request.method().equals(HttpMethod.POST)) {
                 var channel = context.channel();
                 Streamer streamer = type -> StreamedBody.begin(channel, type, () -> connections.markActive(channel));
-                handler.post(
-                        path, bearer(request), request.content().toString(StandardCharsets.UTF_8), answer, streamer);
+                var from = ((InetSocketAddress) channel.remoteAddress()).getAddress();
+                var body = request.content().toString(StandardCharsets.UTF_8);
+                handler.post(path, from.getHostAddress(), bearer(request), body, answer, streamer);
             } else {
                 write(context, Answer.line(405, "Only GET, HEAD and POST are supported"), false);
             }

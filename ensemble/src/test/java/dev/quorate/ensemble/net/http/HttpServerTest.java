@@ -173,7 +173,13 @@ class HttpServerTest {
         }
 
         @Override
-        public void post(String path, String bearer, String body, Consumer<HttpServer.Answer> answer) {
+        public void post(
+                String path,
+                String from,
+                String bearer,
+                String body,
+                Consumer<HttpServer.Answer> answer,
+                HttpServer.Streamer streamer) {
             answer.accept(HttpServer.Answer.line(202, path + ' ' + bearer + ' ' + body));
         }
     }
