@@ -1,6 +1,7 @@
 package dev.quorate.cli;
 
 import dev.quorate.cli.command.Connects;
+import dev.quorate.cli.command.InPlugin;
 import dev.quorate.cli.connect.DirectTarget;
 import dev.quorate.cli.kube.KubeTarget;
 import dev.quorate.cli.terminal.ExitCode;
@@ -72,7 +73,8 @@ public final class CliReference {
 
     private boolean isAlsoStandalone(CommandSpec command) {
         CommandLine other = standalone.getSubcommands().get(command.name());
-        return other != null && other.getCommand().getClass() == command.userObject().getClass();
+        Class<?> type = command.userObject().getClass();
+        return other != null && other.getCommand().getClass() == type && !type.isAnnotationPresent(InPlugin.class);
     }
 
     private String section(CommandSpec command) {

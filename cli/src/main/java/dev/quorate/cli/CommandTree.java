@@ -3,6 +3,7 @@ package dev.quorate.cli;
 import dev.quorate.cli.command.CliCommand;
 import dev.quorate.cli.command.Connects;
 import dev.quorate.cli.command.Examples;
+import dev.quorate.cli.command.InPlugin;
 import dev.quorate.cli.connect.DirectTarget;
 import dev.quorate.cli.connect.Target;
 import dev.quorate.cli.kube.KubeTarget;
@@ -14,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import picocli.AutoComplete;
+import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -58,6 +60,10 @@ public final class CommandTree {
         if (!command.getClass().isAnnotationPresent(Connects.class)) {
             return withHelp(spec, pluginExamples(command, spec, ""));
         }
+        InPlugin form = command.getClass().getAnnotation(InPlugin.class);
+        if (form != null) {
+            narrow(spec, form);
+        }
         // The Ensemble's name comes first, so the command's own parameters move one place to the right.
         List<PositionalParamSpec> own = List.copyOf(spec.positionalParameters());
         own.forEach(spec::remove);
@@ -70,7 +76,21 @@ public final class CommandTree {
                     .build());
         }
         addConnectionOptions(spec, command, target, terminal);
-        return withHelp(spec, pluginExamples(command, spec, " zk"));
+        return withHelp(spec, form == null ? pluginExamples(command, spec, " zk") : List.of(form.examples()));
+    }
+
+    private static void narrow(CommandSpec spec, InPlugin form) {
+        spec.usageMessage().header(new String[0]).description(form.description());
+        for (ArgSpec argument : List.copyOf(spec.args())) {
+            String name = argument instanceof OptionSpec option ? option.longestName() : argument.paramLabel();
+            if (List.of(form.without()).contains(name)) {
+                spec.remove(argument);
+            }
+        }
+        for (String name : form.required()) {
+            OptionSpec option = spec.findOption(name);
+            spec.remove(option).addOption(option.toBuilder().required(true).build());
+        }
     }
 
     private static List<String> pluginExamples(CliCommand command, CommandSpec spec, String ensemble) {

@@ -68,6 +68,9 @@ final class Commands {
         commands.add(new RestartCommand());
         commands.add(new ReplaceCommand());
         commands.add(new AuthorizeRecoveryCommand());
+        commands.add(new BackupCommand());
+        commands.add(new RestoreCommand());
+        commands.add(new InspectCommand());
         return commands;
     }
 

@@ -66,18 +66,38 @@ class MainTest {
 
     @Test
     void pluginDoesNotFallBackToAnotherContext(@TempDir Path folder) throws IOException {
-        Path kubeconfig = Files.writeString(folder.resolve("kubeconfig"), """
-                current-context: test
-                contexts: [{name: test, context: {cluster: test}}]
-                clusters: [{name: test, cluster: {server: "http://127.0.0.1:%d"}}]
-                """.formatted(InProcessEnsemble.freePort()));
-        String option = "--kubeconfig=" + kubeconfig;
+        String option = "--kubeconfig=" + unreachableKubeconfig(folder);
 
         assertThat(cli.asPlugin().fails(ExitCode.USAGE, "restart", "zk", "-y", option, "--context=tset"))
                 .contains("no context tset");
         assertThat(cli.asPlugin().fails(ExitCode.USAGE, "ls", "/app", option)).contains("name of an Ensemble");
         assertThat(cli.asPlugin().fails(ExitCode.UNREACHABLE, "status", "zk", option))
                 .contains("Kubernetes API server");
+    }
+
+    @Test
+    void pluginBacksUpAndRestoresOnlyTheNamedEnsemble(@TempDir Path folder) throws IOException {
+        Cli plugin = cli.asPlugin();
+        String option = "--kubeconfig=" + unreachableKubeconfig(folder);
+        String backup = folder.resolve("zk.qbk").toString();
+
+        assertThat(plugin.fails(ExitCode.UNREACHABLE, "backup", "zk", backup, option))
+                .contains("Kubernetes API server");
+        assertThat(plugin.fails(ExitCode.UNREACHABLE, "inspect", "zk", "--deletes", option))
+                .contains("Kubernetes API server");
+        assertThat(plugin.fails(ExitCode.NOT_FOUND, "restore", "zk", backup, "--path=/app", option))
+                .contains(backup + " does not exist");
+        assertThat(plugin.fails(ExitCode.USAGE, "restore", "zk", backup, option)).contains("--path");
+        assertThat(plugin.fails(ExitCode.USAGE, "backup", "zk", backup, "--data-dir=" + folder, option))
+                .contains("--data-dir");
+    }
+
+    private static Path unreachableKubeconfig(Path folder) throws IOException {
+        return Files.writeString(folder.resolve("kubeconfig"), """
+                current-context: test
+                contexts: [{name: test, context: {cluster: test}}]
+                clusters: [{name: test, cluster: {server: "http://127.0.0.1:%d"}}]
+                """.formatted(InProcessEnsemble.freePort()));
     }
 
     private Cli unreachable() {

@@ -51,7 +51,7 @@ class KubectlPluginTest {
     }
 
     @Test
-    void operatesAnEnsembleByItsName() {
+    void operatesAnEnsembleByItsName(@TempDir Path folder) {
         cluster.startOperator();
         assertThat(run(new byte[0], "status", "zk").exitCode()).isEqualTo(ExitCode.NOT_FOUND.code());
         cluster.client().resource(Clusters.ensemble(cluster, "zk", 3)).create();
@@ -64,6 +64,8 @@ class KubectlPluginTest {
         ok("create", "zk", "/app/mode", "active");
         assertThat(ok("get", "zk", "/app/blob", "--raw").bytes()).isEqualTo(data);
         assertThat(ok("ls", "zk").out()).isEqualTo("app\nzookeeper\n");
+        undoDelete(folder.resolve("before.qbk").toString());
+        assertThat(ok("get", "zk", "/app/blob", "--raw").bytes()).isEqualTo(data);
         assertThat(ok("handover", "zk").out()).contains("took over");
         assertThat(run(new byte[0], "recover", "zk", "--lost", "9").exitCode()).isNotZero();
 
@@ -76,6 +78,14 @@ class KubectlPluginTest {
         awaitHealthy();
         assertThat(podUids().values()).hasSize(3).doesNotContainAnyElementsOf(before.values());
         assertThat(ok("get", "zk", "/app/mode").out()).isEqualTo("active");
+    }
+
+    private void undoDelete(String backup) {
+        ok("delete", "zk", "/app", "-r", "--yes");
+        String advice = ok("inspect", "zk", "--deletes", "--path", "/app").err().strip();
+        assertThat(advice).contains("kubectl quorate backup -n " + cluster.namespace() + " zk before.qbk --at 0x");
+        ok("backup", "zk", backup, "--at", advice.substring(advice.lastIndexOf("0x")));
+        ok("restore", "zk", backup, "--path", "/app");
     }
 
     private Map<String, String> podUids() {

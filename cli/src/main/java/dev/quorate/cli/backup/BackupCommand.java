@@ -12,6 +12,7 @@ import dev.quorate.cli.backup.store.Location;
 import dev.quorate.cli.backup.store.S3Options;
 import dev.quorate.cli.command.Connects;
 import dev.quorate.cli.command.Examples;
+import dev.quorate.cli.command.InPlugin;
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Progress;
@@ -42,6 +43,10 @@ import picocli.CommandLine.Parameters;
     "quorate backup before.qbk --at 2026-03-01T14:30:00Z",
     "quorate backup before.qbk --at 0x100000a2f --data-dir /var/lib/quorate"
 })
+@InPlugin(
+        description = "Write a verified backup to a file or to S3, through this machine.",
+        without = {"--data-dir", "--data-log-dir"},
+        examples = {"kubectl quorate backup zk zk.qbk", "kubectl quorate backup zk before.qbk --at 0x100000a2f"})
 @Connects(Connects.Port.ADMIN)
 public final class BackupCommand extends JobCommand {
     private static final DateTimeFormatter NAME_TIME =
@@ -137,12 +142,18 @@ public final class BackupCommand extends JobCommand {
         OfflineDataDir files = DirectoryHistory.open(directory, dataLogDir);
         DataTree tree = DirectoryHistory.replay(files, directory, at.range(), terminal(), Replay.Listener.NONE);
         long end = files.log().end().zxid();
-        if (!files.isComplete() && at.zxid() == null && tree.lastZxid() == end) {
+        if (at.zxid() != null || tree.lastZxid() != end) {
+            return tree;
+        }
+        if (!files.isComplete()) {
             throw new CliException(
                     ExitCode.DAMAGED,
                     "The log in " + directory + " is damaged after zxid " + Units.hex(end)
                             + ". Use another member, or accept that state with --at " + Units.hex(end));
         }
+        terminal()
+                .note("Warning: this backup ends where one member's log ends. It may lack writes that the member has"
+                        + " missed, and hold writes that were never committed");
         return tree;
     }
 

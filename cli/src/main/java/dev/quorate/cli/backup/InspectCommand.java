@@ -13,6 +13,7 @@ import dev.quorate.cli.backup.store.S3Options;
 import dev.quorate.cli.command.CliCommand;
 import dev.quorate.cli.command.Connects;
 import dev.quorate.cli.command.Examples;
+import dev.quorate.cli.command.InPlugin;
 import dev.quorate.cli.command.OutputOption;
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
@@ -42,6 +43,18 @@ import picocli.CommandLine.Parameters;
     "quorate inspect /var/lib/quorate --log --since 10m",
     "quorate inspect --deletes --path /app --endpoints zk1:8080 --token-file admin.token"
 })
+@InPlugin(
+        description = "List the transactions in the members' log.",
+        without = {
+            "LOCATION",
+            "--data-log-dir",
+            "--key-file",
+            "--s3-endpoint",
+            "--s3-region",
+            "--s3-path-style",
+            "--s3-cacert"
+        },
+        examples = {"kubectl quorate inspect zk --since 10m", "kubectl quorate inspect zk --deletes --path /app"})
 @Connects(Connects.Port.ADMIN)
 public final class InspectCommand extends CliCommand {
     private static final int MAGIC_BYTES = 8;
@@ -91,9 +104,9 @@ public final class InspectCommand extends CliCommand {
                 show(inspect(source, printer, sinceMs), printer);
             } else if (printer != null) {
                 EnsembleHistory.replay(target().admin(), new HistoryRequest(null, null, sinceMs), terminal(), printer);
-                printer.finish();
+                printer.finish(target().commandLine("backup"));
             } else {
-                throw CliException.usage("Name a backup or a data directory, or use --log for a live ensemble");
+                throw CliException.usage("Use --log for a live ensemble, or give 'quorate inspect' a file to verify");
             }
         } catch (OutOfMemoryError e) {
             throw StoredBackup.heapTooSmall();
@@ -104,7 +117,7 @@ public final class InspectCommand extends CliCommand {
         if (printer == null) {
             report.print(terminal(), output.isJson());
         } else {
-            printer.finish();
+            printer.finish("quorate backup");
             report.failIfDamaged();
         }
     }

@@ -1,20 +1,25 @@
 package dev.quorate.cli.backup;
 
 import dev.quorate.cli.backup.format.BackupHeader;
+import dev.quorate.cli.backup.format.BackupReader;
 import dev.quorate.cli.backup.store.BackupStore;
 import dev.quorate.cli.backup.store.Location;
 import dev.quorate.cli.backup.store.S3Options;
 import dev.quorate.cli.command.ConfirmOption;
 import dev.quorate.cli.command.Examples;
 import dev.quorate.cli.terminal.CliException;
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.Progress;
 import dev.quorate.cli.terminal.Units;
 import java.io.IOException;
+import java.io.InputStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -99,16 +104,49 @@ public final class PruneCommand extends JobCommand {
         Catalog catalog = Catalog.of(store);
         catalog.unreadable().forEach(problem -> terminal().note("Warning: " + problem + ". It is kept"));
         long beforeMs = olderThan == null ? Long.MAX_VALUE : Instant.now().minus(olderThan).toEpochMilli();
-        var seenByCluster = new HashMap<String, Integer>();
-        var expired = new ArrayList<String>();
-        for (Catalog.Listed each : catalog.backups().reversed()) {
-            BackupHeader header = each.header();
-            int rank = seenByCluster.merge(header.clusterId(), 1, Integer::sum);
-            if (rank > Objects.requireNonNullElse(keep, 1) && header.createdMs() < beforeMs && isSelected(header)) {
-                expired.add(each.item().name());
+        var expired = new HashSet<Catalog.Listed>();
+        var byCluster = catalog.backups().stream()
+                .filter(each -> isSelected(each.header()))
+                .collect(Collectors.groupingBy(each -> each.header().clusterId()));
+        for (List<Catalog.Listed> backups : byCluster.values()) {
+            beyondKept(store, backups).stream()
+                    .filter(each -> each.header().createdMs() < beforeMs)
+                    .forEach(expired::add);
+        }
+        return catalog.backups().stream()
+                .filter(expired::contains)
+                .map(each -> each.item().name())
+                .toList();
+    }
+
+    /**
+     * Counting starts at the newest backup whose checksums are right, so that a damaged or half copied file never
+     * displaces the last good one.
+     *
+     * @param backups those of one cluster, oldest first
+     */
+    private List<Catalog.Listed> beyondKept(BackupStore store, List<Catalog.Listed> backups) throws IOException {
+        int kept = Objects.requireNonNullElse(keep, 1);
+        for (int end = backups.size(); end > kept; end--) {
+            if (isIntact(store, backups.get(end - 1).item().name())) {
+                return backups.subList(0, end - kept);
             }
         }
-        return expired.reversed();
+        return List.of();
+    }
+
+    private boolean isIntact(BackupStore store, String name) throws IOException {
+        try (InputStream in = store.open(name);
+                var progress = terminal().progress("Verifying", Progress.UNKNOWN, Progress.Unit.BYTES)) {
+            new BackupReader(in, store.locate(name), progress::advance).finish();
+            return true;
+        } catch (CliException e) {
+            if (e.exitCode() != ExitCode.DAMAGED) {
+                throw e;
+            }
+            terminal().note("Warning: " + e.getMessage() + ". It is kept, but not counted");
+            return false;
+        }
     }
 
     private boolean isSelected(BackupHeader header) {

@@ -12,6 +12,7 @@ import dev.quorate.cli.backup.store.S3Options;
 import dev.quorate.cli.command.ConfirmOption;
 import dev.quorate.cli.command.Connects;
 import dev.quorate.cli.command.Examples;
+import dev.quorate.cli.command.InPlugin;
 import dev.quorate.cli.connect.ZooKeeperErrors;
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
@@ -44,6 +45,20 @@ import picocli.CommandLine.Parameters;
     "quorate restore s3://backups/zk/zk.qbk --data-dir /var/lib/quorate",
     "quorate restore before.qbk --path /app --server zk1:2181"
 })
+@InPlugin(
+        description = "Copy a subtree of a backup into the Ensemble.",
+        without = {
+            "--config",
+            "--data-dir",
+            "--data-log-dir",
+            "--member",
+            "--id",
+            "--cluster-id",
+            "--after-zxid",
+            "--if-absent"
+        },
+        required = "--path",
+        examples = "kubectl quorate restore zk before.qbk --path /app")
 @Connects(Connects.Port.CLIENT)
 public final class RestoreCommand extends JobCommand {
     @Parameters(paramLabel = "BACKUP", description = "A path or s3://BUCKET/KEY.")

@@ -14,6 +14,11 @@ public interface Target extends AutoCloseable {
     /** Returns the members' admin ports. */
     Admin admin();
 
+    /** Returns how the user starts another command on this ensemble, for advice in messages. */
+    default String commandLine(String command) {
+        return "quorate " + command;
+    }
+
     @Override
     void close();
 }

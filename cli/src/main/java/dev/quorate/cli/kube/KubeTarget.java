@@ -86,6 +86,11 @@ public final class KubeTarget implements Target {
         return ensemble.name;
     }
 
+    @Override
+    public String commandLine(String command) {
+        return "kubectl quorate " + command + " -n " + client().getNamespace() + " " + name();
+    }
+
     /** Returns a client whose default namespace is the Ensemble's. */
     public KubernetesClient client() {
         if (client == null) {

@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -120,5 +121,31 @@ class InspectTest {
         cli.ok(line("prune", place, "--keep=1", "--yes"));
 
         assertThat(files(place)).containsExactly("new.qbk", "notes.qbk", "old-2.qbk");
+    }
+
+    @Test
+    void halfCopiedBackupDoesNotDisplaceTheLastGoodOne() throws IOException {
+        Path place = folder.resolve("backups");
+        cli.ok(line("backup", place.resolve("1.qbk"), "--data-dir", data, "--at", "0x100000003"));
+        cli.ok(line("backup", place.resolve("2.qbk"), "--data-dir", data, "--at", "0x100000004"));
+        Path newest = place.resolve("3.qbk");
+        cli.ok(line("backup", newest, "--data-dir", data));
+        byte[] whole = Files.readAllBytes(newest);
+        Files.write(newest, Arrays.copyOf(whole, whole.length - 20));
+
+        assertThat(cli.ok(line("prune", place, "--keep=1", "--yes")).err()).contains("3.qbk is truncated");
+
+        assertThat(files(place)).containsExactly("2.qbk", "3.qbk");
+    }
+
+    @Test
+    void limitsOfOneMembersLogAreNamed() {
+        Path backup = folder.resolve("backup.qbk");
+        Path restored = folder.resolve("restored");
+        assertThat(cli.ok(line("backup", backup, "--data-dir", data)).err()).contains("never committed");
+        cli.ok(line("restore", backup, "--data-dir", restored));
+
+        assertThat(cli.ok(line("inspect", restored, "--deletes")).err()).contains("earlier deletes are not listed");
+        assertThat(cli.ok(line("inspect", data, "--deletes")).err()).doesNotContain("Warning");
     }
 }

@@ -24,6 +24,9 @@ public final class Replay {
         Listener NONE = (previousZxid, entry, txn, outcome) -> {};
 
         void onApplied(long previousZxid, Entry entry, Txn txn, Outcome outcome);
+
+        /** Receives the state from which the log is replayed. Earlier transactions are not observed. */
+        default void onStart(long zxid, long timeMs) {}
     }
 
     private Replay() {}
@@ -47,6 +50,7 @@ public final class Replay {
             } else {
                 tree = new DataTree(event -> {}, FeatureLevels.SUPPORTED);
             }
+            listener.onStart(tree.lastZxid(), tree.lastTimeMs());
             for (; piece instanceof HistoryPiece.Log log; piece = source.next()) {
                 progress.advance(apply(log.entries(), tree, listener));
             }

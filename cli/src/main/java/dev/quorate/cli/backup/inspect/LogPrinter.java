@@ -2,6 +2,7 @@ package dev.quorate.cli.backup.inspect;
 
 import dev.quorate.cli.backup.history.Replay;
 import dev.quorate.cli.terminal.Terminal;
+import dev.quorate.cli.terminal.Units;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.ensemble.tree.model.Txn;
@@ -18,6 +19,9 @@ public final class LogPrinter implements Replay.Listener {
     private final Filter filter;
     private long lastZxid;
     private @Nullable Change first;
+
+    /** Set if the log does not cover the filter's whole period. */
+    private @Nullable String logStart;
 
     /**
      * @param path keeps the operations that touch this subtree; null for all
@@ -43,6 +47,13 @@ public final class LogPrinter implements Replay.Listener {
         this.terminal = terminal;
         this.json = json;
         this.filter = filter;
+    }
+
+    @Override
+    public void onStart(long zxid, long timeMs) {
+        if (zxid > lastZxid && timeMs > filter.sinceMs()) {
+            logStart = "zxid " + Units.hex(zxid) + " of " + Report.time(timeMs);
+        }
     }
 
     @Override
@@ -89,14 +100,22 @@ public final class LogPrinter implements Replay.Listener {
         }
     }
 
-    /** Says what to do with the result. */
-    public void finish() {
+    /**
+     * Says what to do with the result.
+     *
+     * @param backupCommand the start of the command line that takes a backup
+     */
+    public void finish(String backupCommand) {
         terminal.flush();
+        if (logStart != null) {
+            terminal.note("Warning: the retained log starts after " + logStart + ", so earlier "
+                    + (filter.deletesOnly() ? "deletes" : "transactions") + " are not listed");
+        }
         if (first == null) {
             terminal.note("No transaction in the retained log matches");
         } else if (filter.deletesOnly()) {
-            terminal.note("To get the tree before the first of these deletes: quorate backup before.qbk --at "
-                    + first.before());
+            terminal.note("To get the tree before the first of these deletes: " + backupCommand
+                    + " before.qbk --at " + first.before());
         }
     }
 }

@@ -1,0 +1,22 @@
+package dev.quorate.cli.command;
+
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/** Narrows a command in {@code kubectl quorate} to the forms that work on the named Ensemble. */
+@Retention(RetentionPolicy.RUNTIME)
+@Target(ElementType.TYPE)
+public @interface InPlugin {
+    /** Replaces the command's header and description. */
+    String description();
+
+    /** The names of the options, and the labels of the parameters, that the plugin does not have. */
+    String[] without();
+
+    /** The options that become required. */
+    String[] required() default {};
+
+    String[] examples();
+}
