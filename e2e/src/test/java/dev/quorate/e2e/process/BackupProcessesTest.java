@@ -4,8 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.quorate.cli.Main;
+import dev.quorate.cli.terminal.Terminal;
 import dev.quorate.testca.CuttingRelay;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,11 +35,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Backs up and restores real processes with the tool as a process, and prints the times. The tree has 1,000,000 znodes
- * under {@code quorate.full}.
+ * Backs up and restores real processes. Under {@code quorate.full} the tree has 1,000,000 znodes, the tool always runs
+ * as a process, and the times are printed.
  */
 class BackupProcessesTest {
-    private static final int ZNODES = Boolean.getBoolean("quorate.full") ? 1_000_000 : 10_000;
+    private static final boolean FULL = Boolean.getBoolean("quorate.full");
+    private static final String JIT = FULL ? "-XX:+TieredCompilation" : "-XX:TieredStopAtLevel=1";
+    private static final int ZNODES = FULL ? 1_000_000 : 10_000;
     private static final int DATA_BYTES = 100;
     private static final int PER_REQUEST = 1000;
     private static final int WRITES_IN_FLIGHT = 32;
@@ -50,6 +56,8 @@ class BackupProcessesTest {
     private static final class Counter {
         final ConcurrentSkipListMap<Long, Integer> versions = new ConcurrentSkipListMap<>();
         final AtomicLong writes = new AtomicLong();
+        volatile KeeperException.Code failure = KeeperException.Code.OK;
+        volatile boolean stopped;
 
         void start(ZooKeeper client) {
             for (int i = 0; i < WRITES_IN_FLIGHT; i++) {
@@ -57,8 +65,10 @@ class BackupProcessesTest {
             }
         }
 
-        /** Stops when the client is closed. */
         private void write(ZooKeeper client) {
+            if (stopped) {
+                return;
+            }
             client.setData(
                     "/counter",
                     data(0),
@@ -68,6 +78,8 @@ class BackupProcessesTest {
                             versions.put(stat.getMzxid(), stat.getVersion());
                             writes.incrementAndGet();
                             write(client);
+                        } else {
+                            failure = KeeperException.Code.get(code);
                         }
                     },
                     null);
@@ -76,7 +88,10 @@ class BackupProcessesTest {
         double measureRate(int count) {
             long startNs = System.nanoTime();
             long before = writes.get();
-            await().atMost(LIMIT).until(() -> writes.get() > before + count);
+            // After a write with an unknown outcome, the model is incomplete.
+            await().atMost(LIMIT)
+                    .failFast(() -> assertThat(failure).isEqualTo(KeeperException.Code.OK))
+                    .until(() -> writes.get() > before + count);
             return (writes.get() - before) / secondsSince(startNs);
         }
     }
@@ -111,19 +126,31 @@ class BackupProcessesTest {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         var command = new ArrayList<>(List.of("bash", "-c", shellPrefix + "exec \"$@\"", "quorate", java));
         command.addAll(List.of("-XX:+UseSerialGC", "-XX:-UsePerfData", "-XX:+UseCompactObjectHeaders", "-Xmx1g"));
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), "dev.quorate.cli.Main"));
+        command.addAll(List.of(JIT, "-cp", System.getProperty("java.class.path"), "dev.quorate.cli.Main"));
         Stream.of(arguments).map(String::valueOf).forEach(command::add);
         var builder = new ProcessBuilder(command).redirectErrorStream(true);
-        builder.environment().put("QUORATE_TOKEN_FILE", folder.resolve("token").toString());
-        builder.environment().put("QUORATE_TIMEOUT", "60s");
+        builder.environment().putAll(environment());
         long startNs = System.nanoTime();
         Process process = builder.start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         return new Finished(process.waitFor(), output, secondsSince(startNs));
     }
 
+    private Map<String, String> environment() {
+        return Map.of("QUORATE_TOKEN_FILE", folder.resolve("token").toString(), "QUORATE_TIMEOUT", "60s");
+    }
+
+    private Finished runInProcess(Object... arguments) {
+        var output = new ByteArrayOutputStream();
+        var pipes = new Terminal.Devices(Terminal.Device.PIPE, Terminal.Device.PIPE, Terminal.Device.PIPE);
+        var terminal = new Terminal(InputStream.nullInputStream(), output, output, pipes, environment());
+        long startNs = System.nanoTime();
+        int exitCode = Main.run(terminal, false, Stream.of(arguments).map(String::valueOf).toArray(String[]::new));
+        return new Finished(exitCode, output.toString(StandardCharsets.UTF_8), secondsSince(startNs));
+    }
+
     private Finished succeed(Object... arguments) throws IOException, InterruptedException {
-        Finished finished = run("", arguments);
+        Finished finished = FULL ? run("", arguments) : runInProcess(arguments);
         assertThat(finished.exitCode()).as(finished.output()).isZero();
         return finished;
     }
@@ -135,7 +162,7 @@ class BackupProcessesTest {
                 folder.resolve(name),
                 3,
                 Map.of("quorate.adminTokenFile", token.toString(), "quorate.peerTimeoutMs", "15000"),
-                List.of("-XX:+UseSerialGC", "-Xmx1g"),
+                List.of("-XX:+UseSerialGC", "-Xmx1g", JIT),
                 EnsembleProcesses.ownClassPath());
     }
 
@@ -147,9 +174,16 @@ class BackupProcessesTest {
         try (var ensemble = EnsembleProcesses.start(options("original"));
                 var client = connect(ensemble.awaitLeader(LIMIT))) {
             client.create("/counter", data(0), ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
-            measure(ensemble, client, counter);
+            if (FULL) {
+                measure(ensemble, client, counter);
+            } else {
+                fill(client, 0, ZNODES);
+                counter.start(client);
+                counter.measureRate(WRITES_IN_FLIGHT);
+            }
             zxid = backUpAndKillTheSource(ensemble, backup);
             counter.measureRate(WRITES_IN_FLIGHT);
+            counter.stopped = true;
             assertFullDiskLeavesNothing(ensemble, backup);
         }
         try (var restored = EnsembleProcesses.prepare(options("restored"))) {
@@ -172,9 +206,7 @@ class BackupProcessesTest {
                 .map(member -> member.adminAddress().toString())
                 .collect(Collectors.joining(","));
         fill(client, 0, ZNODES / 10);
-        if (Boolean.getBoolean("quorate.full")) {
-            printTimes(ZNODES / 10, succeed("backup", folder.resolve("small.qbk"), "-e", endpoints), "small");
-        }
+        printTimes(ZNODES / 10, succeed("backup", folder.resolve("small.qbk"), "-e", endpoints), "small");
         fill(client, ZNODES / 10, ZNODES);
         counter.start(client);
         counter.measureRate(ZNODES / 50); // warms the members up
@@ -184,9 +216,7 @@ class BackupProcessesTest {
         double rateMeanwhile = (counter.writes.get() - before) / backup.seconds();
         System.out.printf("Writes a second: %.0f before the backup, %.0f during it%n", rate, rateMeanwhile);
         assertThat(rateMeanwhile).isPositive();
-        if (Boolean.getBoolean("quorate.full")) {
-            printTimes(ZNODES, backup, "large");
-        }
+        printTimes(ZNODES, backup, "large");
     }
 
     private void printTimes(int znodes, Finished backup, String name) throws Exception {
