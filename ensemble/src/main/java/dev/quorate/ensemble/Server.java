@@ -14,6 +14,7 @@ import dev.quorate.ensemble.admin.MembershipCommands;
 import dev.quorate.ensemble.admin.MetricsPage;
 import dev.quorate.ensemble.admin.RecoverCommand;
 import dev.quorate.ensemble.admin.SettingsCommand;
+import dev.quorate.ensemble.admin.TopCommand;
 import dev.quorate.ensemble.admin.ZooKeeperMetrics;
 import dev.quorate.ensemble.config.ComponentSettings;
 import dev.quorate.ensemble.config.Config;
@@ -335,6 +336,8 @@ public final class Server implements AutoCloseable {
                         membership::raiseLevel,
                         Routes.RECOVER,
                         new RecoverCommand(this::recover)::recover,
+                        Routes.TOP,
+                        new TopCommand(ask, member.sampler())::sample,
                         Routes.SETTINGS,
                         new SettingsCommand(live)::set));
         var history =
