@@ -59,6 +59,7 @@ public final class Terminal {
     }
 
     /** Returns the terminal of this process. */
+    @SuppressWarnings("SystemConsoleNull") // JDK 25 returns null again without a terminal
     public static Terminal system() {
         return new Terminal(
                 System.in,
