@@ -200,6 +200,10 @@ public final class Admin implements AutoCloseable {
                 || (cause instanceof RequestRefusedException refused && refused.status() == 404)) {
             return "not the admin port of a Quorate member";
         }
+        String untrusted = UntrustedServers.reason(failure);
+        if (untrusted != null) {
+            return untrusted;
+        }
         String description = CliException.describe(failure);
         return description.contains("header parser received no bytes")
                 ? "closed without a response; check the port, and whether it needs TLS"

@@ -34,6 +34,9 @@ public final class Session implements AutoCloseable {
     private static final int SESSION_TIMEOUT_MS = 30_000;
     private static final String JAAS_SECTION = "Client";
 
+    /** A TLS session that takes longer than this may be failing on the servers' certificates. */
+    private static final Duration TRUST_CHECK_DELAY = Duration.ofSeconds(1);
+
     /** The client's default of 1 MiB is too small for the names of some ten thousand children. */
     private static final int MAX_RESPONSE_BYTES = 1 << 30;
 
@@ -76,7 +79,7 @@ public final class Session implements AutoCloseable {
                 session.zooKeeper.addAuthInfo(
                         "digest", (user.user() + ":" + user.password()).getBytes(StandardCharsets.UTF_8));
             }
-            awaitState(states, sasl, connectString, tls != null, timeout);
+            awaitState(states, sasl, connectString, tls, timeout);
             return session;
         } catch (RuntimeException | InterruptedException e) {
             session.close();
@@ -85,13 +88,22 @@ public final class Session implements AutoCloseable {
     }
 
     private static void awaitState(
-            BlockingQueue<KeeperState> states, boolean sasl, String servers, boolean tls, Duration timeout)
+            BlockingQueue<KeeperState> states, boolean sasl, String servers, @Nullable Tls tls, Duration timeout)
             throws InterruptedException {
         long deadlineNs = System.nanoTime() + timeout.toNanos();
         KeeperState wanted = sasl ? KeeperState.SaslAuthenticated : KeeperState.SyncConnected;
         boolean connected = false;
+        boolean checkTrust = true;
         while (true) {
-            KeeperState state = states.poll(deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS);
+            long waitNs = deadlineNs - System.nanoTime();
+            KeeperState state = states.poll(
+                    tls != null && checkTrust ? Math.min(waitNs, TRUST_CHECK_DELAY.toNanos()) : waitNs,
+                    TimeUnit.NANOSECONDS);
+            if (state == null && tls != null && checkTrust) {
+                checkTrust = false;
+                UntrustedServers.check(servers, tls);
+                continue;
+            }
             if (state == wanted) {
                 return;
             } else if (state == KeeperState.AuthFailed || (connected && state == KeeperState.Disconnected)) {
@@ -102,7 +114,7 @@ public final class Session implements AutoCloseable {
                 throw new CliException(
                         ExitCode.UNREACHABLE,
                         "No session with " + servers + " after " + timeout.toMillis() + " ms: check the address, "
-                                + (tls ? "the certificates" : "whether the port needs TLS")
+                                + (tls != null ? "the certificates" : "whether the port needs TLS")
                                 + " and the quorum, or use --verbose");
             }
             connected |= state == KeeperState.SyncConnected;

@@ -15,6 +15,7 @@ import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Terminal;
 import dev.quorate.crds.Ensemble;
+import dev.quorate.crds.TlsSpec;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Secret;
@@ -124,7 +125,7 @@ public final class KubeTarget implements Target {
     @Override
     public ZooKeeper zooKeeper() throws InterruptedException {
         if (session == null) {
-            ensemble();
+            TlsSpec spec = ensemble().getSpec().tls();
             List<Pod> ready = runningPods().stream().filter(Readiness::isPodReady).toList();
             if (ready.isEmpty()) {
                 throw new CliException(
@@ -132,7 +133,7 @@ public final class KubeTarget implements Target {
                         "No member of " + name() + " is Ready: see 'kubectl quorate status " + name() + "'");
             }
             String servers = ready.stream().map(pod -> forward(pod, CLIENT_PORT)).collect(Collectors.joining(","));
-            boolean secure = tls.tls() != null || (ready.stream().anyMatch(KubeTarget::usesHttps) && hasSecurePort());
+            boolean secure = ClientPort.usesTls(spec, tls.tls(), this::hasSecurePort);
             session = Session.open(servers, secure ? certificates() : null, login(), timeout.timeout());
         }
         return session.zooKeeper();

@@ -11,8 +11,10 @@ import dev.quorate.cli.connect.Session;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Units;
 import dev.quorate.ensemble.InProcessEnsemble;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
@@ -119,6 +121,39 @@ class EnsembleCommandsTest {
             assertThat(cli.ok("level", "--raise", Integer.toString(level)).out()).contains("already");
             cli.fails(ExitCode.NOT_CONFIRMED, "level", "--raise", next);
             assertThat(cli.fails(ExitCode.CONFLICT, "level", "--raise", next, "-y")).contains("responded");
+        }
+    }
+
+    @Test
+    void ensembleFromABackupOfLevelOneIsRaised(@TempDir Path folder) throws Exception {
+        Path backup = folder.resolve("level-1.qbk");
+        try (var in = Cli.class.getResourceAsStream("backup/format/format-1.qbk")) {
+            Files.copy(Objects.requireNonNull(in), backup);
+        }
+        try (var ensemble = new InProcessEnsemble(folder, 1)) {
+            ensemble.stop(1);
+            Files.move(ensemble.dataDir(1), folder.resolve("replaced"));
+            String config = "--config=" + folder.resolve("zoo-1.cfg");
+            new Cli().ok("restore", backup.toString(), config, "--id=1", "--cluster-id=restored");
+            ensemble.start(1);
+            ensemble.awaitServing();
+            assertThat(ensemble.status(1).level()).isEqualTo(1);
+
+            assertThat(ensemble.cli().ok("level", "--raise", "2", "-y").out()).contains("Raised the feature level to 2");
+
+            assertThat(ensemble.status(1).level()).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void watchedStatusRedrawsTheScreen(@TempDir Path folder) throws Exception {
+        try (var ensemble = new InProcessEnsemble(folder, 1)) {
+            String out = ensemble.cli().onTerminal("").ok("status", "--watch", "--count", "2").out();
+
+            assertThat(out.split("\033\\[2J", -1))
+                    .hasSize(3)
+                    .filteredOn(frame -> frame.contains("leader"))
+                    .hasSize(2);
         }
     }
 

@@ -1,0 +1,3 @@
+/** Tests of the connections. */
+@org.jspecify.annotations.NullMarked
+package dev.quorate.cli.kube;
