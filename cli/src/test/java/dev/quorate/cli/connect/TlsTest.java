@@ -79,15 +79,26 @@ class TlsTest {
     }
 
     @Test
+    void certificateForAnotherHostIsRefused() {
+        assertThat(alice.fails(ExitCode.UNREACHABLE, "ls", "--server=localhost:" + securePort, "--timeout=3s"))
+                .contains("the certificates");
+        assertThat(alice.fails(ExitCode.UNREACHABLE, "status", "-e", adminOnLocalhost()))
+                .contains("not for localhost");
+    }
+
+    /** The member's certificate is not valid for this name. */
+    private String adminOnLocalhost() {
+        return ensemble.adminAddress(1).replace("127.0.0.1", "localhost");
+    }
+
+    @Test
     void forwardedPortsAreReachedUnderTheServiceName() throws Exception {
         Path own = folder.resolve("my keys");
         var identity = Pem.keyEntry(
                 Files.readAllBytes(own.resolve("tls.crt")), Files.readAllBytes(own.resolve("tls.key")), new char[0]);
         var tls = new Tls(List.of(ca.certificate()), identity, "zk-client.ns.svc");
         var limit = Duration.ofSeconds(60);
-        // The member's certificate is not valid for localhost.
-        var endpoint = new Endpoint(
-                "zk-1", URI.create("https://" + ensemble.adminAddress(1).replace("127.0.0.1", "localhost")));
+        var endpoint = new Endpoint("zk-1", URI.create("https://" + adminOnLocalhost()));
 
         try (var session = Session.open("localhost:" + securePort, tls, new Login.Anonymous(), limit);
                 var admin = new Admin(List.of(endpoint), false, () -> InProcessEnsemble.TOKEN, tls, limit)) {
