@@ -123,6 +123,19 @@ class ImportTest {
     }
 
     @Test
+    void aclsThatTheSnapshotLacksComeFromTheLog() throws IOException {
+        var server = server("zk")
+                .create("/a", List.of(new ACL(1, new Id("sasl", "x"))), false)
+                .create("/b", List.of(new ACL(1, new Id("ip", "10.0.0.1"))), false)
+                .withOutdatedAclTable()
+                .snapshot(0x100000001L);
+        assertThat(check(server).get("findings").toString())
+                .contains("sasl ACLs (1 znode, such as /a)", "addresses (1 znode, such as /b)");
+        server.snapshot(0x100000002L).stop();
+        assertThat(refusal(server, ExitCode.DAMAGED)).contains("The ACL of /a");
+    }
+
+    @Test
     void closeSessionWithoutPathsDeletesTheEphemerals() throws IOException {
         var server = server("zk").create("/e", ZooDefs.Ids.OPEN_ACL_UNSAFE, true).closeSession().stop();
         assertThat(znodes(server)).isZero();
@@ -191,7 +204,7 @@ class ImportTest {
                     new ZooKeeper(ensemble.clientAddress(2), 30_000, event -> {}, WrittenServer.SESSION, password)) {
                 assertThat(client.setData("/lock", null, 0).getEphemeralOwner()).isEqualTo(WrittenServer.SESSION);
             }
-            assertThat(Trees.read(ensemble.clientAddress(3))).doesNotContainKey("/lock");
+            assertThat(Trees.read(Trees.connect(ensemble.clientAddress(3)))).doesNotContainKey("/lock");
         }
     }
 }

@@ -34,9 +34,9 @@ final class Trees {
         return client;
     }
 
-    /** Returns all znodes by path, without those that differ by design: the configuration and its parent. */
-    static SortedMap<String, Seen> read(String address) throws Exception {
-        try (ZooKeeper client = connect(address)) {
+    /** Returns all znodes by path, except the configuration and its parent, and closes the client. */
+    static SortedMap<String, Seen> read(ZooKeeper client) throws Exception {
+        try (client) {
             var znodes = new TreeMap<String, Seen>();
             read(client, "/", znodes);
             znodes.keySet().removeAll(List.of("/zookeeper", "/zookeeper/config"));

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.jute.OutputArchive;
 import org.apache.jute.Record;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.data.ACL;
@@ -27,11 +28,21 @@ final class WrittenServer {
     final Path dataDir;
 
     private final Path files;
-    private final DataTree tree = new DataTree();
+    private final DataTree tree = new DataTree() {
+        @Override
+        public void serializeAcls(OutputArchive archive) throws IOException {
+            if (outdatedAclTable) {
+                new DataTree().serializeAcls(archive);
+            } else {
+                super.serializeAcls(archive);
+            }
+        }
+    };
     private final Map<Long, Integer> sessions = new HashMap<>();
     private final FileTxnLog log;
     private long zxid = 1L << 32;
     private long digestError;
+    private boolean outdatedAclTable;
 
     WrittenServer(Path dataDir) throws IOException {
         this.dataDir = dataDir;
@@ -77,6 +88,12 @@ final class WrittenServer {
 
     WrittenServer withWrongDigests() {
         digestError = 1;
+        return this;
+    }
+
+    /** Makes snapshots lack all ACLs of clients, as if those were first used while the snapshot was written. */
+    WrittenServer withOutdatedAclTable() {
+        outdatedAclTable = true;
         return this;
     }
 

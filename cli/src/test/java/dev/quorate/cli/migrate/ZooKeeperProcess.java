@@ -1,6 +1,7 @@
 package dev.quorate.cli.migrate;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.io.File;
 import java.io.IOException;
@@ -9,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.apache.zookeeper.ZooKeeper;
 
 /** A standalone server of a release of Apache ZooKeeper, in a process of its own. */
 final class ZooKeeperProcess implements AutoCloseable {
@@ -18,8 +20,11 @@ final class ZooKeeperProcess implements AutoCloseable {
     private static final Path RELEASES = Path.of("target", "zookeeper-releases");
 
     private final Process process;
+    private final Path output;
+    private final String address;
 
     ZooKeeperProcess(String release, Path dataDir, Path logDir, String address, String compression) throws IOException {
+        this.address = address;
         Files.createDirectories(dataDir);
         Path config = Files.writeString(dataDir.resolveSibling("zookeeper.cfg"), """
                 dataDir=%s
@@ -29,6 +34,7 @@ final class ZooKeeperProcess implements AutoCloseable {
                 tickTime=2000
                 maxSessionTimeout=600000
                 """.formatted(dataDir, logDir, address.substring(address.indexOf(':') + 1)));
+        output = dataDir.resolveSibling("zookeeper.out");
         process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:+UseSerialGC",
@@ -47,8 +53,19 @@ final class ZooKeeperProcess implements AutoCloseable {
                         "org.apache.zookeeper.server.ZooKeeperServerMain",
                         config.toString())
                 .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(dataDir.resolveSibling("zookeeper.out").toFile()))
+                .redirectOutput(output.toFile())
                 .start();
+    }
+
+    /** Connects a client, and fails with the server's output if the server exits first. */
+    ZooKeeper connect() throws Exception {
+        var client = new ZooKeeper(address, Trees.SESSION_TIMEOUT_MS, event -> {});
+        await().atMost(Trees.LIMIT).until(() -> client.getState().isConnected() || !process.isAlive());
+        if (!process.isAlive()) {
+            client.close();
+            throw new AssertionError("ZooKeeper has exited:\n" + Files.readString(output));
+        }
+        return client;
     }
 
     private static String classPath(String release) {

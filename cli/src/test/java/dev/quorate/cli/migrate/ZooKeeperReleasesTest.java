@@ -32,7 +32,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Moves the data of real ZooKeeper servers, killed under load, to Quorate and back. */
 class ZooKeeperReleasesTest {
     private static final int WRITES = 2_000;
-    private static final int PATHS = 150;
+    private static final int PATHS = 100;
+    private static final int ACLS = 5;
     private static final List<ACL> OPEN = ZooDefs.Ids.OPEN_ACL_UNSAFE;
 
     @TempDir
@@ -61,10 +62,10 @@ class ZooKeeperReleasesTest {
             var events = new LinkedBlockingQueue<WatchedEvent>();
             ZooKeeper old;
             try (var server = new ZooKeeperProcess(release, data, log, address, compression)) {
-                old = Trees.connect(address);
+                old = server.connect();
                 createEveryKind(old, release);
                 old.getData("/watched", events::add, null);
-                writeUntilKilled(address, server);
+                writeUntilKilled(server);
             }
             try (old) {
                 var before = Trees.fingerprint(folder.resolve("zoo keeper"));
@@ -74,7 +75,7 @@ class ZooKeeperReleasesTest {
                 quorate.start(1);
                 quorate.awaitServing();
                 try (var restarted = new ZooKeeperProcess(release, data, log, elsewhere, compression)) {
-                    assertSameTree(address, elsewhere);
+                    assertSameTree(Trees.connect(address), restarted.connect());
                 }
 
                 await().atMost(Trees.LIMIT).until(() -> old.getState().isConnected());
@@ -94,14 +95,14 @@ class ZooKeeperReleasesTest {
                 assertThat(exported.get("containers").asInt()).isEqualTo(expected);
                 assertThat(exported.get("ttlZnodes").asInt()).isEqualTo(expected);
                 try (var loaded = new ZooKeeperProcess(release, back, back, elsewhere, compression)) {
-                    assertSameTree(elsewhere, address);
+                    assertSameTree(loaded.connect(), Trees.connect(address));
                 }
             }
-            assertThat(Trees.read(address)).doesNotContainKey("/ephemeral");
+            assertThat(Trees.read(Trees.connect(address))).doesNotContainKey("/ephemeral");
         }
     }
 
-    private static void assertSameTree(String actual, String expected) throws Exception {
+    private static void assertSameTree(ZooKeeper actual, ZooKeeper expected) throws Exception {
         var wanted = Trees.read(expected);
         var found = Trees.read(actual);
         assertThat(found.keySet()).hasSizeGreaterThan(PATHS / 3).isEqualTo(wanted.keySet());
@@ -119,18 +120,26 @@ class ZooKeeperReleasesTest {
         client.create("/queue/n", null, OPEN, CreateMode.PERSISTENT_SEQUENTIAL);
         client.delete(client.create("/queue/n", null, OPEN, CreateMode.PERSISTENT_SEQUENTIAL), -1);
         client.create("/ephemeral", new byte[0], OPEN, CreateMode.EPHEMERAL);
+        // Older releases cannot restart from a snapshot during which an ACL was first used (ZOOKEEPER-4846).
+        for (int i = 0; i < ACLS; i++) {
+            client.create("/acl" + i, null, acl(i), CreateMode.PERSISTENT);
+        }
         if (!release.startsWith("3.4")) {
             client.create("/container", null, OPEN, CreateMode.CONTAINER);
             client.create("/ttl", null, OPEN, CreateMode.PERSISTENT_WITH_TTL, new Stat(), 86_400_000);
         }
     }
 
+    private static List<ACL> acl(int number) {
+        return Arrays.asList(OPEN.getFirst(), new ACL(ZooDefs.Perms.READ, new Id("ip", "10.0.0." + number)));
+    }
+
     /** The server takes its snapshots in the background, so they are fuzzy. */
-    private static void writeUntilKilled(String address, ZooKeeperProcess server) throws Exception {
+    private static void writeUntilKilled(ZooKeeperProcess server) throws Exception {
         var random = new Random(1);
         var window = new Semaphore(200);
-        try (ZooKeeper writer = Trees.connect(address)) {
-            ZooKeeper leaving = Trees.connect(address);
+        try (ZooKeeper writer = server.connect()) {
+            ZooKeeper leaving = server.connect();
             leaving.create("/gone", null, OPEN, CreateMode.EPHEMERAL);
             for (int i = 0; i < WRITES; i++) {
                 assertThat(window.tryAcquire(Trees.LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
@@ -147,7 +156,7 @@ class ZooKeeperReleasesTest {
         String path = "/load/n" + random.nextInt(PATHS);
         var data = new byte[random.nextInt(2_000)];
         random.nextBytes(data);
-        var acl = Arrays.asList(OPEN.getFirst(), new ACL(ZooDefs.Perms.READ, new Id("ip", "10.0.0." + number % 250)));
+        List<ACL> acl = acl(number % ACLS);
         switch (random.nextInt(7)) {
             case 0, 1 -> client.create(path, data, acl, CreateMode.PERSISTENT, (rc, at, ctx, name) -> done.run(), null);
             case 2 ->

@@ -51,9 +51,6 @@ record SnapshotFile(ZooKeeperState state, long highestZxid, @Nullable Digest dig
         } catch (EOFException e) {
             return null;
         } catch (IOException | RuntimeException e) {
-            if (file.toString().endsWith(".snappy") && !SnapStream.isValidSnapshot(file.toFile())) {
-                return null;
-            }
             throw ServerFiles.damaged(file + " is damaged: " + CliException.describe(e) + ". Use another server's"
                     + " files, or a copy without this snapshot, which is then rebuilt from an older one and the logs");
         }
