@@ -66,7 +66,8 @@ final class WrittenServer {
     }
 
     WrittenServer create(String path, List<ACL> acl, boolean ephemeral) throws IOException {
-        append(ZooDefs.OpCode.create, new CreateTxn(path, new byte[] {1, 2, 3}, acl, ephemeral, -1));
+        int created = tree.getNode(path.substring(0, path.lastIndexOf('/'))).stat.getCversion() + 1;
+        append(ZooDefs.OpCode.create, new CreateTxn(path, new byte[] {1, 2, 3}, acl, ephemeral, created));
         return this;
     }
 
