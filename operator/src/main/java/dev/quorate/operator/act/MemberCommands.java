@@ -3,7 +3,6 @@ package dev.quorate.operator.act;
 import dev.quorate.admin.AdminClient;
 import dev.quorate.admin.LevelRequest;
 import dev.quorate.admin.MemberStatus;
-import dev.quorate.admin.ReconfigRequest;
 import dev.quorate.admin.RecoverRequest;
 import dev.quorate.admin.RequestRefusedException;
 import dev.quorate.admin.RuntimeSettings;
@@ -52,7 +51,11 @@ final class MemberCommands {
      * @throws StaleViewException if the member is no longer the leader or does not respond
      */
     MemberReport fetchLeaderReport(Contact leader) {
-        MemberReport report = fetchReport(leader);
+        return leaderReport(leader, fetchStatus(leader));
+    }
+
+    private static MemberReport leaderReport(Contact leader, MemberStatus status) {
+        MemberReport report = MemberStatusMapper.toReport(status, leader.podUid(), 0);
         if (!report.inSync() || report.leader() != leader.id()) {
             throw new StaleViewException("Member " + leader.id() + " is no longer the leader");
         }
@@ -65,15 +68,11 @@ final class MemberCommands {
      * @throws StaleViewException if the member is no longer the leader or does not respond
      */
     Set<Integer> fetchLearners(Contact leader) {
-        try {
-            MemberStatus status = await(leader, admin(leader).status(address(leader)));
-            if (!status.isServing() || status.leader() != leader.id()) {
-                throw new StaleViewException("Member " + leader.id() + " is no longer the leader");
-            }
-            return status.learners().stream().map(MemberStatus.Learner::id).collect(Collectors.toSet());
-        } catch (RequestRefusedException e) {
-            throw noResponse(leader, e);
+        MemberStatus status = fetchStatus(leader);
+        if (!status.isServing() || status.leader() != leader.id()) {
+            throw new StaleViewException("Member " + leader.id() + " is no longer the leader");
         }
+        return status.learners().stream().map(MemberStatus.Learner::id).collect(Collectors.toSet());
     }
 
     /** Returns whether a member reports being in sync. A member that does not respond is not in sync. */
@@ -103,11 +102,12 @@ final class MemberCommands {
 
     /** Changes the membership, unless the configuration has changed since the step was planned. */
     void change(ChangeMembers step, ResourceNames names) {
-        MemberReport now = fetchLeaderReport(step.leader());
+        MemberStatus status = fetchStatus(step.leader());
+        MemberReport now = leaderReport(step.leader(), status);
         if (now.committed().version() != step.fromVersion() || now.committed().changing()) {
             throw new StaleViewException("The configuration has changed");
         }
-        var request = ReconfigRequest.incremental(step.add(), step.remove()).onlyFrom(step.fromVersion());
+        var request = ReconfigRequests.of(status.members(), step.add(), step.remove()).onlyFrom(step.fromVersion());
         awaitCommand(step.leader(), "reconfig", admin(step.leader()).reconfig(address(step.leader()), token(names), request));
     }
 
@@ -151,8 +151,12 @@ final class MemberCommands {
     }
 
     private MemberReport fetchReport(Contact member) {
+        return MemberStatusMapper.toReport(fetchStatus(member), member.podUid(), 0);
+    }
+
+    private MemberStatus fetchStatus(Contact member) {
         try {
-            return MemberStatusMapper.toReport(await(member, admin(member).status(address(member))), member.podUid(), 0);
+            return await(member, admin(member).status(address(member)));
         } catch (RequestRefusedException e) {
             throw noResponse(member, e);
         }
