@@ -13,7 +13,8 @@ public class GroupMembership {
             client.start();
             String group = "/examples/group";
             // PersistentNode creates the ephemeral znode again after a session has expired.
-            try (var self = new PersistentNode(client, CreateMode.EPHEMERAL, false, group + "/" + args[1], new byte[0]);
+            try (var self = new PersistentNode(
+                            client, CreateMode.EPHEMERAL, false, group + "/" + args[1], new byte[0]);
                     var cache = CuratorCache.build(client, group)) {
                 cache.listenable()
                         .addListener((type, before, after) -> System.out.println("Members: "

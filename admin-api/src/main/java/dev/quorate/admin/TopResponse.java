@@ -11,12 +11,7 @@ import java.util.List;
  * @param paths the busiest first
  */
 public record TopResponse(
-        long durationMs,
-        long reads,
-        long writes,
-        boolean approximate,
-        List<ClientLoad> clients,
-        List<PathLoad> paths) {
+        long durationMs, long reads, long writes, boolean approximate, List<ClientLoad> clients, List<PathLoad> paths) {
 
     /** The operations of one session. */
     public record ClientLoad(@HexNumber long sessionId, String address, long reads, long writes) {}

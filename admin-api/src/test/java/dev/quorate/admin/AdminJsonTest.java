@@ -35,7 +35,9 @@ class AdminJsonTest {
         assertThat(AdminJson.write(status))
                 .isEqualTo(RELEASED_STATUS
                         .replace("\"stayOutReason\":null,", "\"stayOutReason\":null,\"stayOutCode\":null,")
-                        .replace("\"settings\":", "\"treeSize\":null,\"tls\":null,\"peerKeyIds\":null,\"heap\":null,\"settings\":"));
+                        .replace(
+                                "\"settings\":",
+                                "\"treeSize\":null,\"tls\":null,\"peerKeyIds\":null,\"heap\":null,\"settings\":"));
     }
 
     @Test

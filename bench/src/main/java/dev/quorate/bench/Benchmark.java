@@ -77,8 +77,8 @@ public final class Benchmark implements Callable<Integer> {
         List<Side> sides = sides();
         var results = new Results(sides);
         BenchmarkSession.Plan plan = plan();
-        var session =
-                new BenchmarkSession(rows, sides, plan, new ProcessSettings(data, heap, jvmFlags, recordings, null), results);
+        var session = new BenchmarkSession(
+                rows, sides, plan, new ProcessSettings(data, heap, jvmFlags, recordings, null), results);
         boolean complete = session.run();
         String table = results.table(rows) + "\n" + Machine.describe(plan, heap, jvmFlags, data);
         System.out.println("\n" + table);

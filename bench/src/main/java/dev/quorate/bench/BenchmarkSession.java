@@ -59,7 +59,10 @@ final class BenchmarkSession {
             System.err.printf("run %d of %d%n", run, plan.runs());
             List<Side> order = run % 2 == 1 ? sides : sides.reversed();
             compare(only(Row.Throughput.class), order, settings.withFlag(TOUCHED_HEAP));
-            compare(only(Row.TlsThroughput.class), order, settings.withFlag(TOUCHED_HEAP).withTls());
+            compare(
+                    only(Row.TlsThroughput.class),
+                    order,
+                    settings.withFlag(TOUCHED_HEAP).withTls());
             compare(only(Row.LeaderGap.class), order, settings.withoutRecordings());
             measureAlone(only(Row.StartToServing.class), order);
         }
@@ -151,8 +154,8 @@ final class BenchmarkSession {
 
     /** An expensive generator limits the result. The Java client is known to be expensive, so it gets no warning. */
     private static void warnIfGeneratorIsExpensive(Row row, Sample sample) {
-        boolean own = row instanceof Row.TlsThroughput
-                || (row instanceof Row.Throughput throughput && !throughput.library());
+        boolean own =
+                row instanceof Row.TlsThroughput || (row instanceof Row.Throughput throughput && !throughput.library());
         if (own && sample.generatorShare() > GENERATOR_SHARE_LIMIT) {
             System.err.printf(
                     "  %s: the generator took %.0f %% of the CPU time, so members could do more.%n",

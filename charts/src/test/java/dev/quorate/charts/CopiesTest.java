@@ -3,8 +3,8 @@ package dev.quorate.charts;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.crds.EnsembleBackup;
 import dev.quorate.crds.Ensemble;
+import dev.quorate.crds.EnsembleBackup;
 import dev.quorate.operator.Operator;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -98,9 +98,13 @@ class RenderingTest {
                 .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
                 .build());
         for (String text : Chart.render(
-                        "commonLabels.team=a", "podLabels.team=b",
-                        "metrics.podMonitor.enabled=true", "metrics.podMonitor.labels.team=c",
-                        "metrics.dashboard.enabled=true", "metrics.dashboard.labels.team=c", "commonLabels.app\\.kubernetes\\.io/name=mine")
+                        "commonLabels.team=a",
+                        "podLabels.team=b",
+                        "metrics.podMonitor.enabled=true",
+                        "metrics.podMonitor.labels.team=c",
+                        "metrics.dashboard.enabled=true",
+                        "metrics.dashboard.labels.team=c",
+                        "commonLabels.app\\.kubernetes\\.io/name=mine")
                 .split("(?m)^---$")) {
             JsonNode object = strict.readTree(text);
             if (object.path("kind").asText().equals("PodMonitor")) {
@@ -211,7 +215,9 @@ class RenderingTest {
         assertThat(Chart.file("Chart.yaml"))
                 .contains("\nversion: " + version + "\n", "\nappVersion: " + version + "\n");
         assertThat(Path.of("..", "docs", "examples", "ensemble.yaml")).content().contains(":" + version + "\n");
-        assertThat(Path.of("..", "docs", "get-started", "plain-hosts.md")).content().contains("-" + version + ".tar");
+        assertThat(Path.of("..", "docs", "get-started", "plain-hosts.md"))
+                .content()
+                .contains("-" + version + ".tar");
     }
 
     /** Omits the CRD, which {@link CopiesTest} checks and which would dominate the golden file. */

@@ -29,7 +29,9 @@ public final class CliReference {
     public SortedSet<String> publicNames() {
         var names = new TreeSet<String>();
         for (CommandLine root : List.of(standalone, plugin)) {
-            root.getCommandSpec().options().forEach(option -> names.add("cli-flag " + root.getCommandName() + " " + flags(option)));
+            root.getCommandSpec()
+                    .options()
+                    .forEach(option -> names.add("cli-flag " + root.getCommandName() + " " + flags(option)));
             for (CommandSpec command : commands(root)) {
                 names.add("cli-command " + command.qualifiedName());
                 for (OptionSpec option : own(command)) {
@@ -56,13 +58,15 @@ public final class CliReference {
         }
         text.append("\n## Connection options\n\n| Option | Variable | Meaning |\n|---|---|---|\n");
         for (OptionSpec option : connectionOptions()) {
-            text.append("| " + label(option) + " | `" + CommandTree.variable(option) + "` | " + meaning(option) + " |\n");
+            text.append(
+                    "| " + label(option) + " | `" + CommandTree.variable(option) + "` | " + meaning(option) + " |\n");
         }
         text.append("\nThe plugin has these instead of `--server`, `--endpoints` and `--token-file`:\n");
         text.append(table(clusterOptions()));
         text.append("\n## Commands\n");
         commands(standalone).forEach(command -> text.append(section(command)));
-        text.append("\n## Commands of the plugin\n\nThese take the Ensemble's name first, and are otherwise as above: ");
+        text.append(
+                "\n## Commands of the plugin\n\nThese take the Ensemble's name first, and are otherwise as above: ");
         var same = commands(plugin).stream().collect(Collectors.partitioningBy(this::isAlsoStandalone));
         text.append(Objects.requireNonNull(same.get(true)).stream()
                 .map(command -> "`" + command.name() + "`")
@@ -111,7 +115,9 @@ public final class CliReference {
     }
 
     private static List<CommandSpec> commands(CommandLine root) {
-        return root.getSubcommands().values().stream().map(CommandLine::getCommandSpec).toList();
+        return root.getSubcommands().values().stream()
+                .map(CommandLine::getCommandSpec)
+                .toList();
     }
 
     /** Returns the options that are not shared by all commands or by all connections. */

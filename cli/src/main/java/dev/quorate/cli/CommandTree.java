@@ -15,8 +15,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import picocli.AutoComplete;
-import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine;
+import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
@@ -30,8 +30,8 @@ public final class CommandTree {
     /** Returns a parser for one run. */
     public static CommandLine build(Terminal terminal, boolean plugin) {
         var root = new CommandLine(new RootCommand()).setCommandName(plugin ? "kubectl quorate" : "quorate");
-        root.getCommandSpec()
-                .versionProvider(() -> new String[] {"quorate " + BuildInfo.load().version()});
+        root.getCommandSpec().versionProvider(() ->
+                new String[] {"quorate " + BuildInfo.load().version()});
         for (CliCommand command : plugin ? Commands.plugin() : Commands.standalone()) {
             root.addSubcommand(plugin ? forPlugin(command, terminal) : standalone(command, terminal));
         }

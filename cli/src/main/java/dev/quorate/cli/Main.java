@@ -65,17 +65,15 @@ public final class Main {
         if (failure instanceof Terminal.OutputException && terminal.devices().out() == Terminal.Device.PIPE) {
             return ExitCode.FAILED.code(); // the reader has seen enough, as head does
         }
-        CliException explained =
-                switch (failure) {
-                    case CliException expected -> expected;
-                    case KeeperException refused -> ZooKeeperErrors.explain(refused);
-                    case KubernetesClientException refused -> KubernetesErrors.explain(refused);
-                    case IOException io -> new CliException(ExitCode.FAILED, CliException.describe(io));
-                    case UncheckedIOException io -> new CliException(ExitCode.FAILED, CliException.describe(io));
-                    case InterruptedException stopped -> new CliException(ExitCode.FAILED, "Interrupted");
-                    default ->
-                        new CliException(ExitCode.FAILED, "Unexpected " + failure + ": use --verbose for details");
-                };
+        CliException explained = switch (failure) {
+            case CliException expected -> expected;
+            case KeeperException refused -> ZooKeeperErrors.explain(refused);
+            case KubernetesClientException refused -> KubernetesErrors.explain(refused);
+            case IOException io -> new CliException(ExitCode.FAILED, CliException.describe(io));
+            case UncheckedIOException io -> new CliException(ExitCode.FAILED, CliException.describe(io));
+            case InterruptedException stopped -> new CliException(ExitCode.FAILED, "Interrupted");
+            default -> new CliException(ExitCode.FAILED, "Unexpected " + failure + ": use --verbose for details");
+        };
         terminal.note("Error: " + explained.getMessage());
         return explained.exitCode().code();
     }

@@ -26,8 +26,8 @@ class CliDocTest {
     private static final boolean UPDATE = Boolean.getBoolean("quorate.update");
 
     /** A command line of the tool, up to a comment, a pipe or a redirection. */
-    private static final Pattern COMMAND_LINE =
-            Pattern.compile("(?m)^ *(?:\\$ |sudo (?:-u \\w+ )?)?(?:bin/)?(kubectl )?quorate ([a-z](?:'[^'\n]*'|[^\n#|<>&;'])*)");
+    private static final Pattern COMMAND_LINE = Pattern.compile(
+            "(?m)^ *(?:\\$ |sudo (?:-u \\w+ )?)?(?:bin/)?(kubectl )?quorate ([a-z](?:'[^'\n]*'|[^\n#|<>&;'])*)");
 
     @Test
     void referencePageIsCurrent() throws IOException {
@@ -36,7 +36,9 @@ class CliDocTest {
         if (UPDATE) {
             Files.writeString(PAGE, expected);
         }
-        assertThat(Files.readString(PAGE)).as("Run this test with -Dquorate.update=true").isEqualTo(expected);
+        assertThat(Files.readString(PAGE))
+                .as("Run this test with -Dquorate.update=true")
+                .isEqualTo(expected);
     }
 
     @Test
@@ -70,8 +72,14 @@ class CliDocTest {
             CommandTree.build(Terminal.system(), plugin).getSubcommands().forEach((name, command) -> {
                 if (command.getCommand() instanceof CliCommand) {
                     assertThat(cli.ok(name, "--help").out())
-                            .contains("Examples:\n", "  " + command.getCommandSpec().qualifiedName());
-                    parseCommandLines(String.join("\n", command.getCommandSpec().usageMessage().footer()), name);
+                            .contains(
+                                    "Examples:\n",
+                                    "  " + command.getCommandSpec().qualifiedName());
+                    parseCommandLines(
+                            String.join(
+                                    "\n",
+                                    command.getCommandSpec().usageMessage().footer()),
+                            name);
                 }
             });
         }
@@ -81,7 +89,8 @@ class CliDocTest {
     void everyCommandLineInTheDocsParses() throws IOException {
         int parsed = 0;
         try (var files = Files.walk(DOCS)) {
-            for (Path page : files.filter(file -> file.toString().endsWith(".md") && !file.equals(PAGE)).toList()) {
+            for (Path page : files.filter(file -> file.toString().endsWith(".md") && !file.equals(PAGE))
+                    .toList()) {
                 String[] parts = Files.readString(page).split("```", -1);
                 for (int code = 1; code < parts.length; code += 2) {
                     parsed += parseCommandLines(parts[code], page.toString());

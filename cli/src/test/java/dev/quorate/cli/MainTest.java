@@ -36,7 +36,9 @@ class MainTest {
                 Map.entry("not a connect string", List.of("ls", "--server", "127.0.0.1:port")),
                 Map.entry("expected HOST", List.of("status", "--endpoints", "ftp://127.0.0.1")),
                 Map.entry("Give DATA", List.of("set", "/a")),
-                Map.entry("no such file", List.of("set", "/a", "-f", folder.resolve("absent").toString())),
+                Map.entry(
+                        "no such file",
+                        List.of("set", "/a", "-f", folder.resolve("absent").toString())),
                 Map.entry("expected one entry", List.of("acl", "/a", "--set", "world:anyone:r,ip:10.0.0.1:w")),
                 Map.entry("cannot be deleted", List.of("delete", "-r", "-y", "/")),
                 Map.entry("needs the admin token", List.of("handover")),
@@ -87,7 +89,8 @@ class MainTest {
                 .contains("Kubernetes API server");
         assertThat(plugin.fails(ExitCode.NOT_FOUND, "restore", "zk", backup, "--path=/app", option))
                 .contains(backup + " does not exist");
-        assertThat(plugin.fails(ExitCode.USAGE, "restore", "zk", backup, option)).contains("--path");
+        assertThat(plugin.fails(ExitCode.USAGE, "restore", "zk", backup, option))
+                .contains("--path");
         assertThat(plugin.fails(ExitCode.USAGE, "backup", "zk", backup, "--data-dir=" + folder, option))
                 .contains("--data-dir");
     }

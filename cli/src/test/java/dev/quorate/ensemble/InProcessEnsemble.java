@@ -48,7 +48,9 @@ public final class InProcessEnsemble implements AutoCloseable {
     public InProcessEnsemble(Path folder, int size, String... settings) throws Exception {
         this.folder = Files.createDirectories(folder);
         var lines = new StringBuilder("quorate.adminTokenFile=" + Files.writeString(folder.resolve("token"), TOKEN));
-        lines.append("\nquorate.drainMs=0\n").append(String.join("\n", settings)).append('\n');
+        lines.append("\nquorate.drainMs=0\n")
+                .append(String.join("\n", settings))
+                .append('\n');
         for (int id = 1; id <= size; id++) {
             lines.append(serverLine(id)).append('\n');
         }
@@ -91,7 +93,10 @@ public final class InProcessEnsemble implements AutoCloseable {
                 folder.resolve("zoo-" + id + ".cfg"),
                 sharedLines
                         + "dataDir=%s\nclientPort=%d\nadmin.serverPort=%d\n"
-                                .formatted(dataDir(id), ports(id).client(), ports(id).admin()));
+                                .formatted(
+                                        dataDir(id),
+                                        ports(id).client(),
+                                        ports(id).admin()));
         var environment = Map.of("QUORATE_ID", Integer.toString(id), "QUORATE_CLAIM_UID", volumeId);
         run(id, Config.load(file, environment, "127.0.0.1"));
     }

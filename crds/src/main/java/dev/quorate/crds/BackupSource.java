@@ -16,8 +16,8 @@ public record BackupSource(
         @ValidationRule(value = BackupStorage.RULE, message = BackupStorage.MESSAGE)
         BackupStorage source,
 
-        @JsonPropertyDescription("The backup's file, relative to the source's folder. It is status.file of an "
-                + "EnsembleBackup.")
+        @JsonPropertyDescription(
+                "The backup's file, relative to the source's folder. It is status.file of an " + "EnsembleBackup.")
         @Required
         @Pattern("^[^/].*[^/]$")
         String file) {}

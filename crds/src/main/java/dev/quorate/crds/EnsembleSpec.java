@@ -1,6 +1,5 @@
 package dev.quorate.crds;
 
-import java.util.Optional;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
@@ -8,6 +7,7 @@ import io.fabric8.generator.annotation.Default;
 import io.fabric8.generator.annotation.ValidationRule;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,8 +68,8 @@ public record EnsembleSpec(
                 message = "config.minSessionTimeout must not be greater than config.maxSessionTimeout")
         Map<String, String> config,
 
-        @JsonPropertyDescription("Additional metadata, scheduling, security settings and containers for the member "
-                + "Pods.")
+        @JsonPropertyDescription(
+                "Additional metadata, scheduling, security settings and containers for the member " + "Pods.")
         @Nullable
         PodTemplate podTemplate,
 
@@ -109,8 +109,7 @@ public record EnsembleSpec(
         @JsonPropertyDescription("Authorizes recovery after a majority of the voters is permanently lost.") @Nullable
         RecoverySpec recovery,
 
-        @JsonPropertyDescription("The heap size and other options of the members' JVM.")
-        @Nullable
+        @JsonPropertyDescription("The heap size and other options of the members' JVM.") @Nullable
         JvmSpec jvm,
 
         @JsonPropertyDescription("Requests a rolling restart whenever it gets a new value, for example the current "
@@ -118,17 +117,16 @@ public record EnsembleSpec(
         @Nullable
         String restartedAt,
 
-        @JsonPropertyDescription("Stops all members and keeps their data. Set it to false or remove it to start them "
-                + "again.")
+        @JsonPropertyDescription(
+                "Stops all members and keeps their data. Set it to false or remove it to start them " + "again.")
         @Nullable
         Boolean hibernated,
 
-        @JsonPropertyDescription("The type, labels and annotations of the Services.")
-        @Nullable
+        @JsonPropertyDescription("The type, labels and annotations of the Services.") @Nullable
         ServicesSpec services,
 
-        @JsonPropertyDescription("Labels for every object of the ensemble, including Pods and PVCs. A change "
-                + "restarts no member.")
+        @JsonPropertyDescription(
+                "Labels for every object of the ensemble, including Pods and PVCs. A change " + "restarts no member.")
         @Nullable
         Map<String, String> commonLabels,
 
@@ -155,12 +153,13 @@ public record EnsembleSpec(
         @Nullable
         NetworkPolicySpec networkPolicy,
 
-        @JsonPropertyDescription("The destination and the schedule of backups. Deleting the Ensemble deletes no backup.")
+        @JsonPropertyDescription(
+                "The destination and the schedule of backups. Deleting the Ensemble deletes no backup.")
         @Nullable
         BackupSpec backup,
 
-        @JsonPropertyDescription("The data with which a new ensemble starts. It has no effect once the ensemble has "
-                + "PVCs.")
+        @JsonPropertyDescription(
+                "The data with which a new ensemble starts. It has no effect once the ensemble has " + "PVCs.")
         @Nullable
         BootstrapSpec bootstrap,
 

@@ -65,17 +65,15 @@ public record PodTemplate(
         @Nullable
         List<Map<String, Object>> env,
 
-        @JsonPropertyDescription("ConfigMaps and Secrets whose keys become environment variables of the member "
-                + "container.")
+        @JsonPropertyDescription(
+                "ConfigMaps and Secrets whose keys become environment variables of the member " + "container.")
         @Nullable
         List<Map<String, Object>> envFrom,
 
-        @JsonPropertyDescription("Additional volumes for the Pods.")
-        @Nullable
+        @JsonPropertyDescription("Additional volumes for the Pods.") @Nullable
         List<Map<String, Object>> volumes,
 
-        @JsonPropertyDescription("Additional volume mounts for the member container.")
-        @Nullable
+        @JsonPropertyDescription("Additional volume mounts for the member container.") @Nullable
         List<Map<String, Object>> volumeMounts,
 
         @JsonPropertyDescription("Containers that run to completion before the sidecars and the member start.")
@@ -92,8 +90,8 @@ public record PodTemplate(
         @Nullable
         String serviceAccountName,
 
-        @JsonPropertyDescription("Whether the ServiceAccount's token is mounted, for sidecars that need it. If "
-                + "omitted, it is not.")
+        @JsonPropertyDescription(
+                "Whether the ServiceAccount's token is mounted, for sidecars that need it. If " + "omitted, it is not.")
         @Nullable
         Boolean automountServiceAccountToken,
 
@@ -101,12 +99,10 @@ public record PodTemplate(
         @Nullable
         String dnsPolicy,
 
-        @JsonPropertyDescription("The Pods' spec.dnsConfig.")
-        @Nullable
+        @JsonPropertyDescription("The Pods' spec.dnsConfig.") @Nullable
         Map<String, Object> dnsConfig,
 
-        @JsonPropertyDescription("The Pods' spec.hostAliases.")
-        @Nullable
+        @JsonPropertyDescription("The Pods' spec.hostAliases.") @Nullable
         List<Map<String, Object>> hostAliases) {
 
     /** Creates a template with only metadata, scheduling and Pod security settings. */

@@ -77,10 +77,12 @@ final class ResourceDecoder extends JsonDeserializer<QuorateResource<?, ?>> impl
     private static void keep(QuorateResource<?, ?> resource, JsonNode json, String part, JsonProcessingException e) {
         String path = e instanceof JsonMappingException mapping
                 ? mapping.getPath().stream()
-                        .map(step -> step.getFieldName() == null ? "[" + step.getIndex() + "]" : "." + step.getFieldName())
+                        .map(step ->
+                                step.getFieldName() == null ? "[" + step.getIndex() + "]" : "." + step.getFieldName())
                         .collect(Collectors.joining())
                 : "";
-        String cause = String.valueOf(e.getOriginalMessage()).lines().findFirst().orElse("");
+        String cause =
+                String.valueOf(e.getOriginalMessage()).lines().findFirst().orElse("");
         resource.keepUndecoded(part, json.get(part), part + path + ": " + cause);
     }
 }

@@ -23,8 +23,8 @@ public record S3Storage(
         @JsonPropertyDescription("The region of the bucket.") @Nullable
         String region,
 
-        @JsonPropertyDescription("Puts the bucket into the URL's path instead of its host name, as most other S3 "
-                + "servers need.")
+        @JsonPropertyDescription(
+                "Puts the bucket into the URL's path instead of its host name, as most other S3 " + "servers need.")
         @Nullable
         Boolean pathStyle,
 

@@ -62,8 +62,8 @@ public record TlsSpec(
                 message = "tls.certificateValidityDays must be from 1 to 3650")
         Integer certificateValidityDays,
 
-        @JsonPropertyDescription("How long the operator's CA is valid. It is rotated after two thirds of that time. "
-                + "Default: 1825.")
+        @JsonPropertyDescription(
+                "How long the operator's CA is valid. It is rotated after two thirds of that time. " + "Default: 1825.")
         @Default("1825")
         @ValidationRule(value = "self >= 1 && self <= 7300", message = "tls.caValidityDays must be from 1 to 7300")
         Integer caValidityDays,

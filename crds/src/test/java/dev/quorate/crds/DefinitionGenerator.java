@@ -1,6 +1,5 @@
 package dev.quorate.crds;
 
-import java.util.function.Consumer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -29,6 +28,7 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** Generates the CRDs from the model classes, and adds what the fabric8 generator cannot derive. */
@@ -101,7 +101,8 @@ final class DefinitionGenerator {
     }
 
     private static void completeBackup(CustomResourceDefinition crd) {
-        JSONSchemaProps root = crd.getSpec().getVersions().getFirst().getSchema().getOpenAPIV3Schema();
+        JSONSchemaProps root =
+                crd.getSpec().getVersions().getFirst().getSchema().getOpenAPIV3Schema();
         root.setDescription("One backup of an Ensemble. Deleting this object leaves the backup's file.");
         root.setRequired(List.of("spec"));
         property(root, "spec").setDescription("The backup to take. A change has no effect once its Job has started.");
@@ -202,7 +203,8 @@ final class DefinitionGenerator {
 
     /** Makes the API server store an object, or each object of a list, without pruning its fields. */
     private static void keepAsGiven(JSONSchemaProps field) {
-        JSONSchemaProps object = field.getItems() == null ? field : field.getItems().getSchema();
+        JSONSchemaProps object =
+                field.getItems() == null ? field : field.getItems().getSchema();
         object.setAdditionalProperties(null);
         object.setXKubernetesPreserveUnknownFields(true);
     }

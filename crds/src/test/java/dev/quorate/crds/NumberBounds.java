@@ -34,7 +34,10 @@ final class NumberBounds {
     static Optional<MatchResult> rangeRule(JSONSchemaProps schema) {
         return schema.getXKubernetesValidations().stream()
                 .map(ValidationRule::getRule)
-                .flatMap(rule -> RANGE_RULE.matcher(rule).results().filter(range -> range.group().equals(rule)))
+                .flatMap(rule -> RANGE_RULE
+                        .matcher(rule)
+                        .results()
+                        .filter(range -> range.group().equals(rule)))
                 .findFirst();
     }
 

@@ -24,7 +24,8 @@ class NumberBoundsTest {
     private record NumberField(String path, JSONSchemaProps schema, UnaryOperator<JsonNode> resource) {}
 
     static Stream<Arguments> definitions() {
-        return Stream.of(Arguments.of(Ensemble.class, Ensemble.definitionYaml()),
+        return Stream.of(
+                Arguments.of(Ensemble.class, Ensemble.definitionYaml()),
                 Arguments.of(EnsembleBackup.class, EnsembleBackup.definitionYaml()));
     }
 
@@ -38,7 +39,10 @@ class NumberBoundsTest {
                         .hasSize(2)
                         .allSatisfy(bound -> {
                             var resource = Serialization.unmarshal(
-                                    field.resource().apply(JSON.numberNode(bound)).toString(), model);
+                                    field.resource()
+                                            .apply(JSON.numberNode(bound))
+                                            .toString(),
+                                    model);
                             assertThat(resource.specError()).isEmpty();
                             assertThat(resource.statusError()).isEmpty();
                         }));

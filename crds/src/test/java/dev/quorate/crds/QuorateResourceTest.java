@@ -26,8 +26,7 @@ class QuorateResourceTest {
         var list = SERIALIZATION.unmarshal(
                 """
                 {"items": [{"metadata": {"name": "bad"}, "spec": %s, "status": {"replicas": 3}},
-                           {"metadata": {"name": "good"}, "spec": {"replicas": 5}}]}""".formatted(spec),
-                new TypeReference<DefaultKubernetesResourceList<Ensemble>>() {});
+                           {"metadata": {"name": "good"}, "spec": {"replicas": 5}}]}""".formatted(spec), new TypeReference<DefaultKubernetesResourceList<Ensemble>>() {});
         Ensemble bad = list.getItems().getFirst();
         assertThat(bad.getMetadata().getName()).isEqualTo("bad");
         assertThat(bad.getSpec()).isNull();

@@ -1,6 +1,7 @@
 package dev.quorate.e2e;
 
 import static org.awaitility.Awaitility.await;
+
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleSpec;
 import dev.quorate.crds.StorageSpec;

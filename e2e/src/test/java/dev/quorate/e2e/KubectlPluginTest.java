@@ -89,7 +89,14 @@ class KubectlPluginTest {
     }
 
     private Map<String, String> podUids() {
-        return cluster.client().pods().inNamespace(cluster.namespace()).withLabel("quorate.dev/ensemble", "zk").list().getItems().stream()
+        return cluster
+                .client()
+                .pods()
+                .inNamespace(cluster.namespace())
+                .withLabel("quorate.dev/ensemble", "zk")
+                .list()
+                .getItems()
+                .stream()
                 .map(Pod::getMetadata)
                 .collect(Collectors.toMap(pod -> pod.getName(), pod -> pod.getUid()));
     }
@@ -104,7 +111,9 @@ class KubectlPluginTest {
 
     private Result ok(String... args) {
         Result result = run(new byte[0], args);
-        assertThat(result.exitCode()).as("%s%n%s%s", List.of(args), result.out(), result.err()).isZero();
+        assertThat(result.exitCode())
+                .as("%s%n%s%s", List.of(args), result.out(), result.err())
+                .isZero();
         return result;
     }
 

@@ -3,9 +3,9 @@ package dev.quorate.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.crds.EnsembleBackup;
 import com.marcnuri.helm.Helm;
 import dev.quorate.crds.Ensemble;
+import dev.quorate.crds.EnsembleBackup;
 import dev.quorate.localcluster.Cluster;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;

@@ -211,13 +211,14 @@ final class KubernetesNodes {
 
     /** The address of this machine in the nodes' network, or empty if the nodes run elsewhere. */
     Optional<String> gateway() {
-        return address().map(reachable -> server().getContainerInfo()
-                .getNetworkSettings()
-                .getNetworks()
-                .values()
-                .iterator()
-                .next()
-                .getGateway());
+        return address()
+                .map(reachable -> server().getContainerInfo()
+                        .getNetworkSettings()
+                        .getNetworks()
+                        .values()
+                        .iterator()
+                        .next()
+                        .getGateway());
     }
 
     /** The nodes that a test may take down. */

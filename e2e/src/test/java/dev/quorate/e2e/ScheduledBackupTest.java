@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.quorate.localcluster.Cluster;
 import dev.quorate.crds.Condition;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleBackup;
 import dev.quorate.crds.EnsembleBackupStatus;
 import dev.quorate.crds.EnsembleBackupStatus.Phase;
+import dev.quorate.localcluster.Cluster;
 import dev.quorate.testca.TestS3;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.dsl.Resource;
@@ -105,9 +105,10 @@ class ScheduledBackupTest {
                 """);
         awaitOn(cluster, () -> completed(cluster).stream().anyMatch(status -> !isScheduled(status)));
 
-
-        awaitOn(cluster, () -> completed(cluster).stream()
-                .anyMatch(status -> status.conditions().stream()
+        awaitOn(
+                cluster,
+                () -> completed(cluster).stream()
+                        .anyMatch(status -> status.conditions().stream()
                                 .anyMatch(condition -> condition.message().equals("Older backups deleted: 1"))));
         awaitOn(cluster, () -> completed(cluster).size() == 2);
         assertThat(operatorMetrics(cluster)).contains("quorate_ensemble_backup_age_seconds{namespace=");
@@ -116,14 +117,16 @@ class ScheduledBackupTest {
                 .findFirst()
                 .orElseThrow();
         patch(cluster, "{\"spec\": {\"backup\": {\"schedule\": null}}}");
-        awaitOn(cluster, () -> cluster.client()
-                .batch()
-                .v1()
-                .cronjobs()
-                .inNamespace(cluster.namespace())
-                .list()
-                .getItems()
-                .isEmpty());
+        awaitOn(
+                cluster,
+                () -> cluster.client()
+                        .batch()
+                        .v1()
+                        .cronjobs()
+                        .inNamespace(cluster.namespace())
+                        .list()
+                        .getItems()
+                        .isEmpty());
         assertThat(files(bucket.resolve("scheduled"))).hasSize(1);
         return last;
     }
@@ -160,7 +163,13 @@ class ScheduledBackupTest {
     }
 
     private static List<EnsembleBackupStatus> backups(Cluster cluster) {
-        return cluster.client().resources(EnsembleBackup.class).inNamespace(cluster.namespace()).list().getItems().stream()
+        return cluster
+                .client()
+                .resources(EnsembleBackup.class)
+                .inNamespace(cluster.namespace())
+                .list()
+                .getItems()
+                .stream()
                 .map(EnsembleBackup::getStatus)
                 .toList();
     }

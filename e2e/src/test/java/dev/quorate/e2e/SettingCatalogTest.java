@@ -1,6 +1,7 @@
 package dev.quorate.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.quorate.crds.ServerSetting;
 import dev.quorate.ensemble.settings.Setting;
@@ -28,10 +29,11 @@ class SettingCatalogTest {
     private static final Pattern POD_LAYOUT = Pattern.compile("a path|a host name or address|.*\\(port\\)");
 
     /** Settings that would cut the operator off from the members, or take over what it or another field manages. */
-    private static final Pattern MANAGED = Pattern.compile("admin\\..*|metricsProvider\\..*|quorate\\.peerAuth"
-            + "|reconfigEnabled|standaloneEnabled|multiAddress\\.enabled|peerType|datadir\\.autocreate"
-            + "|ssl(?!.*\\.(protocol|enabledProtocols|ciphersuites)$).*"
-            + "|enforce\\.auth\\..*|sessionRequireClientSASLAuth|sasl\\.serverconfig|quorate\\.kerberosRealm|.*portUnification");
+    private static final Pattern MANAGED = Pattern.compile(
+            "admin\\..*|metricsProvider\\..*|quorate\\.peerAuth"
+                    + "|reconfigEnabled|standaloneEnabled|multiAddress\\.enabled|peerType|datadir\\.autocreate"
+                    + "|ssl(?!.*\\.(protocol|enabledProtocols|ciphersuites)$).*"
+                    + "|enforce\\.auth\\..*|sessionRequireClientSASLAuth|sasl\\.serverconfig|quorate\\.kerberosRealm|.*portUnification");
 
     private static final Pattern NEEDS_LEVEL = Pattern.compile("Needs feature level (\\d+)");
 
@@ -57,7 +59,8 @@ class SettingCatalogTest {
     @Test
     void defaultsMatchThePatterns() {
         assertThat(Settings.all())
-                .filteredOn(setting -> isForUsers(setting) && !setting.defaultText().isEmpty())
+                .filteredOn(
+                        setting -> isForUsers(setting) && !setting.defaultText().isEmpty())
                 .isNotEmpty()
                 .allSatisfy(setting -> assertThat(setting.defaultText()).matches(pattern(setting.accepted())));
     }

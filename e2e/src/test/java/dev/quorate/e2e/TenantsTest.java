@@ -57,10 +57,12 @@ class TenantsTest {
         }
         for (String role : List.of("edit", "admin")) {
             try (var user = userWithRole(role)) {
-                await().atMost(LIMIT).ignoreExceptions().until(() -> user.resource(Clusters.ensemble(cluster, role, 1))
-                                .dryRun()
-                                .create()
-                        != null);
+                await().atMost(LIMIT)
+                        .ignoreExceptions()
+                        .until(() -> user.resource(Clusters.ensemble(cluster, role, 1))
+                                        .dryRun()
+                                        .create()
+                                != null);
                 user.resource(Clusters.ensemble(cluster, role, 1)).create();
                 Resource<Ensemble> mine = ensembles(user).withName(role);
                 mine.patch(MERGE, "{\"spec\": {\"paused\": true}}");
@@ -88,7 +90,9 @@ class TenantsTest {
                         .withImpersonateGroups("system:authenticated")
                         .build())
                 .build();
-        await().atMost(LIMIT).ignoreExceptions().untilAsserted(() -> ensembles(user).list());
+        await().atMost(LIMIT)
+                .ignoreExceptions()
+                .untilAsserted(() -> ensembles(user).list());
         return user;
     }
 
@@ -118,9 +122,10 @@ class TenantsTest {
             assertThat(ready("zk").status()).as(ready("zk").message()).isEqualTo(Condition.Status.True);
         });
         ensembles(client).withName("big").patch(MERGE, "{\"spec\": {\"replicas\": 1, \"recovery\": null}}");
-        await().atMost(LIMIT).untilAsserted(() -> assertThat(ready("big").status())
-                .as(ready("big").message())
-                .isEqualTo(Condition.Status.True));
+        await().atMost(LIMIT)
+                .untilAsserted(() -> assertThat(ready("big").status())
+                        .as(ready("big").message())
+                        .isEqualTo(Condition.Status.True));
     }
 
     private void apply(CustomResourceDefinition definition) {

@@ -317,7 +317,13 @@ public final class Server implements AutoCloseable {
                 security::droppedAuditEvents);
         TlsMetrics.addTo(metrics, tls.contexts());
         return new AdminPages(
-                ask, metrics, live::overrides, this::tlsStatus, transport::keyIds, build.version(), FeatureLevels.SUPPORTED.highest());
+                ask,
+                metrics,
+                live::overrides,
+                this::tlsStatus,
+                transport::keyIds,
+                build.version(),
+                FeatureLevels.SUPPORTED.highest());
     }
 
     private HttpServer.Handler adminRoutes(
@@ -340,8 +346,8 @@ public final class Server implements AutoCloseable {
                         new TopCommand(ask, member.sampler())::sample,
                         Routes.SETTINGS,
                         new SettingsCommand(live)::set));
-        var history =
-                new HistoryRoute(ask, commands, member::submit, member.inspector()::treeDigest, storage.exports()::open);
+        var history = new HistoryRoute(
+                ask, commands, member::submit, member.inspector()::treeDigest, storage.exports()::open);
         return new HttpServer.Handler() {
             @Override
             public void post(

@@ -47,7 +47,8 @@ public final class TlsMetrics {
                         Map.of(
                                 "use", context.name(),
                                 "kind", entry.getValue(),
-                                "subject", entry.getKey().getSubjectX500Principal().getName(),
+                                "subject",
+                                        entry.getKey().getSubjectX500Principal().getName(),
                                 "sha256", Certificates.sha256(entry.getKey())),
                         entry.getKey().getNotAfter().toInstant().getEpochSecond()));
     }

@@ -69,7 +69,8 @@ class AdminTlsTest {
         assertThat(member.post(Routes.SETTINGS, "{}").statusCode()).isEqualTo(403);
         try (var client = client(ca, null, null)) {
             var settings = new RuntimeSettings(new TreeMap<>(Map.of("snapCount", "500")));
-            assertThat(client.setSettings(AdminClient.httpsAddress(HOST, port), "token", settings).join())
+            assertThat(client.setSettings(AdminClient.httpsAddress(HOST, port), "token", settings)
+                            .join())
                     .isEqualTo(settings);
         }
     }
@@ -99,7 +100,8 @@ class AdminTlsTest {
     void clientRefusesAnExpiredMember() throws Exception {
         start(ca.request("CN=member").hosts(HOST).expired().issue(), FORCE);
         log.awaitWarning("TLS handshakes for admin.forceHttps will fail: the certificate expired at");
-        assertThatThrownBy(() -> status(client(ca, null, null))).hasRootCauseInstanceOf(CertificateExpiredException.class);
+        assertThatThrownBy(() -> status(client(ca, null, null)))
+                .hasRootCauseInstanceOf(CertificateExpiredException.class);
     }
 
     @Test
@@ -124,7 +126,10 @@ class AdminTlsTest {
 
     private Running start(Credential credential, String settings) throws Exception {
         var member = servers.start(
-                "member", "clientPort=0", pemLines("ssl.quorum.", credential.writePem(folder.resolve("tls"))), settings);
+                "member",
+                "clientPort=0",
+                pemLines("ssl.quorum.", credential.writePem(folder.resolve("tls"))),
+                settings);
         port = Objects.requireNonNull(member.config().ports().admin()).getPort();
         return member.awaitServing();
     }
@@ -141,7 +146,8 @@ class AdminTlsTest {
 
     private static AdminClient client(TestCa trusted, @Nullable String serverName, @Nullable Credential own)
             throws GeneralSecurityException {
-        var entry = own == null ? null : new KeyStore.PrivateKeyEntry(own.key(), new X509Certificate[] {own.certificate()});
+        var entry =
+                own == null ? null : new KeyStore.PrivateKeyEntry(own.key(), new X509Certificate[] {own.certificate()});
         return new AdminClient(LIMIT, LIMIT, AdminTls.context(List.of(trusted.certificate()), serverName, entry));
     }
 }

@@ -29,7 +29,10 @@ class AuditTest {
         String session;
         try (var servers = new ConfiguredServers(folder)) {
             var member = servers.start(
-                            "member", "clientPort=" + servers.freePort(), "audit.enable=true", "quorate.auditFile=" + file)
+                            "member",
+                            "clientPort=" + servers.freePort(),
+                            "audit.enable=true",
+                            "quorate.auditFile=" + file)
                     .awaitServing();
             try (var client = new ZooKeeperAdmin(member.config().clientAddress(), 30_000, event -> {})) {
                 client.addAuthInfo("digest", "alice:password".getBytes(UTF_8));

@@ -146,7 +146,8 @@ class ClientTlsTest {
         var context = ca.context(
                 switch (fault) {
                     case "wrong CA" -> new TestCa("other").issue("CN=alice", HOST);
-                    case "expired" -> ca.request("CN=alice").hosts(HOST).expired().issue();
+                    case "expired" ->
+                        ca.request("CN=alice").hosts(HOST).expired().issue();
                     case "wrong host" -> ca.issue("CN=" + HOST, "127.0.0.2");
                     case "revoked" -> revoked;
                     default -> null;
@@ -172,8 +173,8 @@ class ClientTlsTest {
     @Test
     void securePortReplacesTheClientPortOfTheServerLine() throws Exception {
         servers.writeMyId("member", 1);
-        var member = start(
-                "standaloneEnabled=false", "server.1=%s:%d:1;%d".formatted(HOST, servers.freePort(), securePort));
+        var member =
+                start("standaloneEnabled=false", "server.1=%s:%d:1;%d".formatted(HOST, servers.freePort(), securePort));
         assertThat(ruok(alice.context(), securePort)).isEqualTo("imok");
         assertThat(exchange(plain(securePort), "ruok")).isEmpty();
         assertThat(status(member).clientPort()).isEqualTo(TlsStatus.TLS);
@@ -272,7 +273,8 @@ class ClientTlsTest {
             var second = nextCa.issue("CN=second", HOST);
             var nextClient = nextCa.issue("CN=bob");
             volume.replace(files -> Files.writeString(second.writePem(files).resolve("tls.key"), first.keyPem()));
-            log.awaitWarning("Keeping the previous client TLS certificates", "does not belong to the first certificate");
+            log.awaitWarning(
+                    "Keeping the previous client TLS certificates", "does not belong to the first certificate");
             await().atMost(LIMIT).until(() -> loaded(member).reloadError() != null);
             assertThat(member.get("/metrics")).contains("quorate_tls_reload_failed{use=\"client\",} 1.0");
 
@@ -288,12 +290,17 @@ class ClientTlsTest {
                     .contains("quorate_tls_reload_failed{use=\"client\",} 0.0")
                     .contains("{kind=\"issuer\",sha256=\"" + Certificates.sha256(nextCa.certificate()))
                     .contains("subject=\"CN=second\",use=\"client\",} "
-                            + (double) second.certificate().getNotAfter().toInstant().getEpochSecond());
+                            + (double) second.certificate()
+                                    .getNotAfter()
+                                    .toInstant()
+                                    .getEpochSecond());
             assertThat(ruok(nextClient.context(), securePort)).isEqualTo("imok");
             assertThat(ruok(nextCa.context(alice), securePort)).isEmpty();
             assertThat(ruok(resumable, securePort)).isEmpty();
 
-            send(session, ByteBuffer.allocate(8).putInt(RawClient.PING_XID).putInt(11).array());
+            send(
+                    session,
+                    ByteBuffer.allocate(8).putInt(RawClient.PING_XID).putInt(11).array());
             assertThat(ByteBuffer.wrap(receive(session)).getInt()).isEqualTo(RawClient.PING_XID);
         }
     }
@@ -327,7 +334,8 @@ class ClientTlsTest {
 
     private Running start(String... lines) throws Exception {
         var files = ca.issue("CN=member", HOST).writePem(folder.resolve("tls"));
-        return servers.start("member", "secureClientPort=" + securePort, pemLines("ssl.", files), String.join("\n", lines))
+        return servers.start(
+                        "member", "secureClientPort=" + securePort, pemLines("ssl.", files), String.join("\n", lines))
                 .awaitServing();
     }
 
@@ -352,7 +360,10 @@ class ClientTlsTest {
 
     private static void send(Socket socket, byte[] packet) throws IOException {
         socket.getOutputStream()
-                .write(ByteBuffer.allocate(4 + packet.length).putInt(packet.length).put(packet).array());
+                .write(ByteBuffer.allocate(4 + packet.length)
+                        .putInt(packet.length)
+                        .put(packet)
+                        .array());
     }
 
     private static byte[] receive(Socket socket) throws IOException {
@@ -361,7 +372,8 @@ class ClientTlsTest {
     }
 
     private static TlsStatus status(Running member) throws Exception {
-        return Objects.requireNonNull(AdminJson.readResponse(member.get(Routes.STATUS), MemberStatus.class).tls());
+        return Objects.requireNonNull(AdminJson.readResponse(member.get(Routes.STATUS), MemberStatus.class)
+                .tls());
     }
 
     private static TlsStatus.Loaded loaded(Running member) throws Exception {

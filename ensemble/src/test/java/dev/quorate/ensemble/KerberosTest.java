@@ -117,7 +117,8 @@ class KerberosTest {
     }
 
     private String start(String principal, String... settings) throws Exception {
-        Path jaas = Files.writeString(folder.resolve("jaas.conf"), """
+        Path jaas = Files.writeString(
+                folder.resolve("jaas.conf"), """
                 Server {
                   com.sun.security.auth.module.Krb5LoginModule required
                   useKeyTab=true storeKey=true useTicketCache=false

@@ -63,7 +63,8 @@ class PeerTlsTest {
             members.add(start(id, credential, ""));
         }
         members.forEach(Running::awaitServing);
-        var addresses = members.stream().map(member -> member.config().clientAddress()).toList();
+        var addresses =
+                members.stream().map(member -> member.config().clientAddress()).toList();
         try (var clients = new TestClients()) {
             var client = clients.connect(String.join(",", addresses));
             client.create("/session", new byte[0], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
@@ -81,7 +82,8 @@ class PeerTlsTest {
     @Test
     void joinerWithItsOwnCertificateReceivesALargeTreeAndVotes() throws Exception {
         addServerLines(HOST);
-        var first = start(1, ca.issue("CN=first", HOST), TLS_ONLY + "\nstandaloneEnabled=false").awaitServing();
+        var first = start(1, ca.issue("CN=first", HOST), TLS_ONLY + "\nstandaloneEnabled=false")
+                .awaitServing();
         try (var clients = new TestClients()) {
             var client = clients.connect(first.config().clientAddress());
             for (int i = 0; i < 8; i++) {
@@ -91,7 +93,8 @@ class PeerTlsTest {
             var joiner = start(2, ca.issue("CN=second", "localhost"), TLS_ONLY);
             first.reconfig("{\"add\": [\"" + serverLines.getLast() + "\"]}");
             client.setData("/0", new byte[1], -1);
-            assertThat(joiner.awaitServing().observe().status().tree().dataBytes()).isGreaterThan(7_000_000);
+            assertThat(joiner.awaitServing().observe().status().tree().dataBytes())
+                    .isGreaterThan(7_000_000);
         }
     }
 
@@ -104,15 +107,15 @@ class PeerTlsTest {
     })
     void memberWithBadCertificateGetsNoLink(String fault, String warning) throws Exception {
         addServerLines(HOST, "localhost");
-        var credential =
-                switch (fault) {
-                    case "wrong CA" -> {
-                        var other = new TestCa("other").issue("CN=member", "localhost");
-                        yield new Credential(other.certificate(), other.key(), ca);
-                    }
-                    case "expired" -> ca.request("CN=member").hosts("localhost").expired().issue();
-                    default -> ca.issue("CN=localhost", HOST); // member 1's host, and its own only as common name
-                };
+        var credential = switch (fault) {
+            case "wrong CA" -> {
+                var other = new TestCa("other").issue("CN=member", "localhost");
+                yield new Credential(other.certificate(), other.key(), ca);
+            }
+            case "expired" ->
+                ca.request("CN=member").hosts("localhost").expired().issue();
+            default -> ca.issue("CN=localhost", HOST); // member 1's host, and its own only as common name
+        };
         var good = start(1, ca.issue("CN=member", HOST), TLS_ONLY);
         var bad = start(2, credential, fault.equals("plain text") ? "" : TLS_ONLY);
         log.awaitWarning("Closed the peer connection", warning);
@@ -153,7 +156,9 @@ class PeerTlsTest {
         addServerLines(HOST, HOST);
         start(1, ca.issue("CN=member", HOST), TLS_ONLY);
         int port = peerPorts.getFirst();
-        await().atMost(LIMIT).until(() -> !exchange(secure(ca.issue("CN=member", HOST).context(), port), "hello").isEmpty());
+        await().atMost(LIMIT)
+                .until(() -> !exchange(secure(ca.issue("CN=member", HOST).context(), port), "hello")
+                        .isEmpty());
         assertThat(exchange(secure(ca.issue("CN=other", "127.0.0.9").context(), port), "hello"))
                 .isEmpty();
         log.awaitWarning("none of these has the address");
@@ -189,7 +194,11 @@ class PeerTlsTest {
             recording.start();
             start(1, credential, settings);
             var member = start(2, credential, settings).awaitServing();
-            assertThat(exchange(secure(credential.context(), member.config().ports().client().getPort()), "ruok"))
+            assertThat(exchange(
+                            secure(
+                                    credential.context(),
+                                    member.config().ports().client().getPort()),
+                            "ruok"))
                     .isEqualTo("imok");
             recording.dump(events);
         }
@@ -204,7 +213,8 @@ class PeerTlsTest {
         addServerLines(HOST, HOST);
         var good = start(1, ca.issue("CN=member", HOST), settings);
         start(2, wrong, settings);
-        log.awaitWarning("Closed the peer connection with member 2", ":" + peerPorts.getLast() + ":", "no subject alternative");
+        log.awaitWarning(
+                "Closed the peer connection with member 2", ":" + peerPorts.getLast() + ":", "no subject alternative");
         log.awaitWarning("Member 1 refused the connection", "has no subject alternative name for");
         assertThat(good.observe().isServing()).isFalse();
     }

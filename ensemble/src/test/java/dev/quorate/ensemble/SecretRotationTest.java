@@ -65,7 +65,8 @@ class SecretRotationTest {
     void tokenWorksAsLongAsAFileHoldsItAndABrokenFileChangesNothing() throws Exception {
         try (var servers = new ConfiguredServers(folder);
                 var log = new CapturedLog()) {
-            var member = servers.start("member", "clientPort=" + servers.freePort()).awaitServing();
+            var member =
+                    servers.start("member", "clientPort=" + servers.freePort()).awaitServing();
             write("token", "another");
             await().atMost(LIMIT).until(() -> commandStatus(member) == 401);
 
@@ -91,8 +92,8 @@ class SecretRotationTest {
     }
 
     private static List<String> keyIds(Running member) throws Exception {
-        return Objects.requireNonNull(
-                AdminJson.readResponse(member.get("/v1/status"), MemberStatus.class).peerKeyIds());
+        return Objects.requireNonNull(AdminJson.readResponse(member.get("/v1/status"), MemberStatus.class)
+                .peerKeyIds());
     }
 
     private void write(String name, String secret) throws Exception {

@@ -79,7 +79,8 @@ final class TlsTests implements AutoCloseable {
 
     void awaitWarning(String... parts) {
         await().atMost(LIMIT)
-                .untilAsserted(() -> assertThat(warnings).anySatisfy(line -> assertThat(line).contains(parts)));
+                .untilAsserted(() ->
+                        assertThat(warnings).anySatisfy(line -> assertThat(line).contains(parts)));
     }
 
     @Override

@@ -192,7 +192,8 @@ class ZooKeeperCveTest {
                 .header("Authorization", "Bearer canary13")
                 .POST(HttpRequest.BodyPublishers.noBody()));
 
-        var output = new ArrayList<>(List.of(member.config().toString(), member.get("/v1/status"), member.get("/metrics")));
+        var output =
+                new ArrayList<>(List.of(member.config().toString(), member.get("/v1/status"), member.get("/metrics")));
         for (String word : List.of("conf", "envi", "cons", "dump", "mntr", "stat")) {
             output.add(word(member, word));
             output.add(member.get("/commands/" + word));
@@ -381,7 +382,8 @@ class ZooKeeperCveTest {
     }
 
     private static int status(HttpRequest.Builder request) throws Exception {
-        try (var http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+        try (var http =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
             return http.send(request.build(), HttpResponse.BodyHandlers.discarding())
                     .statusCode();
         }

@@ -1,10 +1,10 @@
 package dev.quorate.images;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.util.spi.ToolProvider;
 import org.jspecify.annotations.Nullable;
 

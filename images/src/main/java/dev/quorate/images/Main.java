@@ -53,7 +53,8 @@ public final class Main {
     }
 
     /** @param jmods the JDK's modules, or null for this machine's architecture */
-    private record Target(Architecture architecture, @Nullable Path jmods, String base, Path output) {}
+    private record Target(
+            Architecture architecture, @Nullable Path jmods, String base, Path output) {}
 
     private void build(Product product, Target target) throws Exception {
         var work = target.output().resolve(product.id());

@@ -32,7 +32,8 @@ record Staged(Path root, List<Path> jars) {
      *
      * @param target the build folder of the product's module, with its jar, and its dependencies in {@code lib}
      */
-    static Staged of(Path root, Path target, Product product, Architecture architecture, String version, Instant time) throws IOException {
+    static Staged of(Path root, Path target, Product product, Architecture architecture, String version, Instant time)
+            throws IOException {
         var own = target.resolve(product.module() + "-" + version + ".jar");
         for (var needed : List.of(own, target.resolve("lib"), target.resolve("bom.json"))) {
             if (!Files.exists(needed)) {

@@ -1,13 +1,11 @@
 package dev.quorate.operator;
 
-import dev.quorate.operator.reconcile.EnsembleJobsReconciler;
-import dev.quorate.operator.reconcile.BackupReconciler;
-import io.fabric8.kubernetes.api.model.HasMetadata;
-import java.util.List;
-import java.util.ArrayList;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.operator.client.ApiGuard;
+import dev.quorate.operator.reconcile.BackupReconciler;
+import dev.quorate.operator.reconcile.EnsembleJobsReconciler;
 import dev.quorate.operator.reconcile.EnsembleReconciler;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.javaoperatorsdk.operator.RegisteredController;
 import io.javaoperatorsdk.operator.api.config.ConfigurationServiceOverrider;
@@ -19,6 +17,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -69,10 +69,12 @@ public final class Operator implements AutoCloseable {
         var registry = new CollectorRegistry();
         var framework = new io.javaoperatorsdk.operator.Operator(
                 overrider -> configure(overrider, client, election, onRestartNeeded));
-        var reconciler = new EnsembleReconciler(client, registry, settings.busyPoll(), settings.settledPoll(), settings.serverImage());
+        var reconciler = new EnsembleReconciler(
+                client, registry, settings.busyPoll(), settings.settledPoll(), settings.serverImage());
         var controllers = new ArrayList<RegisteredController<?>>();
         controllers.add(framework.register(
-                reconciler, overrider -> configure(overrider, readable).withOnUpdateFilter(Operator::isRelevantUpdate)));
+                reconciler,
+                overrider -> configure(overrider, readable).withOnUpdateFilter(Operator::isRelevantUpdate)));
         var jobs = new EnsembleJobsReconciler(client, settings.toolsImage(), registry);
         if (BackupSupport.isAvailable(client, readable, settings.toolsImage())) {
             controllers.add(framework.register(jobs, overrider -> configure(overrider, readable)));
@@ -155,12 +157,11 @@ public final class Operator implements AutoCloseable {
         } else {
             overrider.settingNamespaces(namespaces);
         }
-        return overrider
-                .withRetry(new GenericRetry()
-                        .withoutMaxAttempts()
-                        .setInitialInterval(FIRST_RETRY_MS)
-                        .setIntervalMultiplier(RETRY_FACTOR)
-                        .setMaxInterval(MAX_RETRY_MS));
+        return overrider.withRetry(new GenericRetry()
+                .withoutMaxAttempts()
+                .setInitialInterval(FIRST_RETRY_MS)
+                .setIntervalMultiplier(RETRY_FACTOR)
+                .setMaxInterval(MAX_RETRY_MS));
     }
 
     /** Filters out updates of the status, which the operator itself writes. */

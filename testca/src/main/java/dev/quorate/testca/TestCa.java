@@ -105,7 +105,8 @@ public final class TestCa {
             var trust = TrustManagerFactory.getInstance("PKIX");
             trust.init(trustStore("PKCS12"));
             var context = SSLContext.getInstance("TLS");
-            context.init(own == null ? null : new KeyManager[] {new FixedKeyManager(own)}, trust.getTrustManagers(), null);
+            context.init(
+                    own == null ? null : new KeyManager[] {new FixedKeyManager(own)}, trust.getTrustManagers(), null);
             return context;
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("Cannot create a TLS context", e);
@@ -208,7 +209,9 @@ public final class TestCa {
                                 Extension.keyUsage,
                                 true,
                                 new KeyUsage(
-                                        authority ? KeyUsage.keyCertSign | KeyUsage.cRLSign : KeyUsage.digitalSignature))
+                                        authority
+                                                ? KeyUsage.keyCertSign | KeyUsage.cRLSign
+                                                : KeyUsage.digitalSignature))
                         .addExtension(
                                 Extension.subjectKeyIdentifier,
                                 false,
@@ -231,7 +234,8 @@ public final class TestCa {
 
         private GeneralNames alternativeNames() {
             return new GeneralNames(hosts.stream()
-                    .map(host -> new GeneralName(IPAddress.isValid(host) ? GeneralName.iPAddress : GeneralName.dNSName, host))
+                    .map(host -> new GeneralName(
+                            IPAddress.isValid(host) ? GeneralName.iPAddress : GeneralName.dNSName, host))
                     .toArray(GeneralName[]::new));
         }
 

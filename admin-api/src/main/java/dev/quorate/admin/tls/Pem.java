@@ -65,7 +65,8 @@ public final class Pem {
         var certificates = new ArrayList<X509Certificate>();
         for (var block : blocks(file)) {
             if (block.label().endsWith("CERTIFICATE")) {
-                certificates.add((X509Certificate) factory.generateCertificate(new ByteArrayInputStream(block.decode())));
+                certificates.add(
+                        (X509Certificate) factory.generateCertificate(new ByteArrayInputStream(block.decode())));
             }
         }
         if (certificates.isEmpty()) {
@@ -138,7 +139,8 @@ public final class Pem {
     private static PKCS8EncodedKeySpec decrypt(byte[] encrypted, char[] password) throws KeyException {
         try {
             var info = new EncryptedPrivateKeyInfo(encrypted);
-            return info.getKeySpec(SecretKeyFactory.getInstance(info.getAlgName()).generateSecret(new PBEKeySpec(password)));
+            return info.getKeySpec(
+                    SecretKeyFactory.getInstance(info.getAlgName()).generateSecret(new PBEKeySpec(password)));
         } catch (IOException | GeneralSecurityException failed) {
             throw new KeyException(
                     "the private key cannot be decrypted: the password is wrong, or the cipher is not AES", failed);

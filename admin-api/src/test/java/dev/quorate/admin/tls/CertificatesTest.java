@@ -19,7 +19,8 @@ class CertificatesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"common.test", "members.test", "a.b.members.test", ".members.test", "localhost", "127.0.0.2"})
+    @ValueSource(
+            strings = {"common.test", "members.test", "a.b.members.test", ".members.test", "localhost", "127.0.0.2"})
     void otherHostsDoNotMatch(String host) {
         assertThat(Certificates.isValidFor(CERTIFICATE, host)).isFalse();
     }

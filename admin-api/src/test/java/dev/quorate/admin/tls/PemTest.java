@@ -44,9 +44,11 @@ class PemTest {
                 SecretKeyFactory.getInstance(algorithm).generateSecret(new PBEKeySpec("secret".toCharArray())));
         var parameters = AlgorithmParameters.getInstance("PBES2");
         parameters.init(cipher.getParameters().getEncoded());
-        var info = new EncryptedPrivateKeyInfo(parameters, cipher.doFinal(own.key().getEncoded()));
+        var info =
+                new EncryptedPrivateKeyInfo(parameters, cipher.doFinal(own.key().getEncoded()));
         byte[] key = bytes("-----BEGIN ENCRYPTED PRIVATE KEY-----\n"
-                + Base64.getMimeEncoder().encodeToString(info.getEncoded()) + "\n-----END ENCRYPTED PRIVATE KEY-----\n");
+                + Base64.getMimeEncoder().encodeToString(info.getEncoded())
+                + "\n-----END ENCRYPTED PRIVATE KEY-----\n");
         byte[] certificate = bytes(own.certificatePem());
         assertThat(Pem.keyEntry(certificate, key, "secret".toCharArray()).getPrivateKey())
                 .isEqualTo(own.key());

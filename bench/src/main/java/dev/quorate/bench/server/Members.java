@@ -116,7 +116,8 @@ public final class Members implements AutoCloseable {
     /** Both products get the same lines. The client port also accepts plain text, for the set-up and for probes. */
     private static List<String> tlsConfig(Credential certificate, Path folder) throws IOException {
         Path keys = Files.writeString(folder.resolve("keys.pem"), certificate.keyPem() + certificate.certificatePem());
-        Path trust = Files.writeString(folder.resolve("ca.pem"), certificate.issuer().pem());
+        Path trust =
+                Files.writeString(folder.resolve("ca.pem"), certificate.issuer().pem());
         var config = new ArrayList<>(List.of(
                 "serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory",
                 "client.portUnification=true",

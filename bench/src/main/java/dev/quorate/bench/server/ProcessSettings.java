@@ -32,13 +32,18 @@ public record ProcessSettings(
                 dataRoot,
                 heap,
                 Stream.concat(jvmFlags.stream(), Stream.of(flag)).toList(),
-                recordings, certificate);
+                recordings,
+                certificate);
     }
 
     /** Returns a copy with a new certificate. */
     public ProcessSettings withTls() {
         return new ProcessSettings(
-                dataRoot, heap, jvmFlags, recordings, new TestCa("benchmark").issue("CN=member", Members.HOST, "localhost"));
+                dataRoot,
+                heap,
+                jvmFlags,
+                recordings,
+                new TestCa("benchmark").issue("CN=member", Members.HOST, "localhost"));
     }
 
     public ProcessSettings withoutRecordings() {

@@ -99,7 +99,9 @@ public final class BackupCommand extends JobCommand {
                 if (!ifAbsent) {
                     throw alreadyExists(location);
                 }
-                return result("Verified the existing", StoredBackup.read(location, key, terminal()).summary());
+                return result(
+                        "Verified the existing",
+                        StoredBackup.read(location, key, terminal()).summary());
             }
             try {
                 return result("Wrote and verified", verify(write(location, key), key));

@@ -36,7 +36,9 @@ public final class BackupsCommand extends CliCommand {
             catalog.unreadable().forEach(problem -> terminal().note("Warning: " + problem));
             List<BackupSummary> backups = catalog.backups().stream()
                     .map(each -> BackupSummary.of(
-                            location.store().locate(each.item().name()), each.item().bytes(), each.header()))
+                            location.store().locate(each.item().name()),
+                            each.item().bytes(),
+                            each.header()))
                     .toList();
             if (output.isJson()) {
                 terminal().printJson(backups);

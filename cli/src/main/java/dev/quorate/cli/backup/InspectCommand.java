@@ -94,7 +94,8 @@ public final class InspectCommand extends CliCommand {
         if (path != null && !path.startsWith("/")) {
             throw CliException.usage("'" + path + "' is not a znode path, such as /app");
         }
-        long sinceMs = since == null ? 0 : Math.max(0, Instant.now().minus(since).toEpochMilli());
+        long sinceMs =
+                since == null ? 0 : Math.max(0, Instant.now().minus(since).toEpochMilli());
         var filter = new LogPrinter.Filter(path == null ? null : path.replaceFirst("(.)/$", "$1"), deletes, sinceMs);
         LogPrinter printer = log || deletes || path != null || since != null
                 ? new LogPrinter(terminal(), output.isJson(), filter)

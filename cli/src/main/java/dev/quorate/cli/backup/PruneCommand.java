@@ -89,7 +89,8 @@ public final class PruneCommand extends JobCommand {
             List<String> shown = abbreviate(names);
             return new Result(
                     new Pruned(names.size(), shown, dryRun),
-                    (dryRun ? "Would delete " : "Deleted ") + describe(names, location.withName(""))
+                    (dryRun ? "Would delete " : "Deleted ")
+                            + describe(names, location.withName(""))
                             + (shown.isEmpty() ? "" : ": " + String.join(", ", shown))
                             + (shown.size() < names.size() ? ", ..." : ""));
         }
@@ -103,7 +104,9 @@ public final class PruneCommand extends JobCommand {
     private List<String> expired(BackupStore store) throws IOException {
         Catalog catalog = Catalog.of(store);
         catalog.unreadable().forEach(problem -> terminal().note("Warning: " + problem + ". It is kept"));
-        long beforeMs = olderThan == null ? Long.MAX_VALUE : Instant.now().minus(olderThan).toEpochMilli();
+        long beforeMs = olderThan == null
+                ? Long.MAX_VALUE
+                : Instant.now().minus(olderThan).toEpochMilli();
         var expired = new HashSet<Catalog.Listed>();
         var byCluster = catalog.backups().stream()
                 .filter(each -> isSelected(each.header()))

@@ -136,16 +136,18 @@ public final class RestoreCommand extends JobCommand {
                 DataDirImport files = member.begin()) {
             StoredBackup backup = StoredBackup.read(location, key, terminal());
             if (backup.header().clusterId().equals(member.clusterId())) {
-                throw CliException.usage(member.clusterId() + " is the cluster id of the backup's ensemble. Choose a new"
-                        + " one, so that the two ensembles cannot mix");
+                throw CliException.usage(
+                        member.clusterId() + " is the cluster id of the backup's ensemble. Choose a new"
+                                + " one, so that the two ensembles cannot mix");
             }
             DataTree tree = backup.tree();
             EnsembleRestore.write(tree, member, seenZxid, files);
             return new Result(
                     new MemberRestored(
                             directory, id, member.clusterId(), true, Units.hex(tree.lastZxid()), backup.summary()),
-                    "Restored " + Units.count(tree.znodeCount(), "znode") + " of " + backup.summary().time() + " to "
-                            + directory + ": " + identity + ", at zxid " + Units.hex(tree.lastZxid()));
+                    "Restored " + Units.count(tree.znodeCount(), "znode") + " of "
+                            + backup.summary().time() + " to " + directory + ": " + identity + ", at zxid "
+                            + Units.hex(tree.lastZxid()));
         } catch (IOException e) {
             throw new CliException(
                     ExitCode.FAILED, "Cannot restore to " + directory + ": " + CliException.describe(e), e);

@@ -37,7 +37,8 @@ public record StoredBackup(BackupSummary summary, BackupHeader header, DataTree 
     public static CliException heapTooSmall() {
         return new CliException(
                 ExitCode.FAILED,
-                "The tree does not fit into the heap of " + Units.bytes(Runtime.getRuntime().maxMemory())
+                "The tree does not fit into the heap of "
+                        + Units.bytes(Runtime.getRuntime().maxMemory())
                         + ": give this command as much as a member, as with QUORATE_CLI_JVM_FLAGS=-Xmx4g");
     }
 }

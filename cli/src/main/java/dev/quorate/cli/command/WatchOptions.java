@@ -14,11 +14,7 @@ public final class WatchOptions {
             description = "Repeat until interrupted.")
     private boolean watch;
 
-    @Option(
-            names = "--count",
-            paramLabel = "N",
-            converter = Positive.class,
-            description = "Repeat N times, then exit.")
+    @Option(names = "--count", paramLabel = "N", converter = Positive.class, description = "Repeat N times, then exit.")
     private @Nullable Integer count;
 
     /** One output of the command. */

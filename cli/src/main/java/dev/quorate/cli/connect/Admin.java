@@ -130,8 +130,8 @@ public final class Admin implements AutoCloseable {
                     ExitCode.UNREACHABLE,
                     "No member responds on its admin port: "
                             + reports.stream()
-                                    .map(report -> Objects.requireNonNull(report.endpoint()).name() + " ("
-                                            + report.error() + ")")
+                                    .map(report -> Objects.requireNonNull(report.endpoint())
+                                                    .name() + " (" + report.error() + ")")
                                     .collect(Collectors.joining(", ")));
         }
     }

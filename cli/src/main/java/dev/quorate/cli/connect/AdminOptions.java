@@ -33,14 +33,19 @@ final class AdminOptions {
         if (endpoints.isEmpty()) {
             throw CliException.usage("--endpoints is empty: expected HOST:PORT");
         }
-        return endpoints.stream().map(text -> parse(text.strip(), tls)).distinct().toList();
+        return endpoints.stream()
+                .map(text -> parse(text.strip(), tls))
+                .distinct()
+                .toList();
     }
 
     private static Endpoint parse(String text, boolean tls) {
         String expected = "--endpoints has '" + text + "': expected HOST, HOST:PORT or an http or https URL";
         try {
             var uri = new URI(text.contains("://") ? text : (tls ? "https://" : "http://") + text);
-            if (uri.getHost() == null || uri.getPort() > 65_535 || !uri.getScheme().matches("https?")) {
+            if (uri.getHost() == null
+                    || uri.getPort() > 65_535
+                    || !uri.getScheme().matches("https?")) {
                 throw CliException.usage(expected);
             }
             return Endpoint.of(uri.getScheme(), uri.getHost(), uri.getPort() < 0 ? DEFAULT_PORT : uri.getPort());

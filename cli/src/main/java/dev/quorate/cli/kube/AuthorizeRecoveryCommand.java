@@ -39,12 +39,14 @@ public final class AuthorizeRecoveryCommand extends KubeCommand {
 
     @Override
     protected void run() {
-        List<Integer> ids = lost.stream().map(this::memberId).distinct().sorted().toList();
+        List<Integer> ids =
+                lost.stream().map(this::memberId).distinct().sorted().toList();
         Ensemble ensemble = kube().ensemble();
         // The field would stay in the spec, and authorize a later recovery that nobody has thought about.
         if (condition(ensemble, "Available", Condition.Status.True).isPresent()) {
             throw new CliException(
-                    ExitCode.CONFLICT, kube().name() + " has a quorum: use 'kubectl quorate replace' for a lost member");
+                    ExitCode.CONFLICT,
+                    kube().name() + " has a quorum: use 'kubectl quorate replace' for a lost member");
         }
         ids.forEach(id -> requireMember(ensemble, id));
         confirm.require(terminal(), "Give up the members " + ids + ", and the writes that only they hold?");

@@ -113,7 +113,9 @@ public final class EnsembleStatusCommand extends KubeCommand {
 
     private static boolean isObserved(Ensemble ensemble) {
         return ensemble.getStatus() != null
-                && Objects.equals(ensemble.getMetadata().getGeneration(), ensemble.getStatus().observedGeneration());
+                && Objects.equals(
+                        ensemble.getMetadata().getGeneration(),
+                        ensemble.getStatus().observedGeneration());
     }
 
     /** The message of a condition names its cause and the action, so this selects the most urgent condition. */

@@ -18,7 +18,8 @@ public abstract class KubeCommand extends CliCommand {
 
     /** Returns the command with which the user can follow the operator's work. */
     final String statusCommand() {
-        return "'kubectl quorate status " + kube().name() + " -n " + kube().client().getNamespace() + " --watch'";
+        return "'kubectl quorate status " + kube().name() + " -n "
+                + kube().client().getNamespace() + " --watch'";
     }
 
     /** Returns the id of the member that an id or a Pod's name stands for. */
@@ -35,7 +36,9 @@ public abstract class KubeCommand extends CliCommand {
     final void requireMember(Ensemble ensemble, int id) {
         List<Integer> ids = ensemble.getStatus() == null
                 ? List.of()
-                : ensemble.getStatus().members().stream().map(member -> member.id()).toList();
+                : ensemble.getStatus().members().stream()
+                        .map(member -> member.id())
+                        .toList();
         if (!ids.contains(id)) {
             throw new CliException(ExitCode.NOT_FOUND, kube().name() + " has no member " + id + ", only " + ids);
         }

@@ -126,13 +126,15 @@ public final class KubeTarget implements Target {
     public ZooKeeper zooKeeper() throws InterruptedException {
         if (session == null) {
             TlsSpec spec = ensemble().getSpec().tls();
-            List<Pod> ready = runningPods().stream().filter(Readiness::isPodReady).toList();
+            List<Pod> ready =
+                    runningPods().stream().filter(Readiness::isPodReady).toList();
             if (ready.isEmpty()) {
                 throw new CliException(
                         ExitCode.UNREACHABLE,
                         "No member of " + name() + " is Ready: see 'kubectl quorate status " + name() + "'");
             }
-            String servers = ready.stream().map(pod -> forward(pod, CLIENT_PORT)).collect(Collectors.joining(","));
+            String servers =
+                    ready.stream().map(pod -> forward(pod, CLIENT_PORT)).collect(Collectors.joining(","));
             boolean secure = ClientPort.usesTls(spec, tls.tls(), this::hasSecurePort);
             session = Session.open(servers, secure ? certificates() : null, login(), timeout.timeout());
         }
@@ -186,7 +188,8 @@ public final class KubeTarget implements Target {
                 .list()
                 .getItems()
                 .stream()
-                .filter(pod -> pod.getStatus() != null && "Running".equals(pod.getStatus().getPhase()))
+                .filter(pod -> pod.getStatus() != null
+                        && "Running".equals(pod.getStatus().getPhase()))
                 .toList();
     }
 
@@ -222,7 +225,8 @@ public final class KubeTarget implements Target {
         if (!answer.getStatus().getAllowed()) {
             throw new CliException(
                     ExitCode.DENIED,
-                    "You need the verbs get and create on pods/portforward in the namespace " + client().getNamespace());
+                    "You need the verbs get and create on pods/portforward in the namespace "
+                            + client().getNamespace());
         }
     }
 

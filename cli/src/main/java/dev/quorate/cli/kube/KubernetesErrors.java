@@ -14,13 +14,12 @@ public final class KubernetesErrors {
             return new CliException(
                     ExitCode.UNREACHABLE, "No response from the Kubernetes API server: " + CliException.describe(e), e);
         }
-        ExitCode code =
-                switch (e.getCode()) {
-                    case 401, 403 -> ExitCode.DENIED;
-                    case 404 -> ExitCode.NOT_FOUND;
-                    case 409, 422 -> ExitCode.CONFLICT;
-                    default -> ExitCode.FAILED;
-                };
+        ExitCode code = switch (e.getCode()) {
+            case 401, 403 -> ExitCode.DENIED;
+            case 404 -> ExitCode.NOT_FOUND;
+            case 409, 422 -> ExitCode.CONFLICT;
+            default -> ExitCode.FAILED;
+        };
         String message = e.getStatus() == null ? null : e.getStatus().getMessage();
         return new CliException(
                 code, "Kubernetes responded: " + Objects.requireNonNullElse(message, "HTTP " + e.getCode()), e);

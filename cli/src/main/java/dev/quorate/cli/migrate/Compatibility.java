@@ -68,7 +68,10 @@ final class Compatibility {
         byte[] data = node.getData();
         largestZnodeBytes = Math.max(largestZnodeBytes, path.length() + (data == null ? 0 : data.length));
         if (!ZnodePaths.isValid(path)) {
-            add(Kind.PROBLEM, "clients cannot use a path above 65,535 characters or 500 segments, or an invalid one", path);
+            add(
+                    Kind.PROBLEM,
+                    "clients cannot use a path above 65,535 characters or 500 segments, or an invalid one",
+                    path);
         }
         if (state.ttlMsOf(node) != 0) {
             add(Kind.SETTING, "extendedTypesEnabled=true, to create TTL znodes", path);
@@ -78,7 +81,10 @@ final class Compatibility {
         }
         List<ACL> acl = state.tree().getACL(node);
         if (!acl.equals(ZooDefs.Ids.OPEN_ACL_UNSAFE)) {
-            acl.stream().map(entry -> entry.getId().getScheme()).distinct().forEach(scheme -> visitScheme(scheme, path));
+            acl.stream()
+                    .map(entry -> entry.getId().getScheme())
+                    .distinct()
+                    .forEach(scheme -> visitScheme(scheme, path));
         }
     }
 
@@ -87,7 +93,8 @@ final class Compatibility {
             case "world", "digest" -> {}
             case "ip" -> add(Kind.WARNING, "ip ACLs match only if the members see the same client addresses", path);
             case AuthIdentity.SASL -> add(Kind.SETTING, Settings.JAAS_FILE.key() + ", for sasl ACLs", path);
-            case AuthIdentity.X509 -> add(Kind.SETTING, "secureClientPort and ssl.trustStore.location, for x509 ACLs", path);
+            case AuthIdentity.X509 ->
+                add(Kind.SETTING, "secureClientPort and ssl.trustStore.location, for x509 ACLs", path);
             default -> add(Kind.PROBLEM, "ACL entries of the scheme '" + scheme + "' match no client here", path);
         }
     }

@@ -58,8 +58,9 @@ public final class ExportCommand extends CliCommand {
         var export = new SnapshotExport(tree);
         Path file = export.writeTo(dataDir);
         if (export.ttlZnodes() > 0) {
-            terminal().note("Start ZooKeeper 3.5.4 or later with -Dzookeeper.extendedTypesEnabled=true. Otherwise it"
-                    + " deletes " + Units.count(export.ttlZnodes(), "TTL znode"));
+            terminal()
+                    .note("Start ZooKeeper 3.5.4 or later with -Dzookeeper.extendedTypesEnabled=true. Otherwise it"
+                            + " deletes " + Units.count(export.ttlZnodes(), "TTL znode"));
         }
         if (export.containers() > 0) {
             terminal().note("Use ZooKeeper 3.5 or later. 3.4 deletes " + Units.count(export.containers(), "container"));

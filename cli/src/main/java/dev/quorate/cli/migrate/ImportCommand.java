@@ -117,7 +117,8 @@ public final class ImportCommand extends CliCommand {
         } catch (OutOfMemoryError e) {
             throw new CliException(
                     ExitCode.FAILED,
-                    "The tree does not fit into the heap of " + Units.bytes(Runtime.getRuntime().maxMemory())
+                    "The tree does not fit into the heap of "
+                            + Units.bytes(Runtime.getRuntime().maxMemory())
                             + ": give this command twice ZooKeeper's heap, as with QUORATE_CLI_JVM_FLAGS=-Xmx8g",
                     e);
         }

@@ -69,6 +69,11 @@ final class SourceOptions {
         }
         Objects.requireNonNull(newest);
         return new History(
-                newest.files(), newest.state(), newest.lastZxid(), newest.currentEpoch(), acceptedEpoch, newest.notes());
+                newest.files(),
+                newest.state(),
+                newest.lastZxid(),
+                newest.currentEpoch(),
+                acceptedEpoch,
+                newest.notes());
     }
 }

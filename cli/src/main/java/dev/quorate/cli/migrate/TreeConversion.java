@@ -63,8 +63,8 @@ final class TreeConversion {
         loader.load(new SnapshotRecord.Header(
                 lastZxid, lastTimeMs.get(), 0, "", new Bytes(new byte[1]), new Membership(placeholder, 0, null)));
         source.sessions()
-                .forEach((id, timeoutMs) ->
-                        loader.load(new SnapshotRecord.SessionRow(new Session(id, timeoutMs, NO_MEMBER, password(id)))));
+                .forEach((id, timeoutMs) -> loader.load(
+                        new SnapshotRecord.SessionRow(new Session(id, timeoutMs, NO_MEMBER, password(id)))));
         source.forEach(this::add);
         loader.load(new SnapshotRecord.End(znodeCount, source.sessions().size()));
         return loader.finishWithoutDigest();
@@ -84,7 +84,8 @@ final class TreeConversion {
     }
 
     private void add(String path, DataNode node) {
-        int depth = path.equals("/") ? 0 : (int) path.chars().filter(c -> c == '/').count();
+        int depth =
+                path.equals("/") ? 0 : (int) path.chars().filter(c -> c == '/').count();
         ancestors.subList(depth, ancestors.size()).clear();
         StatPersisted stat = stat(path, node);
         byte[] data = path.equals(ZooKeeperState.CONFIG) ? new byte[0] : node.getData();
@@ -113,7 +114,8 @@ final class TreeConversion {
                 .map(entry -> new Acl(
                         entry.getPerms(),
                         new AuthIdentity(
-                                entry.getId().getScheme(), Objects.requireNonNullElse(entry.getId().getId(), ""))))
+                                entry.getId().getScheme(),
+                                Objects.requireNonNullElse(entry.getId().getId(), ""))))
                 .toList();
     }
 }

@@ -31,8 +31,8 @@ final class DigestComparison {
                 .toList();
         // Under write load the members report different zxids, so only their recent digests overlap.
         boolean sameZxid = serving.stream()
-                .allMatch(member ->
-                        member.status().appliedZxid() == serving.getFirst().status().appliedZxid());
+                .allMatch(member -> member.status().appliedZxid()
+                        == serving.getFirst().status().appliedZxid());
         var pending = new LinkedHashMap<Integer, CompletableFuture<Map<Long, Long>>>();
         serving.forEach(member -> pending.put(member.status().id(), digests(admin, member, !sameZxid)));
         var digests = new LinkedHashMap<Integer, Map<Long, Long>>();
@@ -49,7 +49,9 @@ final class DigestComparison {
             if (failure == null) {
                 response.digests().forEach(digest -> byZxid.put(digest.zxid(), digest.digest()));
             }
-            byZxid.put(member.status().appliedZxid(), Long.parseUnsignedLong(member.status().digest(), 16));
+            byZxid.put(
+                    member.status().appliedZxid(),
+                    Long.parseUnsignedLong(member.status().digest(), 16));
             return byZxid;
         });
     }

@@ -85,9 +85,8 @@ public record EnsembleReport(boolean healthy, List<Row> members, List<String> pr
     }
 
     private static void addProblems(MemberReport report, DigestComparison.Result digest, List<String> problems) {
-        String member = report.id() == null
-                ? Objects.requireNonNull(report.endpoint()).name()
-                : "Member " + report.id();
+        String member =
+                report.id() == null ? Objects.requireNonNull(report.endpoint()).name() : "Member " + report.id();
         MemberStatus status = report.status();
         if (status == null) {
             problems.add(member + " does not respond: " + report.error());

@@ -36,9 +36,11 @@ public final class HandOverCommand extends CliCommand {
             throw new CliException(
                     ExitCode.UNREACHABLE, "The leader, member " + before.leader() + ", does not respond");
         }
-        Admin.change(leader.endpoint(), admin.client().handOver(leader.endpoint().uri(), token));
+        Admin.change(
+                leader.endpoint(), admin.client().handOver(leader.endpoint().uri(), token));
         int next = awaitNewLeader(admin, leader);
-        output.print(terminal(), new Result(before.id(), next), "Member " + next + " took over from member " + before.id());
+        output.print(
+                terminal(), new Result(before.id(), next), "Member " + next + " took over from member " + before.id());
     }
 
     /** Asks only the previous leader, so that a member that is down does not delay each poll. */
@@ -53,6 +55,7 @@ public final class HandOverCommand extends CliCommand {
         }
         throw new CliException(
                 ExitCode.OUTCOME_UNKNOWN,
-                "The hand-over has started, but no other leader is known after " + admin.timeout().toMillis() + " ms");
+                "The hand-over has started, but no other leader is known after "
+                        + admin.timeout().toMillis() + " ms");
     }
 }

@@ -29,7 +29,11 @@ public class MembersCommand extends CliCommand {
      * @param role {@code voter}, {@code observer}, or {@code learner} for a server that is not a member
      * @param inSync null if the leader does not respond
      */
-    record Row(int id, String role, @Nullable Boolean inSync, @Nullable String address) {}
+    record Row(
+            int id,
+            String role,
+            @Nullable Boolean inSync,
+            @Nullable String address) {}
 
     record Result(String configVersion, int highestId, List<Row> members) {}
 

@@ -90,8 +90,8 @@ public final class RecoverCommand extends CliCommand {
             if (lost.contains(member.status().id())) {
                 throw new CliException(
                         ExitCode.CONFLICT,
-                        "Member " + member.status().id() + " responds at " + member.endpoint().name()
-                                + ": stop it, or remove it from --lost");
+                        "Member " + member.status().id() + " responds at "
+                                + member.endpoint().name() + ": stop it, or remove it from --lost");
             }
         }
         return Collections.max(
@@ -111,7 +111,8 @@ public final class RecoverCommand extends CliCommand {
         String data = quarantine == null
                 ? "its data up to zxid " + Units.hex(survivor.lastLoggedZxid())
                 : "its quarantined data up to zxid " + Units.hex(quarantine.lastZxid());
-        return "Make member " + survivor.id() + " the only voter, with " + data + "? It has the newest data of the members "
+        return "Make member " + survivor.id() + " the only voter, with " + data
+                + "? It has the newest data of the members "
                 + responding.stream().map(member -> member.status().id()).toList() + ". Later writes are lost.";
     }
 

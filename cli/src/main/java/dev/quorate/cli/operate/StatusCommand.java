@@ -47,7 +47,8 @@ public final class StatusCommand extends CliCommand {
         }
         if (!report.healthy()) {
             throw new CliException(
-                    ExitCode.UNHEALTHY, "The ensemble has " + Units.count(report.problems().size(), "problem"));
+                    ExitCode.UNHEALTHY,
+                    "The ensemble has " + Units.count(report.problems().size(), "problem"));
         }
     }
 }

@@ -28,7 +28,10 @@ public final class SafeText {
     /** Returns the data as text, or null if it is not valid UTF-8. */
     public static @Nullable String decode(byte[] data) {
         try {
-            return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(data)).toString();
+            return StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(data))
+                    .toString();
         } catch (CharacterCodingException notText) {
             return null;
         }
@@ -41,7 +44,8 @@ public final class SafeText {
         var decoded = CharBuffer.allocate(data.length);
         var safe = new StringBuilder();
         while (in.hasRemaining()) {
-            boolean malformed = decoder.reset().decode(in, decoded.clear(), true).isError();
+            boolean malformed =
+                    decoder.reset().decode(in, decoded.clear(), true).isError();
             safe.append(line(decoded.flip().toString().replace("\\", "\\\\")));
             if (malformed) {
                 safe.append("\\x").append(HexFormat.of().toHexDigits(in.get()));

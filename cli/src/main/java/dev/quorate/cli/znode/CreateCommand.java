@@ -137,7 +137,8 @@ public final class CreateCommand extends CliCommand {
             return sequential ? CreateMode.PERSISTENT_SEQUENTIAL : CreateMode.PERSISTENT;
         }
         if (ttl.toMillis() > MAX_TTL_MS) {
-            throw CliException.usage("--ttl must be at most " + Duration.ofMillis(MAX_TTL_MS).toDays() + "d");
+            throw CliException.usage(
+                    "--ttl must be at most " + Duration.ofMillis(MAX_TTL_MS).toDays() + "d");
         }
         return sequential ? CreateMode.PERSISTENT_SEQUENTIAL_WITH_TTL : CreateMode.PERSISTENT_WITH_TTL;
     }

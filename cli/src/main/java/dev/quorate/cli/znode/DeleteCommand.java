@@ -82,7 +82,8 @@ public final class DeleteCommand extends CliCommand {
         var walk = new TreeWalk(zooKeeper, terminal());
         walk.run(path, TreeWalk.ALL_LEVELS, visit -> paths.add(visit.path()));
         walk.requireComplete("nothing was deleted");
-        confirm.require(terminal(), "Delete " + path + " and " + Units.count(paths.size() - 1L, "znode") + " below it?");
+        confirm.require(
+                terminal(), "Delete " + path + " and " + Units.count(paths.size() - 1L, "znode") + " below it?");
 
         // The server applies a session's requests in order, so a parent need not wait for its children's responses.
         var pipeline = new Pipeline();

@@ -75,7 +75,10 @@ public final class DiskUsageCommand extends CliCommand {
                 subtree = ZnodePath.parent(subtree);
             }
         });
-        print(subtrees.values().stream().sorted(largestFirst()).limit(limit + 1L).toList());
+        print(subtrees.values().stream()
+                .sorted(largestFirst())
+                .limit(limit + 1L)
+                .toList());
         if (subtrees.size() > limit + 1) {
             terminal().flush();
             terminal().note("Not listed: " + Units.count(subtrees.size() - limit - 1L, "smaller subtree"));

@@ -66,7 +66,8 @@ public final class QuotaCommand extends CliCommand {
     private OutputOption output = new OutputOption();
 
     /** The usage of one resource. A limit that is not set is null. */
-    record Usage(long used, @Nullable Long softLimit, @Nullable Long hardLimit) {
+    record Usage(
+            long used, @Nullable Long softLimit, @Nullable Long hardLimit) {
         static Usage of(long used, long softLimit, long hardLimit) {
             return new Usage(used, softLimit < 0 ? null : softLimit, hardLimit < 0 ? null : hardLimit);
         }
@@ -76,7 +77,9 @@ public final class QuotaCommand extends CliCommand {
 
     @Override
     protected void run() throws KeeperException, InterruptedException {
-        List<Long> limits = Stream.of(znodes, bytes, hardZnodes, hardBytes).filter(Objects::nonNull).toList();
+        List<Long> limits = Stream.of(znodes, bytes, hardZnodes, hardBytes)
+                .filter(Objects::nonNull)
+                .toList();
         if (limits.stream().anyMatch(limit -> limit < UNLIMITED)) {
             throw CliException.usage("A limit must be at least 0, or -1 for none");
         }

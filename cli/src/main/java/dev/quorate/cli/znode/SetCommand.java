@@ -42,7 +42,8 @@ public final class SetCommand extends CliCommand {
         byte[] bytes = data.read(text, terminal());
         try {
             Stat stat = target().zooKeeper().setData(path, bytes, version);
-            output.print(terminal(), ZnodeStat.Entry.of(path, stat), "Set " + path + " to version " + stat.getVersion());
+            output.print(
+                    terminal(), ZnodeStat.Entry.of(path, stat), "Set " + path + " to version " + stat.getVersion());
         } catch (KeeperException e) {
             throw ZooKeeperErrors.explainWrite(e);
         }

@@ -90,8 +90,8 @@ final class TreeWalk {
         if (!denied.isEmpty()) {
             throw new CliException(
                     ExitCode.DENIED,
-                    "ACLs deny reading " + Units.count(denied.size(), "znode") + ", such as "
-                            + Collections.min(denied) + ", so " + consequence);
+                    "ACLs deny reading " + Units.count(denied.size(), "znode") + ", such as " + Collections.min(denied)
+                            + ", so " + consequence);
         }
     }
 }

@@ -44,7 +44,8 @@ public final class WatchCommand extends CliCommand {
     private OutputOption output = new OutputOption();
 
     /** @param zxid null if the server does not send it, as before ZooKeeper 3.9 */
-    record Event(String time, String type, String path, @Nullable String zxid) {}
+    record Event(
+            String time, String type, String path, @Nullable String zxid) {}
 
     @Override
     protected void run() throws KeeperException, InterruptedException {
@@ -80,8 +81,7 @@ public final class WatchCommand extends CliCommand {
                 watched.getType().name(),
                 watched.getPath(),
                 watched.getZxid() == WatchedEvent.NO_ZXID ? null : Units.hex(watched.getZxid()));
-        output.print(
-                terminal(), event, String.format("%-24s   %-19s   %s", event.time(), event.type(), event.path()));
+        output.print(terminal(), event, String.format("%-24s   %-19s   %s", event.time(), event.type(), event.path()));
         terminal().flush();
     }
 }

@@ -105,7 +105,8 @@ class BackupRestoreTest {
                 }
             }
 
-            replaceWithRestored(ensemble, IDS.stream().filter(id -> id != lost.get()).toList());
+            replaceWithRestored(
+                    ensemble, IDS.stream().filter(id -> id != lost.get()).toList());
 
             try (var client = connect(ensemble.clientAddress(1))) {
                 var restored = new TreeMap<String, @Nullable String>();
@@ -130,7 +131,11 @@ class BackupRestoreTest {
             createZnode(old, "/lock", "", CreateMode.EPHEMERAL);
             var before = Clients.read(old, "/app");
             String original = ensemble.status(1).clusterId();
-            assertThat(ensemble.cli().ok(line("backup", backup(), "-o", "json")).json().get("sessions").asInt())
+            assertThat(ensemble.cli()
+                            .ok(line("backup", backup(), "-o", "json"))
+                            .json()
+                            .get("sessions")
+                            .asInt())
                     .isEqualTo(1);
             // The original goes on to later zxids and epochs, which its client sees.
             int leader = leader(ensemble);
@@ -148,7 +153,9 @@ class BackupRestoreTest {
 
             replaceWithRestored(ensemble, IDS);
 
-            assertThat(expired.await(60, TimeUnit.SECONDS)).as("the old client learns of the expiry").isTrue();
+            assertThat(expired.await(60, TimeUnit.SECONDS))
+                    .as("the old client learns of the expiry")
+                    .isTrue();
             old.close();
             assertThat(isAdmitted(ensemble.clientAddress(2), seenZxid)).isTrue();
             assertThat(isAdmitted(ensemble.clientAddress(2), Long.MAX_VALUE)).isFalse();
@@ -169,7 +176,13 @@ class BackupRestoreTest {
         try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             socket.setSoTimeout(60_000);
             byte[] request = new byte[48];
-            ByteBuffer.wrap(request).putInt(44).putInt(0).putLong(seenZxid).putInt(30_000).putLong(0).putInt(16);
+            ByteBuffer.wrap(request)
+                    .putInt(44)
+                    .putInt(0)
+                    .putLong(seenZxid)
+                    .putInt(30_000)
+                    .putLong(0)
+                    .putInt(16);
             socket.getOutputStream().write(request);
             byte[] response = socket.getInputStream().readNBytes(20);
             return response.length == 20 && ByteBuffer.wrap(response).getLong(12) != 0;
@@ -191,10 +204,13 @@ class BackupRestoreTest {
             for (int id : IDS) {
                 ensemble.start(id);
             }
-            await().atMost(Clients.LIMIT).until(() -> ensemble.status(2).founded() && ensemble.status(3).founded());
+            await().atMost(Clients.LIMIT)
+                    .until(() ->
+                            ensemble.status(2).founded() && ensemble.status(3).founded());
             await().during(Duration.ofSeconds(1))
                     .atMost(Clients.LIMIT)
-                    .until(() -> IDS.stream().noneMatch(id -> ensemble.status(id).isServing()));
+                    .until(() ->
+                            IDS.stream().noneMatch(id -> ensemble.status(id).isServing()));
 
             // Once a majority has the backup, the empty member receives the tree.
             replaceData(ensemble, 2, backup());

@@ -96,7 +96,8 @@ class BadBackupTest {
     @Test
     void nothingIsOverwritten(@TempDir Path folder) throws IOException {
         byte[] content = Files.readAllBytes(good);
-        assertThat(ensemble.cli().fails(ExitCode.CONFLICT, line("backup", good))).contains("already exists");
+        assertThat(ensemble.cli().fails(ExitCode.CONFLICT, line("backup", good)))
+                .contains("already exists");
         assertThat(offline.ok(line("backup", good, "--if-absent")).out()).startsWith("Verified the existing");
         assertThat(good).hasBinaryContent(content);
 
@@ -112,10 +113,12 @@ class BadBackupTest {
     void restoredEnsembleNeedsANewClusterIdThatAllMembersShare(@TempDir Path folder) throws IOException {
         Path backup = Files.copy(good, folder.resolve("copy.qbk"));
 
-        assertThat(restoreFails(ExitCode.USAGE, backup, "--cluster-id=" + ensemble.status(1).clusterId()))
-                .contains("Choose a new one");
         assertThat(restoreFails(
-                        ExitCode.USAGE, backup, "--id=1", "--member=server.1=a:1:2", "--member=server.2=b:1:2"))
+                        ExitCode.USAGE,
+                        backup,
+                        "--cluster-id=" + ensemble.status(1).clusterId()))
+                .contains("Choose a new one");
+        assertThat(restoreFails(ExitCode.USAGE, backup, "--id=1", "--member=server.1=a:1:2", "--member=server.2=b:1:2"))
                 .contains("the same new cluster id");
         assertThat(restoreFails(ExitCode.USAGE, backup, "--id=2", "--member=server.1=a:1:2"))
                 .contains("has no server.N line");
@@ -129,8 +132,16 @@ class BadBackupTest {
             Clients.deleteContent(data);
             Path result = folder.resolve("termination-log");
             String[] restore = line(
-                    "restore", good, "--data-dir", data, "--member", restored.serverLine(1),
-                    "--cluster-id=job", "--if-absent", "--result-file", result);
+                    "restore",
+                    good,
+                    "--data-dir",
+                    data,
+                    "--member",
+                    restored.serverLine(1),
+                    "--cluster-id=job",
+                    "--if-absent",
+                    "--result-file",
+                    result);
             offline.ok(restore);
             // This is the state of a restore that was killed just before its last step.
             Files.createFile(data.resolve("restore-in-progress"));
@@ -166,7 +177,9 @@ class BadBackupTest {
             assertThat(ensemble.cli().fails(ExitCode.UNREACHABLE, line("backup", folder, "-e", broken.address())))
                     .contains("Cannot read the history of");
             assertThat(ensemble.cli()
-                            .fails(ExitCode.UNREACHABLE, line("backup", folder, "-e", stalled.address(), "--timeout=2s")))
+                            .fails(
+                                    ExitCode.UNREACHABLE,
+                                    line("backup", folder, "-e", stalled.address(), "--timeout=2s")))
                     .contains("it sent nothing for 2000 ms");
         } finally {
             released.countDown();

@@ -30,7 +30,9 @@ final class Clients {
 
     static ZooKeeper connect(String address) throws IOException {
         var client = new ZooKeeper(address, 30_000, event -> {});
-        await().atMost(LIMIT).pollInterval(Duration.ofMillis(5)).until(() -> client.getState().isConnected());
+        await().atMost(LIMIT)
+                .pollInterval(Duration.ofMillis(5))
+                .until(() -> client.getState().isConnected());
         return client;
     }
 
@@ -66,7 +68,10 @@ final class Clients {
             return List.of();
         }
         try (Stream<Path> all = Files.walk(directory)) {
-            return all.skip(1).map(file -> directory.relativize(file).toString()).sorted().toList();
+            return all.skip(1)
+                    .map(file -> directory.relativize(file).toString())
+                    .sorted()
+                    .toList();
         }
     }
 
@@ -83,7 +88,8 @@ final class Clients {
     }
 
     static String[] args(List<String> common, Object... own) {
-        return Stream.concat(Stream.of(own).map(String::valueOf), common.stream()).toArray(String[]::new);
+        return Stream.concat(Stream.of(own).map(String::valueOf), common.stream())
+                .toArray(String[]::new);
     }
 
     static String[] line(Object... words) {

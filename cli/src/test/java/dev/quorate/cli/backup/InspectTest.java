@@ -44,7 +44,8 @@ class InspectTest {
                     client.setData("/app", Clients.bytes("hidden value"), -1);
                     return files(data).stream().anyMatch(name -> name.contains("snapshot-"));
                 });
-                assertThatThrownBy(() -> client.delete("/app/\u202emissing", -1)).isInstanceOf(KeeperException.class);
+                assertThatThrownBy(() -> client.delete("/app/\u202emissing", -1))
+                        .isInstanceOf(KeeperException.class);
                 client.delete("/app", -1);
             }
             digest = ensemble.status(1).digest();
@@ -52,7 +53,10 @@ class InspectTest {
     }
 
     private List<Path> find(String prefix) throws IOException {
-        return files(data).stream().filter(name -> name.contains("/" + prefix)).map(data::resolve).toList();
+        return files(data).stream()
+                .filter(name -> name.contains("/" + prefix))
+                .map(data::resolve)
+                .toList();
     }
 
     private Map<String, String> contents() throws IOException {
@@ -76,11 +80,14 @@ class InspectTest {
                 .containsPattern("127.0.0.1 +create +OK +/app\n")
                 .contains("NO_NODE")
                 .doesNotContain("hidden value", "\u202e", "createSession");
-        assertThat(cli.ok(line("inspect", data, "--deletes", "-o", "json")).out().lines())
+        assertThat(cli.ok(line("inspect", data, "--deletes", "-o", "json"))
+                        .out()
+                        .lines())
                 .singleElement()
                 .asString()
                 .contains("\"path\":\"/app\"");
-        assertThat(cli.ok(line("inspect", find("log-").getLast(), "--log")).out()).containsPattern("delete +- +/app");
+        assertThat(cli.ok(line("inspect", find("log-").getLast(), "--log")).out())
+                .containsPattern("delete +- +/app");
         assertThat(contents().equals(before)).as("the files are unchanged").isTrue();
     }
 
@@ -90,13 +97,15 @@ class InspectTest {
             Clients.flipBit(snapshot, 40);
         }
         Path segment = find("log-").getLast();
-        Clients.flipBit(segment, Files.readString(segment, StandardCharsets.ISO_8859_1).indexOf("hidden value"));
+        Clients.flipBit(
+                segment, Files.readString(segment, StandardCharsets.ISO_8859_1).indexOf("hidden value"));
         Path backup = folder.resolve("backup");
 
         assertThat(cli.fails(ExitCode.DAMAGED, line("inspect", data)))
                 .contains("The snapshot at zxid", "The log lacks the transactions after zxid");
         assertThat(cli.fails(ExitCode.DAMAGED, line("inspect", segment))).contains("is invalid from byte");
-        assertThat(cli.fails(ExitCode.DAMAGED, line("inspect", find("snapshot-").getFirst()))).contains("is damaged");
+        assertThat(cli.fails(ExitCode.DAMAGED, line("inspect", find("snapshot-").getFirst())))
+                .contains("is damaged");
         assertThat(cli.fails(ExitCode.DAMAGED, line("backup", backup, "--data-dir", data)))
                 .contains("accept that state with --at");
         assertThat(backup).doesNotExist();
@@ -117,7 +126,8 @@ class InspectTest {
         cli.fails(ExitCode.NOT_CONFIRMED, line("prune", place, "--keep=1"));
         cli.fails(ExitCode.DAMAGED, line("prune", notes, "--yes"));
         assertThat(cli.ok(line("prune", place, "--keep=1", "--dry-run")).out()).contains("Would delete 1 backup");
-        assertThat(cli.ok(line("prune", place, "--older-than=1h", "--yes")).out()).contains("Deleted 0 backups");
+        assertThat(cli.ok(line("prune", place, "--older-than=1h", "--yes")).out())
+                .contains("Deleted 0 backups");
         cli.ok(line("prune", place, "--keep=1", "--yes"));
 
         assertThat(files(place)).containsExactly("new.qbk", "notes.qbk", "old-2.qbk");

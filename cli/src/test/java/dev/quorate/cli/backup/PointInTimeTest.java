@@ -77,8 +77,13 @@ class PointInTimeTest {
         ZKUtil.deleteRecursive(client, "/app");
         createZnode(client, "/written-afterward", "");
 
-        String section = Files.readString(GUIDE).split("## Undo an accidental delete", -1)[1].split("\n## ", -1)[0];
-        var commands = section.lines().map(String::strip).filter(each -> each.startsWith("quorate ")).toList();
+        String section = Files.readString(GUIDE)
+                .split("## Undo an accidental delete", -1)[1]
+                .split("\n## ", -1)[0];
+        var commands = section.lines()
+                .map(String::strip)
+                .filter(each -> each.startsWith("quorate "))
+                .toList();
         assertThat(commands).hasSize(3);
         String zxid = "";
         for (String command : commands) {
@@ -87,7 +92,8 @@ class PointInTimeTest {
                 words[i] = words[i].endsWith(".qbk") ? folder.resolve(words[i]).toString() : words[i];
                 words[i] = words[i].startsWith("0x") ? zxid : words[i];
             }
-            Matcher advice = Pattern.compile("--at (0x\\w+)").matcher(cli.ok(words).err());
+            Matcher advice =
+                    Pattern.compile("--at (0x\\w+)").matcher(cli.ok(words).err());
             zxid = advice.find() ? advice.group(1) : zxid;
         }
 
@@ -111,14 +117,24 @@ class PointInTimeTest {
 
         var results = new ArrayList<JsonNode>();
         for (Object at : List.of(zxid, time)) {
-            results.add(cli.ok(line("backup", folder.resolve("" + results.size()), "--at", at, "-o", "json")).json());
+            results.add(cli.ok(line("backup", folder.resolve("" + results.size()), "--at", at, "-o", "json"))
+                    .json());
             results.add(new Cli()
-                    .ok(line("backup", folder.resolve("" + results.size()), "--at", at, "--data-dir", dataDir, "-o", "json"))
+                    .ok(line(
+                            "backup",
+                            folder.resolve("" + results.size()),
+                            "--at",
+                            at,
+                            "--data-dir",
+                            dataDir,
+                            "-o",
+                            "json"))
                     .json());
         }
 
         assertThat(results).extracting(result -> result.get("zxid").asText()).containsOnly(zxid);
-        assertThat(results.stream().map(result -> result.get("digest")).distinct()).hasSize(1);
+        assertThat(results.stream().map(result -> result.get("digest")).distinct())
+                .hasSize(1);
         cli.ok(line("restore", folder.resolve("3"), "--path", "/clock", "--to", "/clock-then"));
         assertThat(content("/clock-then").get("")).startsWith("then");
     }
@@ -139,7 +155,8 @@ class PointInTimeTest {
         assertThat(cli.ok(line("restore", backup, "--path", "/a/")).out()).contains("0 znodes created", "3 kept");
         cli.fails(ExitCode.NOT_CONFIRMED, line("restore", backup, "--path", "/a", "--overwrite"));
         assertThat(content("/a").get("/b")).startsWith("new");
-        assertThat(cli.ok(line("restore", backup, "--path", "/a", "--overwrite", "--yes")).out())
+        assertThat(cli.ok(line("restore", backup, "--path", "/a", "--overwrite", "--yes"))
+                        .out())
                 .contains("1 overwritten");
         assertThat(content("/a")).isEqualTo(before);
         assertThat(cli.fails(ExitCode.NOT_FOUND, line("restore", backup, "--path", "/missing")))

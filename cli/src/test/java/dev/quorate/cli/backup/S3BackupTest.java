@@ -69,7 +69,11 @@ class S3BackupTest {
         String place = "s3://backups/a b/";
         var locations = new ArrayList<String>();
         for (int i = 0; i < 3; i++) {
-            locations.add(ensemble.cli().ok(args(s3, "backup", place, "-o", "json")).json().get("location").asText());
+            locations.add(ensemble.cli()
+                    .ok(args(s3, "backup", place, "-o", "json"))
+                    .json()
+                    .get("location")
+                    .asText());
         }
         Files.writeString(server.bucket().resolve("a b/foreign.qbk"), "not a backup");
 
@@ -101,7 +105,10 @@ class S3BackupTest {
         offline.ok(args(s3, "restore", "s3://backups/large.qbk", "--key-file", key, "--data-dir", data));
 
         assertThat(Files.size(server.bucket().resolve("large.qbk"))).isGreaterThan(16 << 20);
-        assertThat(offline.ok(line("inspect", data, "-o", "json")).json().get("znodes").asInt())
+        assertThat(offline.ok(line("inspect", data, "-o", "json"))
+                        .json()
+                        .get("znodes")
+                        .asInt())
                 .isEqualTo(18 + 4);
     }
 
@@ -115,8 +122,10 @@ class S3BackupTest {
                 .contains(place, "unreachable");
         assertThat(cli.fails(ExitCode.UNREACHABLE, args(s3.subList(0, 2), "backup", place)))
                 .contains("see --s3-cacert");
-        assertThat(cli.fails(ExitCode.NOT_FOUND, args(s3, "backup", "s3://missing/"))).contains("NoSuchBucket");
-        assertThat(cli.fails(ExitCode.NOT_FOUND, args(s3, "inspect", place + "x.qbk"))).contains("NoSuchKey");
+        assertThat(cli.fails(ExitCode.NOT_FOUND, args(s3, "backup", "s3://missing/")))
+                .contains("NoSuchBucket");
+        assertThat(cli.fails(ExitCode.NOT_FOUND, args(s3, "inspect", place + "x.qbk")))
+                .contains("NoSuchKey");
         System.setProperty("aws.secretAccessKey", "wrong-secret");
         try {
             assertThat(cli.fails(ExitCode.DENIED, args(s3, "backup", place)))

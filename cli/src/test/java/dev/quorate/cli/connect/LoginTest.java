@@ -25,7 +25,8 @@ class LoginTest {
 
             alice.env("QUORATE_PASSWORD", "secret").ok("create", "/own", "data", "--acl", "sasl:alice:r");
 
-            assertThat(ensemble.cli().ok("get", "/own", "--jaas-config=" + jaas).out()).isEqualTo("data");
+            assertThat(ensemble.cli().ok("get", "/own", "--jaas-config=" + jaas).out())
+                    .isEqualTo("data");
             ensemble.cli().fails(ExitCode.DENIED, "get", "/own");
             assertThat(alice.env("QUORATE_PASSWORD", "hunter2").fails(ExitCode.DENIED, "ls"))
                     .contains("Authentication")

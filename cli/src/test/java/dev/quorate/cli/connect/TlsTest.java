@@ -45,7 +45,8 @@ class TlsTest {
     }
 
     private static String pemLines(String prefix, Path directory) {
-        return "%1$scertFile=%2$s/tls.crt\n%1$skeyFile=%2$s/tls.key\n%1$scaFile=%2$s/ca.crt".formatted(prefix, directory);
+        return "%1$scertFile=%2$s/tls.crt\n%1$skeyFile=%2$s/tls.key\n%1$scaFile=%2$s/ca.crt"
+                .formatted(prefix, directory);
     }
 
     @AfterEach

@@ -16,11 +16,15 @@ class ClientPortTest {
 
     @Test
     void tlsIsUsedOnceAllMembersAcceptItWhateverTheAdminPortUses() {
-        assertThat(ClientPort.usesTls(spec("admin: Disabled"), null, () -> true)).isTrue();
-        assertThat(ClientPort.usesTls(spec("admin: Required"), null, () -> false)).isFalse();
-        assertThat(ClientPort.usesTls(spec("clients: Disabled"), null, () -> true)).isFalse();
+        assertThat(ClientPort.usesTls(spec("admin: Disabled"), null, () -> true))
+                .isTrue();
+        assertThat(ClientPort.usesTls(spec("admin: Required"), null, () -> false))
+                .isFalse();
+        assertThat(ClientPort.usesTls(spec("clients: Disabled"), null, () -> true))
+                .isFalse();
         assertThat(ClientPort.usesTls(null, null, () -> true)).isFalse();
-        assertThat(ClientPort.usesTls(null, new Tls(List.of(), null, null), () -> false)).isTrue();
+        assertThat(ClientPort.usesTls(null, new Tls(List.of(), null, null), () -> false))
+                .isTrue();
     }
 
     @Test

@@ -107,7 +107,8 @@ class ImportTest {
 
     @Test
     void wrongDigestIsRefused() throws IOException {
-        var server = server("zk").create("/a").withWrongDigests().create("/b", "/c").stop();
+        var server =
+                server("zk").create("/a").withWrongDigests().create("/b", "/c").stop();
         assertThat(refusal(server, ExitCode.DAMAGED)).contains("digest from transaction 0x100000003");
         assertThat(znodes(server, "--allow-wrong-digest")).isEqualTo(3);
     }
@@ -137,7 +138,10 @@ class ImportTest {
 
     @Test
     void closeSessionWithoutPathsDeletesTheEphemerals() throws IOException {
-        var server = server("zk").create("/e", ZooDefs.Ids.OPEN_ACL_UNSAFE, true).closeSession().stop();
+        var server = server("zk")
+                .create("/e", ZooDefs.Ids.OPEN_ACL_UNSAFE, true)
+                .closeSession()
+                .stop();
         assertThat(znodes(server)).isZero();
     }
 
@@ -184,7 +188,8 @@ class ImportTest {
 
     @Test
     void threeMembersFormAnEnsembleOnWhichASessionWithANegativeIdWrites() throws Exception {
-        var server = server("zk").create("/lock", ZooDefs.Ids.OPEN_ACL_UNSAFE, true).stop();
+        var server =
+                server("zk").create("/lock", ZooDefs.Ids.OPEN_ACL_UNSAFE, true).stop();
         Path secret = Files.writeString(folder.resolve("secret"), "s".repeat(32) + "\n");
         var password = new byte[16];
         new Random(WrittenServer.SESSION ^ 0xB3415C00L).nextBytes(password);
@@ -193,8 +198,19 @@ class ImportTest {
                 ensemble.stop(id);
                 Files.move(ensemble.dataDir(id), folder.resolve("unused-" + id));
                 Path config = folder.resolve("new/zoo-" + id + ".cfg");
-                new Cli().ok(line("import", "--from", server.dataDir, "--config", config, "--id", id, "--cluster-id",
-                        "moved", "--secret-file", secret));
+                new Cli()
+                        .ok(line(
+                                "import",
+                                "--from",
+                                server.dataDir,
+                                "--config",
+                                config,
+                                "--id",
+                                id,
+                                "--cluster-id",
+                                "moved",
+                                "--secret-file",
+                                secret));
             }
             for (int id = 1; id <= 3; id++) {
                 ensemble.start(id);

@@ -66,7 +66,8 @@ final class WrittenServer {
     }
 
     WrittenServer create(String path, List<ACL> acl, boolean ephemeral) throws IOException {
-        int created = tree.getNode(path.substring(0, path.lastIndexOf('/'))).stat.getCversion() + 1;
+        int created =
+                tree.getNode(path.substring(0, path.lastIndexOf('/'))).stat.getCversion() + 1;
         append(ZooDefs.OpCode.create, new CreateTxn(path, new byte[] {1, 2, 3}, acl, ephemeral, created));
         return this;
     }
@@ -111,7 +112,12 @@ final class WrittenServer {
 
     /** Writes the current tree. With an earlier zxid as its name, the snapshot is fuzzy. */
     WrittenServer snapshot(long name) throws IOException {
-        new FileSnap(files.toFile()).serialize(tree, sessions, file("snapshot." + Long.toHexString(name)).toFile(), false);
+        new FileSnap(files.toFile())
+                .serialize(
+                        tree,
+                        sessions,
+                        file("snapshot." + Long.toHexString(name)).toFile(),
+                        false);
         return this;
     }
 

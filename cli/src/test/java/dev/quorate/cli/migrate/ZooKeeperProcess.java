@@ -33,7 +33,8 @@ final class ZooKeeperProcess implements AutoCloseable {
                 clientPort=%s
                 tickTime=2000
                 maxSessionTimeout=600000
-                """.formatted(dataDir, logDir, address.substring(address.indexOf(':') + 1)));
+                """.formatted(
+                        dataDir, logDir, address.substring(address.indexOf(':') + 1)));
         output = dataDir.resolveSibling("zookeeper.out");
         process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -75,8 +76,9 @@ final class ZooKeeperProcess implements AutoCloseable {
         }
         Path server = RELEASES.resolve("zookeeper-" + release + ".jar");
         assertThat(server).exists();
-        var entries = new ArrayList<>(
-                List.of(server.toString(), RELEASES.resolve("zookeeper-jute-" + release + ".jar").toString()));
+        var entries = new ArrayList<>(List.of(
+                server.toString(),
+                RELEASES.resolve("zookeeper-jute-" + release + ".jar").toString()));
         Stream.of(own.split(File.pathSeparator))
                 .filter(entry -> !new File(entry).getName().startsWith("zookeeper-"))
                 .forEach(entries::add);

@@ -90,7 +90,9 @@ class ZooKeeperReleasesTest {
                 Path backup = folder.resolve("zk.qbk");
                 Path back = folder.resolve("back/data");
                 quorate.cli().ok(line("backup", backup));
-                var exported = new Cli().ok(line("export", backup, "--to", back, "-o", "json")).json();
+                var exported = new Cli()
+                        .ok(line("export", backup, "--to", back, "-o", "json"))
+                        .json();
                 int expected = release.startsWith("3.4") ? 0 : 1;
                 assertThat(exported.get("containers").asInt()).isEqualTo(expected);
                 assertThat(exported.get("ttlZnodes").asInt()).isEqualTo(expected);
@@ -142,7 +144,8 @@ class ZooKeeperReleasesTest {
             ZooKeeper leaving = server.connect();
             leaving.create("/gone", null, OPEN, CreateMode.EPHEMERAL);
             for (int i = 0; i < WRITES; i++) {
-                assertThat(window.tryAcquire(Trees.LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+                assertThat(window.tryAcquire(Trees.LIMIT.toSeconds(), TimeUnit.SECONDS))
+                        .isTrue();
                 write(writer, random, i, window::release);
                 if (i == WRITES - 250) {
                     leaving.close();
@@ -160,8 +163,7 @@ class ZooKeeperReleasesTest {
         switch (random.nextInt(7)) {
             case 0, 1 -> client.create(path, data, acl, CreateMode.PERSISTENT, (rc, at, ctx, name) -> done.run(), null);
             case 2 ->
-                client.create(
-                        path + "/e", data, OPEN, CreateMode.EPHEMERAL, (rc, at, ctx, name) -> done.run(), null);
+                client.create(path + "/e", data, OPEN, CreateMode.EPHEMERAL, (rc, at, ctx, name) -> done.run(), null);
             case 3 -> client.setData(path, data, -1, (rc, at, ctx, stat) -> done.run(), null);
             case 4 -> client.setACL(path, acl, -1, (rc, at, ctx, stat) -> done.run(), null);
             case 5 -> client.delete(path, -1, (rc, at, ctx) -> done.run(), null);

@@ -95,14 +95,16 @@ class EnsembleCommandsTest {
             ensemble.awaitServing();
             assertThat(ensemble.status(4).voters()).containsExactly(1, 3, 4);
 
-            assertThat(cli.fails(ExitCode.CONFLICT, "recover", "--lost", "1,3", "-y")).contains("Member 1 responds");
+            assertThat(cli.fails(ExitCode.CONFLICT, "recover", "--lost", "1,3", "-y"))
+                    .contains("Member 1 responds");
             ensemble.stop(1);
             assertThat(ensemble.cli().start("status").exits(ExitCode.UNHEALTHY).out())
                     .contains("Member 1 does not respond");
             ensemble.stop(3);
             await().atMost(LIMIT).until(() -> !ensemble.status(4).inSync());
             cli.fails(ExitCode.UNREACHABLE, "handover");
-            assertThat(cli.fails(ExitCode.NOT_CONFIRMED, "recover", "--lost", "1,3")).contains("Make member 4");
+            assertThat(cli.fails(ExitCode.NOT_CONFIRMED, "recover", "--lost", "1,3"))
+                    .contains("Make member 4");
 
             cli.ok("recover", "--lost", "1,3", "-y");
             ensemble.awaitServing();
@@ -118,9 +120,11 @@ class EnsembleCommandsTest {
             String next = Integer.toString(level + 1);
 
             assertThat(cli.ok("level").out()).containsPattern("\n1 +\\S+ +" + level + " +" + level + "\n");
-            assertThat(cli.ok("level", "--raise", Integer.toString(level)).out()).contains("already");
+            assertThat(cli.ok("level", "--raise", Integer.toString(level)).out())
+                    .contains("already");
             cli.fails(ExitCode.NOT_CONFIRMED, "level", "--raise", next);
-            assertThat(cli.fails(ExitCode.CONFLICT, "level", "--raise", next, "-y")).contains("responded");
+            assertThat(cli.fails(ExitCode.CONFLICT, "level", "--raise", next, "-y"))
+                    .contains("responded");
         }
     }
 
@@ -139,7 +143,8 @@ class EnsembleCommandsTest {
             ensemble.awaitServing();
             assertThat(ensemble.status(1).level()).isEqualTo(1);
 
-            assertThat(ensemble.cli().ok("level", "--raise", "2", "-y").out()).contains("Raised the feature level to 2");
+            assertThat(ensemble.cli().ok("level", "--raise", "2", "-y").out())
+                    .contains("Raised the feature level to 2");
 
             assertThat(ensemble.status(1).level()).isEqualTo(2);
         }
@@ -148,7 +153,10 @@ class EnsembleCommandsTest {
     @Test
     void watchedStatusRedrawsTheScreen(@TempDir Path folder) throws Exception {
         try (var ensemble = new InProcessEnsemble(folder, 1)) {
-            String out = ensemble.cli().onTerminal("").ok("status", "--watch", "--count", "2").out();
+            String out = ensemble.cli()
+                    .onTerminal("")
+                    .ok("status", "--watch", "--count", "2")
+                    .out();
 
             assertThat(out.split("\033\\[2J", -1))
                     .hasSize(3)
@@ -176,7 +184,14 @@ class EnsembleCommandsTest {
     void endpointsOfTwoEnsemblesAreRefused(@TempDir Path folder) throws Exception {
         try (var first = new InProcessEnsemble(folder.resolve("a"), 1);
                 var second = new InProcessEnsemble(folder.resolve("b"), 1)) {
-            assertThat(first.cli().fails(ExitCode.USAGE, "handover", "-e", first.adminAddress(1), "-e", second.adminAddress(1)))
+            assertThat(first.cli()
+                            .fails(
+                                    ExitCode.USAGE,
+                                    "handover",
+                                    "-e",
+                                    first.adminAddress(1),
+                                    "-e",
+                                    second.adminAddress(1)))
                     .contains("different ensembles");
         }
     }

@@ -22,8 +22,10 @@ class TerminalTest {
 
     @Test
     void windowsLineEndsAreTextButALoneCarriageReturnIsNot() {
-        assertThat(SafeText.isPlainText("a\tb\r\n".getBytes(StandardCharsets.UTF_8))).isTrue();
-        assertThat(SafeText.isPlainText("a\rb".getBytes(StandardCharsets.UTF_8))).isFalse();
+        assertThat(SafeText.isPlainText("a\tb\r\n".getBytes(StandardCharsets.UTF_8)))
+                .isTrue();
+        assertThat(SafeText.isPlainText("a\rb".getBytes(StandardCharsets.UTF_8)))
+                .isFalse();
     }
 
     @Test
@@ -37,7 +39,8 @@ class TerminalTest {
             endless.advance(3 << 20);
             shown.advance(5);
             await().atMost(Duration.ofSeconds(60))
-                    .untilAsserted(() -> assertThat(err.toString(StandardCharsets.UTF_8)).contains("50%", "3/? MiB"));
+                    .untilAsserted(() ->
+                            assertThat(err.toString(StandardCharsets.UTF_8)).contains("50%", "3/? MiB"));
         }
 
         assertThat(err.toString(StandardCharsets.UTF_8)).endsWith("\r\033[K");

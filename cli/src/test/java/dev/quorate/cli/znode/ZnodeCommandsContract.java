@@ -77,7 +77,9 @@ abstract class ZnodeCommandsContract {
         for (Cli cli : List.of(cli(), cli().onTerminal(""))) {
             assertThat(cli.ok("get", "/escapes/a" + override).out()).isEqualTo("\\x1b[2J\\x0d\\u009b\n");
         }
-        assertThat(cli().onTerminal("").ok("get", "/escapes/a" + override, "--raw").out())
+        assertThat(cli().onTerminal("")
+                        .ok("get", "/escapes/a" + override, "--raw")
+                        .out())
                 .doesNotContain(ESCAPE);
         assertThat(cli().ok("get", "/escapes/a" + override, "-o", "json").out()).matches("[ -~]+\n");
         for (String command : List.of("ls", "tree", "du")) {
@@ -123,7 +125,8 @@ abstract class ZnodeCommandsContract {
                 2        4.9 KiB   /large/heavy
                 1501     1.5 KiB   /large/wide
                 """);
-        assertThat(cli().ok("du", "/large", "--sort", "znodes", "--limit", "1", "-o", "json").json())
+        assertThat(cli().ok("du", "/large", "--sort", "znodes", "--limit", "1", "-o", "json")
+                        .json())
                 .extracting(usage -> usage.get("path").asText())
                 .containsExactly("/large", "/large/wide");
         assertThat(cli().ok("delete", "-r", "-y", "/large").out()).isEqualTo("Deleted 1,504 znodes\n");
@@ -134,7 +137,8 @@ abstract class ZnodeCommandsContract {
     void deleteNeedsConfirmation() {
         cli().ok("create", "-p", "/asked/a");
 
-        assertThat(cli().fails(ExitCode.NOT_CONFIRMED, "delete", "-r", "/asked")).contains("--yes");
+        assertThat(cli().fails(ExitCode.NOT_CONFIRMED, "delete", "-r", "/asked"))
+                .contains("--yes");
         cli().fails(ExitCode.NOT_CONFIRMED, "delete", "/asked/a");
         cli().onTerminal("\n").fails(ExitCode.NOT_CONFIRMED, "delete", "-r", "/asked");
         assertThat(cli().onTerminal("y\n").ok("delete", "-r", "/asked").err())
@@ -149,7 +153,8 @@ abstract class ZnodeCommandsContract {
         cli().ok("create", "/acl/public");
         alice.ok("acl", "/acl/private", "--set", "auth::cdrwa", "--set", "ip:10.0.0.0/8:r", "-r", "-y");
 
-        assertThat(cli().ok("acl", "/acl/private/a", "--digest-user=alice", "--password-file=" + password).out())
+        assertThat(cli().ok("acl", "/acl/private/a", "--digest-user=alice", "--password-file=" + password)
+                        .out())
                 .containsPattern("digest +alice:\\S+ +cdrwa\nip +10.0.0.0/8 +r\n");
         cli().fails(ExitCode.DENIED, "get", "/acl/private");
         assertThat(cli().start("du", "/acl").exits(ExitCode.DENIED).out()).contains("/acl/public");

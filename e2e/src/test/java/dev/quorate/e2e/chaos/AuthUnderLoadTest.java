@@ -88,7 +88,9 @@ class AuthUnderLoadTest {
             alice.create("/private", "data".getBytes(UTF_8), ZooDefs.Ids.CREATOR_ALL_ACL, CreateMode.PERSISTENT);
             assertThatThrownBy(() -> bob.getData("/private", false, null))
                     .isInstanceOf(KeeperException.NoAuthException.class);
-            assertThat(superuser.getData("/private", false, null)).asString(UTF_8).isEqualTo("data");
+            assertThat(superuser.getData("/private", false, null))
+                    .asString(UTF_8)
+                    .isEqualTo("data");
             assertThatThrownBy(() -> anonymous.exists("/", false))
                     .isInstanceOf(KeeperException.SessionClosedRequireAuthException.class);
         }

@@ -54,7 +54,8 @@ class CertManagerTest {
                         .resources(Certificate.class)
                         .inNamespace(cluster.namespace())
                         .withName("zk-issued-cert");
-                Credential issued = issue(cluster, await().atMost(LoadedEnsemble.LIMIT).until(request::get, Objects::nonNull));
+                Credential issued =
+                        issue(cluster, await().atMost(LoadedEnsemble.LIMIT).until(request::get, Objects::nonNull));
                 tls.awaitSettled(2);
                 assertThat(tls.awaitOtherThan(Set.of())).containsExactly(issued.certificate());
                 assertThat(tls.publishedCas()).containsExactly(issued.issuer().certificate());
@@ -78,7 +79,8 @@ class CertManagerTest {
                 .inOutputDir(folder.toFile())
                 .generate();
         return Serialization.unmarshal(
-                Files.readString(folder.resolve("certificates.cert-manager.io-v1.yml")), CustomResourceDefinition.class);
+                Files.readString(folder.resolve("certificates.cert-manager.io-v1.yml")),
+                CustomResourceDefinition.class);
     }
 
     /** Does what cert-manager does for a Certificate, with its default key format. */

@@ -84,7 +84,8 @@ class OneMemberPerZoneTest {
     @Test
     @Order(2)
     void ensembleInAnUnwatchedNamespaceSaysSo() throws Exception {
-        var unwatched = client.resource(manifest("unwatched-namespace.yaml", cluster.image())).inNamespace("default");
+        var unwatched = client.resource(manifest("unwatched-namespace.yaml", cluster.image()))
+                .inNamespace("default");
         unwatched.create();
         try {
             Ensemble live = client.resources(Ensemble.class)
@@ -260,8 +261,7 @@ class OneMemberPerZoneTest {
 
     static String manifest(String name, String image) throws IOException {
         try (var in = Objects.requireNonNull(OneMemberPerZoneTest.class.getResourceAsStream(name))) {
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8)
-                    .replaceFirst("image: .*", "image: " + image);
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8).replaceFirst("image: .*", "image: " + image);
         }
     }
 }

@@ -96,7 +96,8 @@ class OperatorUpgradeTest {
                 .withName("zk")
                 .withNamespace(cluster.namespace())
                 .build());
-        ensemble.setAdditionalProperty("spec", Map.of("replicas", 3, "image", cluster.olderImage(), "podTemplate", Map.of()));
+        ensemble.setAdditionalProperty(
+                "spec", Map.of("replicas", 3, "image", cluster.olderImage(), "podTemplate", Map.of()));
         cluster.client().resource(ensemble).create();
     }
 }

@@ -35,7 +35,8 @@ class TlsUnderLoadTest {
 
             restarts(ensemble, "TLS switched on", () -> {
                 ensemble.change("{\"tls\":{}}");
-                tls.awaitStatus(status -> status.tls() != null && status.tls().peers().equals("Preferred"));
+                tls.awaitStatus(
+                        status -> status.tls() != null && status.tls().peers().equals("Preferred"));
                 if (FULL) {
                     cluster.replaceOperator();
                 }
@@ -71,7 +72,8 @@ class TlsUnderLoadTest {
 
             restarts(ensemble, "TLS switched off", () -> {
                 ensemble.change("{\"tls\":null}");
-                tls.awaitStatus(status -> status.tls() != null && status.tls().peers().equals("Optional"));
+                tls.awaitStatus(
+                        status -> status.tls() != null && status.tls().peers().equals("Optional"));
                 ensemble.useTls(null);
                 tls.awaitSettled(MEMBERS);
             });

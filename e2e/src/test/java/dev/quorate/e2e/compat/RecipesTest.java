@@ -94,11 +94,12 @@ class RecipesTest {
         awaitLine("b", "Members: a b");
 
         pressEnter(first);
-        await().atMost(LIMIT).until(() -> output("b").reversed().stream()
-                .filter(line -> line.startsWith("Members:"))
-                .findFirst()
-                .orElseThrow()
-                .equals("Members: b"));
+        await().atMost(LIMIT)
+                .until(() -> output("b").reversed().stream()
+                        .filter(line -> line.startsWith("Members:"))
+                        .findFirst()
+                        .orElseThrow()
+                        .equals("Members: b"));
     }
 
     @ParameterizedTest

@@ -267,7 +267,8 @@ final class FaultInjectingProxy implements AutoCloseable {
             return true;
         }
         return rules.countReads()
-                && (rules.calls() == Integer.MAX_VALUE || readsSinceChange.add(exchange.getRequestURI().toString()));
+                && (rules.calls() == Integer.MAX_VALUE
+                        || readsSinceChange.add(exchange.getRequestURI().toString()));
     }
 
     private void cutOffAfterCommand() {

@@ -137,13 +137,18 @@ class FaultIsolationTest {
         assertThat(ready("zk").message()).doesNotContain("top");
         setAdminToken("\uFEFFtoken\r\n");
         ensemble("zk").patch(MERGE, "{\"metadata\": {\"annotations\": {\"reconcile\": \"now\"}}}");
-        await().atMost(ModelCluster.SETTLED_WITHIN).until(() -> ready("zk").reason().equals("AllMembersServe"));
+        await().atMost(ModelCluster.SETTLED_WITHIN)
+                .until(() -> ready("zk").reason().equals("AllMembersServe"));
     }
 
     private void setAdminToken(String token) {
-        Clusters.edit(client.secrets().withName("zk-credentials"), secret -> new SecretBuilder(secret)
-                .addToData("admin.token", Base64.getEncoder().encodeToString(token.getBytes(StandardCharsets.UTF_8)))
-                .build());
+        Clusters.edit(
+                client.secrets().withName("zk-credentials"),
+                secret -> new SecretBuilder(secret)
+                        .addToData(
+                                "admin.token",
+                                Base64.getEncoder().encodeToString(token.getBytes(StandardCharsets.UTF_8)))
+                        .build());
     }
 
     /** Sends the manifest as it is, without the Java model. */

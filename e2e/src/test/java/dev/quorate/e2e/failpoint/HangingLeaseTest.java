@@ -43,7 +43,8 @@ class HangingLeaseTest {
             proxy.hangLeaseCalls();
             assertThat(lostAt).succeedsWithin(ModelCluster.SETTLED_WITHIN);
             LeaseSpec last = lease.get();
-            assertThat(lostAt.get()).isBefore(last.getRenewTime().toInstant().plusSeconds(last.getLeaseDurationSeconds()));
+            assertThat(lostAt.get())
+                    .isBefore(last.getRenewTime().toInstant().plusSeconds(last.getLeaseDurationSeconds()));
 
             int changes = proxy.counted();
             double errors = errors(first);

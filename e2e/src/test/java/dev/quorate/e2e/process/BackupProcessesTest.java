@@ -145,7 +145,8 @@ class BackupProcessesTest {
         var pipes = new Terminal.Devices(Terminal.Device.PIPE, Terminal.Device.PIPE, Terminal.Device.PIPE);
         var terminal = new Terminal(InputStream.nullInputStream(), output, output, pipes, environment());
         long startNs = System.nanoTime();
-        int exitCode = Main.run(terminal, false, Stream.of(arguments).map(String::valueOf).toArray(String[]::new));
+        int exitCode = Main.run(
+                terminal, false, Stream.of(arguments).map(String::valueOf).toArray(String[]::new));
         return new Finished(exitCode, output.toString(StandardCharsets.UTF_8), secondsSince(startNs));
     }
 
@@ -243,10 +244,12 @@ class BackupProcessesTest {
             }
             String endpoints = relays.stream().map(CuttingRelay::address).collect(Collectors.joining(","));
             Path result = folder.resolve("result.json");
-            assertThat(succeed("backup", backup, "-e", endpoints, "--result-file", result).output())
+            assertThat(succeed("backup", backup, "-e", endpoints, "--result-file", result)
+                            .output())
                     .contains("Cannot read the history of");
             assertThat(killed).isTrue();
-            return Long.decode(new ObjectMapper().readTree(result.toFile()).get("zxid").asText());
+            return Long.decode(
+                    new ObjectMapper().readTree(result.toFile()).get("zxid").asText());
         } finally {
             for (CuttingRelay relay : relays) {
                 relay.close();
@@ -259,7 +262,8 @@ class BackupProcessesTest {
         String limit = "ulimit -f 200; ";
         Path place = Files.createDirectory(folder.resolve("full"));
 
-        Finished write = run(limit, "backup", place, "-e", ensemble.awaitLeader(LIMIT).adminAddress());
+        Finished write =
+                run(limit, "backup", place, "-e", ensemble.awaitLeader(LIMIT).adminAddress());
         assertThat(write.exitCode()).isEqualTo(1);
         assertThat(write.output()).contains("Cannot write a backup to " + place, "File too large");
         assertThat(place).isEmptyDirectory();

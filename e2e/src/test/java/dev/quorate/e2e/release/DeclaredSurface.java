@@ -1,6 +1,5 @@
 package dev.quorate.e2e.release;
 
-import dev.quorate.crds.EnsembleBackup;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -20,6 +19,7 @@ import dev.quorate.admin.TopRequest;
 import dev.quorate.admin.TopResponse;
 import dev.quorate.cli.CliReference;
 import dev.quorate.crds.Ensemble;
+import dev.quorate.crds.EnsembleBackup;
 import dev.quorate.ensemble.member.ExclusionReason;
 import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.operator.desired.Labels;

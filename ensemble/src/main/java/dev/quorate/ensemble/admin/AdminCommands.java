@@ -56,7 +56,11 @@ public final class AdminCommands {
     }
 
     AdminCommands(
-            LoopGateway loop, Supplier<List<String>> tokens, int timeoutMs, Map<String, Command> commands, Executor worker) {
+            LoopGateway loop,
+            Supplier<List<String>> tokens,
+            int timeoutMs,
+            Map<String, Command> commands,
+            Executor worker) {
         this.loop = loop;
         this.tokens = tokens;
         this.timeoutMs = timeoutMs;

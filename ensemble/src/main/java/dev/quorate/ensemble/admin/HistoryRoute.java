@@ -88,7 +88,8 @@ public final class HistoryRoute {
     /** Returns the error, or null if the response has begun. */
     private @Nullable CommandResult serveIfIdle(String body, StreamReply reply) {
         if (!streams.tryAcquire()) {
-            return CommandResult.error(503, "This member is already sending " + MAX_STREAMS + " histories: retry later");
+            return CommandResult.error(
+                    503, "This member is already sending " + MAX_STREAMS + " histories: retry later");
         }
         try {
             return serve(AdminJson.readRequest(body.isBlank() ? "{}" : body, HistoryRequest.class), reply);

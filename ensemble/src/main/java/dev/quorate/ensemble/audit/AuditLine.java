@@ -45,7 +45,8 @@ final class AuditLine {
 
     static Fields ofClient(AuditEvent event) {
         return json -> {
-            json.writeStringField("session", "0x" + Long.toHexString(event.caller().sessionId()));
+            json.writeStringField(
+                    "session", "0x" + Long.toHexString(event.caller().sessionId()));
             String address = "";
             json.writeArrayFieldStart("user");
             for (AuthIdentity identity : event.caller().identities()) {

@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PrincipalRules {
     private static final Pattern PRINCIPAL = Pattern.compile("(?<name>[^/@]*)(?:/(?<host>[^/@]*))?@(?<realm>[^/@]*)");
-    private static final Pattern RULE = Pattern.compile("\\s*(?:DEFAULT|RULE:\\[(?<components>\\d{1,9}):(?<format>[^]]*)]"
-            + "(?:\\((?<filter>[^)]*)\\))?(?:s/(?<from>[^/]*)/(?<to>[^/]*)/(?<all>g)?)?)");
+    private static final Pattern RULE =
+            Pattern.compile("\\s*(?:DEFAULT|RULE:\\[(?<components>\\d{1,9}):(?<format>[^]]*)]"
+                    + "(?:\\((?<filter>[^)]*)\\))?(?:s/(?<from>[^/]*)/(?<to>[^/]*)/(?<all>g)?)?)");
     private static final Pattern PARAMETER = Pattern.compile("\\$(\\d{0,9})");
 
     private interface Rule {
@@ -40,8 +41,8 @@ public final class PrincipalRules {
         Matcher rule = RULE.matcher(text);
         for (int at = 0; at < text.length(); at = rule.end()) {
             if (!rule.region(at, text.length()).lookingAt()) {
-                throw new IllegalArgumentException(
-                        "expected DEFAULT or RULE:[n:format](regex)s/from/to/ at: " + text.substring(at).strip());
+                throw new IllegalArgumentException("expected DEFAULT or RULE:[n:format](regex)s/from/to/ at: "
+                        + text.substring(at).strip());
             }
             rules.add(
                     rule.group("format") == null

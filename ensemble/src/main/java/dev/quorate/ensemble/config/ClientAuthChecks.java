@@ -36,8 +36,8 @@ final class ClientAuthChecks {
         switch (scheme) {
             case "sasl" -> {
                 if (!offersSasl) {
-                    file.problem(key + " requires SASL, but no mechanism is configured: set "
-                            + Settings.JAAS_FILE + " or " + Settings.SASL_USERS_DIR);
+                    file.problem(key + " requires SASL, but no mechanism is configured: set " + Settings.JAAS_FILE
+                            + " or " + Settings.SASL_USERS_DIR);
                 }
             }
             case "x509" -> {

@@ -138,7 +138,8 @@ final class ConfigFile {
         }
         T substitute = substitutes ? setting.substitute(text) : null;
         if (substitute != null) {
-            var defect = substitute instanceof Boolean || substitute instanceof Enum ? " is not " : " is outside the range ";
+            var defect =
+                    substitute instanceof Boolean || substitute instanceof Enum ? " is not " : " is outside the range ";
             warning(source + "=" + text + defect + setting.accepted() + ": using " + substitute);
             return substitute;
         }

@@ -42,8 +42,11 @@ final class TlsConfigReader {
         if (secure == null && file.has(Settings.SECURE_CLIENT_PORT_ADDRESS) && !file.has(Settings.SECURE_CLIENT_PORT)) {
             file.problem("secureClientPortAddress is set, but secureClientPort is not: set both or neither");
         }
-        var clientPort = secureOnly ? PortMode.TLS : PortMode.of(false, unifies(Settings.CLIENT_PORT_UNIFICATION, Settings.CLIENT_TLS));
-        var peerPort = PortMode.of(values.get(Settings.SSL_QUORUM), unifies(Settings.PEER_PORT_UNIFICATION, Settings.QUORUM_TLS));
+        var clientPort = secureOnly
+                ? PortMode.TLS
+                : PortMode.of(false, unifies(Settings.CLIENT_PORT_UNIFICATION, Settings.CLIENT_TLS));
+        var peerPort = PortMode.of(
+                values.get(Settings.SSL_QUORUM), unifies(Settings.PEER_PORT_UNIFICATION, Settings.QUORUM_TLS));
         var adminPort = adminMode();
         boolean adminNeedsCertificate = values.get(Settings.ADMIN_NEED_CLIENT_AUTH);
         if (adminNeedsCertificate && adminPort == PortMode.PLAIN && values.get(Settings.ADMIN_ENABLED)) {
@@ -88,7 +91,8 @@ final class TlsConfigReader {
     }
 
     private static String askForCertificate(TlsKeys keys) {
-        return "set " + keys.certFile() + " and " + keys.keyFile() + ", or " + keys.keyStore().location();
+        return "set " + keys.certFile() + " and " + keys.keyFile() + ", or "
+                + keys.keyStore().location();
     }
 
     /** Unlike on the peer port, the stricter switch takes precedence here, as in ZooKeeper. */
@@ -167,7 +171,8 @@ final class TlsConfigReader {
         }
         var newest = values.get(keys.protocol());
         if (!PROTOCOLS.contains(newest) && !newest.equals("TLS")) {
-            file.problem(keys.protocol() + "=" + newest + ": expected " + keys.protocol().accepted());
+            file.problem(keys.protocol() + "=" + newest + ": expected "
+                    + keys.protocol().accepted());
         }
         return newest.equals("TLSv1.2") ? List.of(newest) : PROTOCOLS;
     }
@@ -180,7 +185,8 @@ final class TlsConfigReader {
         if (usable.isEmpty()) {
             file.problem(setting + " has no supported name: choose from " + String.join(", ", supported));
         } else if (!unusable.isEmpty()) {
-            file.warning(setting + ": ignoring " + String.join(", ", unusable) + ", which this server does not support");
+            file.warning(
+                    setting + ": ignoring " + String.join(", ", unusable) + ", which this server does not support");
         }
         return usable;
     }

@@ -249,7 +249,10 @@ public final class Settings {
             Path.of(""),
             "Keytab with the keys of `zookeeper/HOST` principals. It turns Kerberos on without a JAAS file.");
     public static final Setting<String> SASL_SUPER_USER = optional(
-            "superUser", SettingType.TEXT, "", "The `sasl` id that bypasses all ACLs. `superUser.N` names further ones.");
+            "superUser",
+            SettingType.TEXT,
+            "",
+            "The `sasl` id that bypasses all ACLs. `superUser.N` names further ones.");
     public static final Setting<String> SASL_SUPER_PASSWORD = optional(
             "SASLAuthenticationProvider.superPassword",
             SettingType.TEXT,
@@ -271,7 +274,10 @@ public final class Settings {
             "",
             "The realm to which the rule `DEFAULT` applies; the default realm of krb5.conf if unset.");
     public static final Setting<Boolean> KERBEROS_REMOVE_HOST = define(
-            "kerberos.removeHostFromPrincipal", lenientSwitch(false), "false", "Omits the host from the `sasl` id of a principal.");
+            "kerberos.removeHostFromPrincipal",
+            lenientSwitch(false),
+            "false",
+            "Omits the host from the `sasl` id of a principal.");
     public static final Setting<Boolean> KERBEROS_REMOVE_REALM = define(
             "kerberos.removeRealmFromPrincipal",
             lenientSwitch(false),
@@ -294,8 +300,11 @@ public final class Settings {
             DEMAND,
             "false",
             "Disconnects clients that have no `sasl` identity. Overrides `enforce.auth.*`.");
-    public static final Setting<Boolean> AUDIT_ENABLED =
-            define("audit.enable", lenientSwitch(false), "false", "Logs each write of this member's clients as a line of JSON.");
+    public static final Setting<Boolean> AUDIT_ENABLED = define(
+            "audit.enable",
+            lenientSwitch(false),
+            "false",
+            "Logs each write of this member's clients as a line of JSON.");
     public static final Setting<Path> AUDIT_FILE = optional(
             "quorate.auditFile", PATH, Path.of(""), "File to append the audit log to; standard output if unset.");
 
@@ -390,24 +399,30 @@ public final class Settings {
             "A client port that accepts only TLS. If `clientPort` is equal or unset, there is no plaintext port.");
     public static final Setting<String> SECURE_CLIENT_PORT_ADDRESS = optional(
             "secureClientPortAddress", HOST, "", "Listen address of the secure client port; all addresses if unset.");
-    public static final Setting<Boolean> CLIENT_PORT_UNIFICATION =
-            define("client.portUnification", lenientSwitch(false), "false", "Accepts both TLS and plain text on `clientPort`.");
+    public static final Setting<Boolean> CLIENT_PORT_UNIFICATION = define(
+            "client.portUnification",
+            lenientSwitch(false),
+            "false",
+            "Accepts both TLS and plain text on `clientPort`.");
     public static final TlsKeys CLIENT_TLS = TlsKeys.declare("ssl.", "the client ports", "clients", false);
     public static final Setting<Boolean> SSL_QUORUM = define(
-            "sslQuorum", DEMAND, "false", "Connects to peers with TLS. Without `portUnification`, also accepts only TLS.");
-    public static final Setting<Boolean> PEER_PORT_UNIFICATION =
-            define("portUnification", lenientSwitch(false), "false", "Accepts both TLS and plain text on the peer port.");
+            "sslQuorum",
+            DEMAND,
+            "false",
+            "Connects to peers with TLS. Without `portUnification`, also accepts only TLS.");
+    public static final Setting<Boolean> PEER_PORT_UNIFICATION = define(
+            "portUnification", lenientSwitch(false), "false", "Accepts both TLS and plain text on the peer port.");
     public static final TlsKeys QUORUM_TLS =
             TlsKeys.declare("ssl.quorum.", "the peer port and the admin port", "peers", true);
-    public static final Setting<Boolean> ADMIN_PORT_UNIFICATION =
-            define("admin.portUnification", lenientSwitch(false), "false", "Accepts both HTTPS and HTTP on the admin port.");
+    public static final Setting<Boolean> ADMIN_PORT_UNIFICATION = define(
+            "admin.portUnification", lenientSwitch(false), "false", "Accepts both HTTPS and HTTP on the admin port.");
     public static final Setting<Boolean> ADMIN_FORCE_HTTPS = define(
             "admin.forceHttps",
             DEMAND,
             "false",
             "Requires HTTPS on the admin port, except for `/livez`, `/readyz` and `/metrics`.");
-    public static final Setting<Boolean> ADMIN_NEED_CLIENT_AUTH = define(
-            "admin.needClientAuth", DEMAND, "false", "Requires a certificate from a CA of the peers for HTTPS.");
+    public static final Setting<Boolean> ADMIN_NEED_CLIENT_AUTH =
+            define("admin.needClientAuth", DEMAND, "false", "Requires a certificate from a CA of the peers for HTTPS.");
 
     // Administration and the process.
     public static final Setting<Set<String>> WORDS = define(

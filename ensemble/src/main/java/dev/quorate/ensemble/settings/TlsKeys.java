@@ -60,8 +60,7 @@ public record TlsKeys(
                         "The exact TLS versions. Overrides `protocol`."),
                 optional(
                         prefix + "ciphersuites",
-                        new SettingType<>(
-                                SettingType.NAMES.accepted(), text -> List.of(text.split("\\s*,\\s*"))),
+                        new SettingType<>(SettingType.NAMES.accepted(), text -> List.of(text.split("\\s*,\\s*"))),
                         List.of(),
                         "Cipher suites in the order of preference; those of the JDK if unset."),
                 define(
@@ -84,7 +83,11 @@ public record TlsKeys(
                         lenientSwitch(false),
                         "false",
                         "Checks certificates against the revocation lists at their distribution points."),
-                define(prefix + "ocsp", lenientSwitch(false), "false", "Checks certificates with their OCSP responders."));
+                define(
+                        prefix + "ocsp",
+                        lenientSwitch(false),
+                        "false",
+                        "Checks certificates with their OCSP responders."));
     }
 
     private static Store declareStore(String prefix, String description) {

@@ -57,8 +57,8 @@ final class DataDirRecovery {
 
     RecoveredDataDir run() throws IOException {
         if (disk.list(settings.dataDir()).contains(DataDirImport.MARKER)) {
-            throw new UnusableDataDirException("A restore into " + settings.dataDir()
-                    + " was interrupted. Run the same command again.");
+            throw new UnusableDataDirException(
+                    "A restore into " + settings.dataDir() + " was interrupted. Run the same command again.");
         }
         return switch (epochFile.read()) {
             case EpochFile.ReadResult.State result -> recoverExisting(result.state());

@@ -108,7 +108,9 @@ final class HistoryExport implements HistorySource {
             return new HistoryPiece.Snapshot(bytes);
         }
         List<Entry> entries = afterZxid < endZxid ? readEntries() : List.of();
-        return entries.isEmpty() ? new HistoryPiece.End(afterZxid, OptionalLong.empty()) : new HistoryPiece.Log(entries);
+        return entries.isEmpty()
+                ? new HistoryPiece.End(afterZxid, OptionalLong.empty())
+                : new HistoryPiece.Log(entries);
     }
 
     private List<Entry> readEntries() throws IOException {

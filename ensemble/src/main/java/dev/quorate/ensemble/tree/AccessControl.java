@@ -60,8 +60,7 @@ final class AccessControl {
      * @param levelTwo true from feature level 2, which adds the schemes {@code sasl} and {@code x509}. It also ignores
      *     trailing colons: as in ZooKeeper, the digest id {@code user:} has no hash
      */
-    static @Nullable List<Acl> resolve(
-            List<Acl> requested, List<AuthIdentity> identities, boolean levelTwo) {
+    static @Nullable List<Acl> resolve(List<Acl> requested, List<AuthIdentity> identities, boolean levelTwo) {
         if (requested.size() == 1 && requested.getFirst().equals(Acl.OPEN.getFirst())) {
             return Acl.OPEN;
         }
@@ -125,7 +124,8 @@ final class AccessControl {
             case IP -> IpScheme.isValid(identity.id());
             case AuthIdentity.SASL -> levelTwo && isPrincipal(identity.id());
             // The JDK's parser of distinguished names is not used, because its rules may differ between members.
-            case AuthIdentity.X509 -> levelTwo && (identity.id().isEmpty() || identity.id().indexOf('=') > 0);
+            case AuthIdentity.X509 ->
+                levelTwo && (identity.id().isEmpty() || identity.id().indexOf('=') > 0);
             default -> false;
         };
     }

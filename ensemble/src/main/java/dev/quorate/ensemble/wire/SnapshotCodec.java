@@ -269,7 +269,10 @@ public final class SnapshotCodec {
             case SESSION -> new SnapshotRecord.SessionRow(new Session(in.readLong(), in.readInt(), in.readInt()));
             case IMPORTED_SESSION ->
                 new SnapshotRecord.SessionRow(new Session(
-                        in.readLong(), in.readInt(), in.readInt(), new Bytes(in.readBytes().toArray())));
+                        in.readLong(),
+                        in.readInt(),
+                        in.readInt(),
+                        new Bytes(in.readBytes().toArray())));
             case SIZE_LIMIT -> new SnapshotRecord.SizeLimitRow(in.readInt(), in.readLong());
             case ZNODE -> readZnode(0, in);
             case TTL_ZNODE -> readZnode(in.readLong(), in);

@@ -39,7 +39,8 @@ class AuditLogTest {
 
             resumed.complete(true);
             await().atMost(LIMIT)
-                    .until(() -> lines.stream().filter(line -> line.contains("/x")).count() == events - log.dropped());
+                    .until(() ->
+                            lines.stream().filter(line -> line.contains("/x")).count() == events - log.dropped());
             assertThat(lines).anyMatch(line -> line.contains("\"operation\":\"auditEventsDropped\""));
         }
     }
@@ -53,12 +54,16 @@ class AuditLogTest {
 
             Files.createDirectory(folder.resolve("logs"));
             log.onClientOperation(deletion("/first"));
-            await().atMost(LIMIT).ignoreExceptions().until(() -> Files.readString(file).contains("/first"));
+            await().atMost(LIMIT)
+                    .ignoreExceptions()
+                    .until(() -> Files.readString(file).contains("/first"));
             assertThat(Files.readString(file)).contains("\"count\":1");
 
             Files.move(file, folder.resolve("rotated"));
             log.onClientOperation(deletion("/second"));
-            await().atMost(LIMIT).ignoreExceptions().until(() -> Files.readString(file).contains("/second"));
+            await().atMost(LIMIT)
+                    .ignoreExceptions()
+                    .until(() -> Files.readString(file).contains("/second"));
         }
     }
 

@@ -32,7 +32,8 @@ class SaslServiceTest {
     @Test
     void stalledPasswordLookupDoesNotBlockTheCaller() throws Exception {
         var password = new CompletableFuture<String>();
-        try (var service = service(user -> password.orTimeout(60, TimeUnit.SECONDS).join())) {
+        try (var service =
+                service(user -> password.orTimeout(60, TimeUnit.SECONDS).join())) {
             var result = logIn(service, "alice");
             assertThat(result).isNotDone();
 
@@ -44,7 +45,8 @@ class SaslServiceTest {
     @Test
     void malformedAndOversizedTokensFail() throws Exception {
         try (var service = service(user -> "secret")) {
-            for (String token : new String[] {"", "=", "username=\"", "x".repeat(SaslNegotiation.MAX_TOKEN_BYTES + 1)}) {
+            for (String token :
+                    new String[] {"", "=", "username=\"", "x".repeat(SaslNegotiation.MAX_TOKEN_BYTES + 1)}) {
                 var negotiation = service.start();
                 evaluate(negotiation, EMPTY).get(60, TimeUnit.SECONDS);
                 assertThat(evaluate(negotiation, Bytes.utf8(token)).get(60, TimeUnit.SECONDS))
@@ -62,7 +64,12 @@ class SaslServiceTest {
     private static CompletableFuture<SaslAuthenticator.Result> logIn(SaslService service, String authorizationId)
             throws Exception {
         var client = Sasl.createSaslClient(
-                new String[] {"DIGEST-MD5"}, authorizationId, "zookeeper", "zk-sasl-md5", null, SaslServiceTest::answer);
+                new String[] {"DIGEST-MD5"},
+                authorizationId,
+                "zookeeper",
+                "zk-sasl-md5",
+                null,
+                SaslServiceTest::answer);
         var negotiation = service.start();
         var challenge =
                 (SaslAuthenticator.Challenge) evaluate(negotiation, EMPTY).get(60, TimeUnit.SECONDS);

@@ -2,6 +2,7 @@ package dev.quorate.ensemble.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import dev.quorate.ensemble.logging.Logging;
 import dev.quorate.ensemble.net.client.ClientLimits;
 import dev.quorate.ensemble.settings.Setting;

@@ -2,6 +2,7 @@ package dev.quorate.ensemble.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.tree.model.ServerLine;
 import dev.quorate.ensemble.zab.MemberIds;
@@ -205,8 +206,8 @@ class ZooKeeperFilesTest {
                 authProvider.2=org.apache.zookeeper.server.auth.EnsembleAuthenticationProvider
                 audit.enable=false
                 """).warnings())
-                .satisfiesExactly(
-                        warning -> assertThat(warning).startsWith("client.portUnification has no effect without a TLS certificate"));
+                .satisfiesExactly(warning -> assertThat(warning)
+                        .startsWith("client.portUnification has no effect without a TLS certificate"));
     }
 
     private Config load(String lines) throws Exception {

@@ -94,7 +94,9 @@ class HistoryExportTest {
             write(storage, last - 49, last);
             int oldest = Math.max(1, last - periodMs);
             readLog(storage.exports().open(upToTimeOf(oldest)), oldest);
-            assertThat(disk.files()).filteredOn(name -> name.contains("/snapshot-")).hasSizeLessThanOrEqualTo(2 + 6);
+            assertThat(disk.files())
+                    .filteredOn(name -> name.contains("/snapshot-"))
+                    .hasSizeLessThanOrEqualTo(2 + 6);
         }
         assertThatThrownBy(() -> storage.exports().open(upToTimeOf(300))).hasMessageContaining("oldest retained state");
     }

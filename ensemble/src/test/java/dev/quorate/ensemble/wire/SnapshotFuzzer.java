@@ -2,9 +2,9 @@ package dev.quorate.ensemble.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.ensemble.tree.model.UnknownFeatureLevelException;
 import dev.quorate.ensemble.tree.DataTree;
 import dev.quorate.ensemble.tree.FeatureLevels;
+import dev.quorate.ensemble.tree.model.UnknownFeatureLevelException;
 import java.util.Arrays;
 
 /** Reads any bytes as the content of a snapshot. A tree that loads must survive another snapshot. */

@@ -87,7 +87,8 @@ public final class CertificateIssuer {
                         step.dnsNames().stream().map(host -> new GeneralName(GeneralName.dNSName, host)),
                         Stream.of(new GeneralName(GeneralName.iPAddress, "127.0.0.1")))
                 .toArray(GeneralName[]::new);
-        X500Name issuer = X500Name.getInstance(authority.getSubjectX500Principal().getEncoded());
+        X500Name issuer =
+                X500Name.getInstance(authority.getSubjectX500Principal().getEncoded());
         return builder(issuer, name("Quorate member"), step.now(), end.isBefore(caEnd) ? end : caEnd, keys)
                 .addExtension(Extension.basicConstraints, true, new BasicConstraints(false))
                 .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature))

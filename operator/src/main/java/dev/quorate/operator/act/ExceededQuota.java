@@ -79,7 +79,9 @@ final class ExceededQuota {
                 .reduce(sidecars, BigDecimal::add)
                 .max(initPeak);
         // A RuntimeClass adds its overhead to each request, and to each limit that is set.
-        return limits && usage.signum() == 0 ? usage : usage.add(amount(pod.getSpec().getOverhead(), name));
+        return limits && usage.signum() == 0
+                ? usage
+                : usage.add(amount(pod.getSpec().getOverhead(), name));
     }
 
     private static BigDecimal amount(Container container, boolean limits, String name) {

@@ -193,10 +193,8 @@ final class MemberSteps {
                         .endPreconditions()
                         .build())
                 .build();
-        boolean evicted = api.noRetries(client -> client.pods()
-                .inNamespace(names.namespace())
-                .withName(pod)
-                .evict(eviction));
+        boolean evicted = api.noRetries(client ->
+                client.pods().inNamespace(names.namespace()).withName(pod).evict(eviction));
         if (!evicted) {
             throw new StepRefusedException(
                     Problem.Reason.EvictionRefused,
@@ -227,7 +225,11 @@ final class MemberSteps {
 
     /** On a Ready node, a Pod that is gone counts as proof that its process has exited. */
     private void forceDelete(String name, String uid, ResourceNames names) {
-        Pod pod = api.client().pods().inNamespace(names.namespace()).withName(name).get();
+        Pod pod = api.client()
+                .pods()
+                .inNamespace(names.namespace())
+                .withName(name)
+                .get();
         if (pod == null
                 || !pod.getMetadata().getUid().equals(uid)
                 || new Nodes(api.client())
@@ -276,7 +278,8 @@ final class MemberSteps {
         try {
             OpenShiftFallback.send(
                     object,
-                    each -> api.noRetries(client -> client.resource(each).dryRun().create()));
+                    each -> api.noRetries(
+                            client -> client.resource(each).dryRun().create()));
             return Optional.empty();
         } catch (KubernetesClientException e) {
             boolean dryRunUnsupported = message(e).contains("does not support dry run");

@@ -98,8 +98,9 @@ public final class Nodes {
 
     private boolean isAttachable(@Nullable PersistentVolume volume) {
         String name = volume == null ? null : csiDriver(volume.getSpec());
-        CSIDriver driver =
-                name == null ? null : client.storage().v1().csiDrivers().withName(name).get();
+        CSIDriver driver = name == null
+                ? null
+                : client.storage().v1().csiDrivers().withName(name).get();
         return driver != null && !Boolean.FALSE.equals(driver.getSpec().getAttachRequired());
     }
 
@@ -138,8 +139,8 @@ public final class Nodes {
     /** Returns the node to which a local volume is tied, or else the node for which the volume was provisioned. */
     public Optional<String> home(PersistentVolumeClaim pvc) {
         return Optional.ofNullable(pvc.getSpec().getVolumeName())
-                .flatMap(name ->
-                        ifReadable(() -> client.persistentVolumes().withName(name).get()))
+                .flatMap(name -> ifReadable(
+                        () -> client.persistentVolumes().withName(name).get()))
                 .map(volume -> volume.getSpec().getNodeAffinity())
                 .map(VolumeNodeAffinity::getRequired)
                 .flatMap(required -> required.getNodeSelectorTerms().stream()

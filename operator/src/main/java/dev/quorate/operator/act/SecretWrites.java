@@ -25,14 +25,18 @@ final class SecretWrites {
     boolean write(Secret wanted, ResourceNames names) {
         String version = wanted.getMetadata().getResourceVersion();
         Secret before = api.client().resource(wanted).get();
-        if (!Objects.equals(version, before == null ? null : before.getMetadata().getResourceVersion())) {
+        if (!Objects.equals(
+                version, before == null ? null : before.getMetadata().getResourceVersion())) {
             throw new StaleViewException("Secret " + wanted.getMetadata().getName() + " has changed");
         }
         Secret after = before == null
                 ? api.client().resource(wanted).create()
                 : Boolean.TRUE.equals(before.getImmutable())
                         ? recreate(before, wanted)
-                        : api.client().resource(wanted).lockResourceVersion(version).update();
+                        : api.client()
+                                .resource(wanted)
+                                .lockResourceVersion(version)
+                                .update();
         if (!after.getData().equals(wanted.getData())
                 || Objects.equals(after.getMetadata().getResourceVersion(), version)) {
             throw new StepRefusedException(

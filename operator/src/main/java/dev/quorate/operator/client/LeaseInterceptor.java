@@ -9,7 +9,8 @@ record LeaseInterceptor(LeaseFence fence) implements Interceptor {
     @Override
     public void before(BasicBuilder builder, HttpRequest request, RequestTags tags) {
         if (!isAllowed(request)) {
-            throw new LeaseNotHeldException(request.method() + " " + request.uri().getPath());
+            throw new LeaseNotHeldException(
+                    request.method() + " " + request.uri().getPath());
         }
     }
 

@@ -60,7 +60,10 @@ public final class AntiAffinity {
             return Stream.of(term);
         }
         PodAffinityTerm otherIds = narrowed(
-                term, Labels.MEMBER_ID, "NotIn", ids.stream().map(String::valueOf).toList());
+                term,
+                Labels.MEMBER_ID,
+                "NotIn",
+                ids.stream().map(String::valueOf).toList());
         // The API server rejects a key that is both in the selector and in these lists.
         return term.getMatchLabelKeys().contains(Labels.ENSEMBLE)
                 ? Stream.of(otherIds)
@@ -84,8 +87,8 @@ public final class AntiAffinity {
     /** Reads a Pod's placement. Terms that only an admission webhook added do not count: a new Pod gets them too. */
     public static Placement placement(Pod pod, @Nullable PodInputs inputs) {
         PodTemplate template = inputs == null ? null : inputs.podTemplate();
-        boolean exclusive =
-                template != null && selectingTerms(template.affinity()).findAny().isPresent();
+        boolean exclusive = template != null
+                && selectingTerms(template.affinity()).findAny().isPresent();
         boolean toleratesSuccessor = selectingTerms(pod.getSpec().getAffinity())
                 .flatMap(term -> term.getLabelSelector().getMatchExpressions().stream())
                 .anyMatch(expression -> successorLabel(pod).equals(expression.getKey()));

@@ -37,8 +37,13 @@ public record CommonMetadata(SortedMap<String, String> labels, SortedMap<String,
     public static CommonMetadata givenTo(ObjectMeta metadata) {
         CommonMetadata all = of(metadata.getLabels(), metadata.getAnnotations());
         Map<String, String> keys = Objects.requireNonNullElse(metadata.getAnnotations(), Map.of());
-        all.labels.keySet().retainAll(List.of(keys.getOrDefault(Labels.COMMON_LABELS, "").split(",")));
-        all.annotations.keySet().retainAll(List.of(keys.getOrDefault(Labels.COMMON_ANNOTATIONS, "").split(",")));
+        all.labels
+                .keySet()
+                .retainAll(List.of(keys.getOrDefault(Labels.COMMON_LABELS, "").split(",")));
+        all.annotations
+                .keySet()
+                .retainAll(
+                        List.of(keys.getOrDefault(Labels.COMMON_ANNOTATIONS, "").split(",")));
         return all;
     }
 

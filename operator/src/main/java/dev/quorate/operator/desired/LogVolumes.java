@@ -24,7 +24,10 @@ final class LogVolumes {
     private LogVolumes() {}
 
     static VolumeMount mount() {
-        return new VolumeMountBuilder().withName(VOLUME).withMountPath(DIRECTORY).build();
+        return new VolumeMountBuilder()
+                .withName(VOLUME)
+                .withMountPath(DIRECTORY)
+                .build();
     }
 
     static Volume volume(ResourceNames names, int id) {

@@ -24,7 +24,8 @@ public final class MemberAuth implements PodFeature {
      * @param volume the name of its volume and of its directory
      * @param setting the setting that names the file of the key, or else the directory
      */
-    public record Mount(String field, String secret, @Nullable String key, String volume, String setting) {}
+    public record Mount(
+            String field, String secret, @Nullable String key, String volume, String setting) {}
 
     MemberAuth() {}
 

@@ -54,8 +54,7 @@ public record PodInputs(
         try {
             return text == null
                     ? Optional.empty()
-                    : Optional.ofNullable(JSON.readValue(text, PodInputs.class))
-                            .filter(inputs -> inputs.image != null);
+                    : Optional.ofNullable(JSON.readValue(text, PodInputs.class)).filter(inputs -> inputs.image != null);
         } catch (JsonProcessingException changed) {
             return Optional.empty();
         }

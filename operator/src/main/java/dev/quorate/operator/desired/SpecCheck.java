@@ -81,7 +81,9 @@ public final class SpecCheck {
     static boolean isQuantity(String text) {
         try {
             return text.length() <= MAX_QUANTITY_DIGITS
-                    && Math.abs((long) Quantity.getAmountInBytes(Quantity.parse(text)).scale()) <= MAX_QUANTITY_DIGITS;
+                    && Math.abs((long) Quantity.getAmountInBytes(Quantity.parse(text))
+                                    .scale())
+                            <= MAX_QUANTITY_DIGITS;
         } catch (IllegalArgumentException | ArithmeticException e) {
             return false;
         }

@@ -51,7 +51,13 @@ final class ToolsPod {
         this.template = Objects.requireNonNullElse(spec.podTemplate(), PodTemplate.empty());
         this.storage = storage;
         this.image = image;
-        mount(new VolumeBuilder().withName("tmp").withNewEmptyDir().endEmptyDir().build(), "/tmp");
+        mount(
+                new VolumeBuilder()
+                        .withName("tmp")
+                        .withNewEmptyDir()
+                        .endEmptyDir()
+                        .build(),
+                "/tmp");
         S3Storage s3 = storage.s3();
         PvcStorage pvc = storage.pvc();
         if (s3 != null) {

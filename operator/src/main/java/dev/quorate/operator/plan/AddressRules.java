@@ -27,7 +27,8 @@ final class AddressRules {
         return lines.isEmpty() || !RollingUpdate.areInSync(observed, membership)
                 ? Optional.empty()
                 : MemberContacts.leader(observed)
-                        .map(leader -> new Step.ChangeMembers(membership.version(), lines, List.of(), List.of(), leader));
+                        .map(leader ->
+                                new Step.ChangeMembers(membership.version(), lines, List.of(), List.of(), leader));
     }
 
     static Optional<Problem> problem(ObservedState observed, Membership membership) {

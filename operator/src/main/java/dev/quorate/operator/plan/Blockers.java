@@ -65,7 +65,8 @@ final class Blockers {
         return pvc.name()
                 + (identity == null
                         ? " has no valid annotations"
-                        : " has cluster " + identity.clusterId() + " and initial members " + identity.initialMembersText());
+                        : " has cluster " + identity.clusterId() + " and initial members "
+                                + identity.initialMembersText());
     }
 
     static Optional<Problem> dataLost(ObservedState observed) {

@@ -69,13 +69,15 @@ final class CertificateSource {
         }
         var certificate = request.equals(TlsAnnotations.ROTATE_CA) ? bundle.issuer() : bundle.certificate();
         return CertificateBundle.isInLastPart(certificate, RENEWAL_PARTS, time(observed))
-                ? Optional.of("the current one expires at " + certificate.getNotAfter().toInstant())
+                ? Optional.of("the current one expires at "
+                        + certificate.getNotAfter().toInstant())
                 : Optional.empty();
     }
 
     private static Optional<String> otherNames(ObservedState observed, CertificateBundle bundle) {
         return observed.spec().tls() == null
-                        || new TreeSet<>(dnsNames(observed)).equals(new TreeSet<>(Certificates.dnsNames(bundle.certificate())))
+                        || new TreeSet<>(dnsNames(observed))
+                                .equals(new TreeSet<>(Certificates.dnsNames(bundle.certificate())))
                 ? Optional.empty()
                 : Optional.of("its DNS names have changed");
     }
@@ -131,7 +133,8 @@ final class CertificateSource {
                 : TlsObjects.certificate(observed.names(), observed.owner(), spec, spec.issuerRef());
         return spec == null && ObservedTls.isUsedByMembers(observed)
                 ? Optional.empty()
-                : OptionalObjects.reconcile(observed, "Certificate", observed.names().issuedCertificate(), wanted);
+                : OptionalObjects.reconcile(
+                        observed, "Certificate", observed.names().issuedCertificate(), wanted);
     }
 
     /** Returns the source's contents if members can use them. */

@@ -6,11 +6,11 @@ import dev.quorate.operator.plan.state.IdentityResolver;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.Membership;
 import dev.quorate.operator.plan.state.ObservedPod;
-import dev.quorate.operator.plan.state.ObservedPvc.NodeState;
 import dev.quorate.operator.plan.state.ObservedPvc;
+import dev.quorate.operator.plan.state.ObservedPvc.NodeState;
 import dev.quorate.operator.plan.state.ObservedState;
-import dev.quorate.operator.plan.state.Problem.Reason;
 import dev.quorate.operator.plan.state.Problem;
+import dev.quorate.operator.plan.state.Problem.Reason;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -114,7 +114,8 @@ public final class Diagnosis {
     private static boolean isCoveredByQuorumLoss(
             Problem problem, SortedMap<Integer, String> lost, Membership membership, int id) {
         return (problem.reason() == Reason.ClaimLost || problem.reason() == Reason.MemberStaysOut)
-                && lost.containsKey(id) && membership.voters().contains(id);
+                && lost.containsKey(id)
+                && membership.voters().contains(id);
     }
 
     /**
@@ -193,7 +194,8 @@ public final class Diagnosis {
         String state = switch (pvc.nodeState()) {
             case READY -> throw new IllegalStateException("A Ready node is handled above");
             case NOT_READY ->
-                "The node is not Ready. The member starts as soon as it is. " + ReplacementAdvice.of(observed, pvc.id());
+                "The node is not Ready. The member starts as soon as it is. "
+                        + ReplacementAdvice.of(observed, pvc.id());
             case GONE ->
                 "The node is no longer part of the cluster. If you are sure that it is powered off, remove "
                         + "the annotation quorate.dev/node from PVC " + pvc.name() + ". "

@@ -4,8 +4,8 @@ import dev.quorate.operator.plan.state.Membership;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedPvc;
 import dev.quorate.operator.plan.state.ObservedState;
-import dev.quorate.operator.plan.state.Problem.Reason;
 import dev.quorate.operator.plan.state.Problem;
+import dev.quorate.operator.plan.state.Problem.Reason;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,7 +54,8 @@ final class ExpectedDowntime {
         if (StartupSpecSelector.wasReadyWithCurrentSpec(observed, id)) {
             return false;
         }
-        long downMs = Diagnosis.serves(observed, id) ? 0 : observed.planningInputs().steadyMs(id);
+        long downMs =
+                Diagnosis.serves(observed, id) ? 0 : observed.planningInputs().steadyMs(id);
         long limitMs = observed.spec().readyTimeoutSeconds() * 1000L;
         if (pod == null || pod.terminating()) {
             return pvc.inputs() != null && downMs < STOP_MS;

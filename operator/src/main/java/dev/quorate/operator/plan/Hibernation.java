@@ -38,6 +38,7 @@ final class Hibernation {
                         Reason.Hibernated,
                         "All members are stopped because spec.hibernated is true, and their PVCs are kept. Set it to "
                                 + "false to start them")
-                : new Problem(Reason.Hibernating, "Waiting for " + stopping + " to stop because spec.hibernated is true");
+                : new Problem(
+                        Reason.Hibernating, "Waiting for " + stopping + " to stop because spec.hibernated is true");
     }
 }

@@ -94,7 +94,8 @@ final class LogVolumeRules {
         }
         return MemberContacts.leader(observed)
                 .flatMap(leader -> observed.planningInputs().logPvcs().values().stream()
-                        .filter(log -> !log.terminating() && !membership.running().contains(log.id()))
+                        .filter(log ->
+                                !log.terminating() && !membership.running().contains(log.id()))
                         .flatMap(log -> retire(observed, membership, log, leader).stream())
                         .findFirst());
     }

@@ -54,7 +54,8 @@ final class MetadataRules {
                                         .or(() -> Labels.memberId(object, names::logPvc))
                                         .isPresent())
                         || observed.pods().values().stream()
-                                .anyMatch(pod -> pod.ours() && metadata.getName().equals(pod.admission())));
+                                .anyMatch(
+                                        pod -> pod.ours() && metadata.getName().equals(pod.admission())));
     }
 
     private static CommonMetadata wanted(ObservedState observed, HasMetadata object) {

@@ -5,8 +5,8 @@ import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.plan.state.Membership;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedState;
-import dev.quorate.operator.plan.step.Step.StopReplaced.Method;
 import dev.quorate.operator.plan.step.Step;
+import dev.quorate.operator.plan.step.Step.StopReplaced.Method;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -60,7 +60,10 @@ final class PlacementRules {
                 .anyMatch(pod -> !pending.placement().replaces().contains(pod.id())
                         || pending.createdAt().isBefore(pod.createdAt()))) {
             return Optional.of(new Step.DeleteObject(
-                    "Pod", pending.name(), pending.uid(), "it is recreated to run next to the member that it replaces"));
+                    "Pod",
+                    pending.name(),
+                    pending.uid(),
+                    "it is recreated to run next to the member that it replaces"));
         }
         return predecessors.stream()
                 .filter(pod -> pod.placement().repelsSuccessor())

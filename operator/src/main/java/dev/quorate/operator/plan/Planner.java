@@ -2,6 +2,7 @@ package dev.quorate.operator.plan;
 
 import static dev.quorate.operator.plan.Rule.podRule;
 import static dev.quorate.operator.plan.Rule.rule;
+
 import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.SpecCheck;
 import dev.quorate.operator.plan.state.IdentityResolver;
@@ -86,9 +87,7 @@ public final class Planner {
             rule("budget", ObjectRules::budget).independent().alsoOnInvalidSpec(),
             rule("objects", ObjectRules::drift).dispensable().independent().alsoOnInvalidSpec(),
             rule("binding", ObjectRules::binding).dispensable().independent(),
-            rule("network-policy", OptionalObjects::networkPolicy)
-                    .dispensable()
-                    .independent(),
+            rule("network-policy", OptionalObjects::networkPolicy).dispensable().independent(),
             rule("claim-owners", BootstrapRules::ownPvcs)
                     .dispensable()
                     .independent()

@@ -84,8 +84,7 @@ final class RollingUpdate {
 
     /** Whether the Pod has the new spec while others still have the old one. */
     static boolean isCanary(ObservedState observed, Membership membership, ObservedPod pod) {
-        return observed.isCurrent(pod)
-                && !outdated(observed, membership).isEmpty();
+        return observed.isCurrent(pod) && !outdated(observed, membership).isEmpty();
     }
 
     /** Whether the Pod cannot start or keeps crashing. */

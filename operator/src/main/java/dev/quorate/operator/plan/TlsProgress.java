@@ -57,7 +57,8 @@ public final class TlsProgress {
         if (!source.issuer().equals(current.issuer())) {
             return Phase.TrustingNewCa;
         }
-        if (!source.chain().equals(current.chain()) || !loading(observed, current).isEmpty()) {
+        if (!source.chain().equals(current.chain())
+                || !loading(observed, current).isEmpty()) {
             return Phase.Loading;
         }
         return source.authorities().containsAll(current.authorities()) ? Phase.Current : Phase.RetiringOldCa;
@@ -89,8 +90,8 @@ public final class TlsProgress {
                 observed.planningInputs().time())) {
             return Optional.of(new Problem(
                     Reason.CertificateExpiring,
-                    "The certificate in Secret " + ObservedTls.sourceName(observed) + " expires at "
-                            + source.notAfter() + ". Renew it, because members cannot connect to each other afterward"));
+                    "The certificate in Secret " + ObservedTls.sourceName(observed) + " expires at " + source.notAfter()
+                            + ". Renew it, because members cannot connect to each other afterward"));
         }
         return current(observed).flatMap(current -> rotation(observed, current));
     }

@@ -43,7 +43,10 @@ final class TlsRollout {
                 toward(clients, used.stream().map(TlsModes::clients).toList(), mayRaise),
                 // Clients that are identified by their certificates keep their identity until TLS is off.
                 wanted.clients() == ClientMode.Disabled
-                        ? used.stream().map(TlsModes::clientAuth).max(Enum::compareTo).orElseThrow()
+                        ? used.stream()
+                                .map(TlsModes::clientAuth)
+                                .max(Enum::compareTo)
+                                .orElseThrow()
                         : wanted.clientAuth());
     }
 
@@ -59,7 +62,9 @@ final class TlsRollout {
         return ObservedTls.mounted(observed)
                 .flatMap(CertificateBundle::of)
                 .filter(bundle -> bundle.defect(
-                                observed.names(), wanted, observed.planningInputs().time())
+                                observed.names(),
+                                wanted,
+                                observed.planningInputs().time())
                         .isEmpty())
                 .isPresent();
     }

@@ -41,8 +41,7 @@ final class VolumeRules {
                 .filter(pvc -> idle || isUrgent(observed, pvc.id()))
                 .min(Comparator.<ObservedPvc>comparingInt(pvc -> isUrgent(observed, pvc.id()) ? 0 : 1)
                         .thenComparingInt(ObservedPvc::id))
-                .map(pvc -> new Step.ExpandPvc(
-                        pvc.name(), pvc.uid(), LogVolumeRules.wantedSize(observed, pvc)));
+                .map(pvc -> new Step.ExpandPvc(pvc.name(), pvc.uid(), LogVolumeRules.wantedSize(observed, pvc)));
     }
 
     /** Restarts a member whose file system grows only when it is mounted again. Each expansion gets one restart. */
@@ -69,7 +68,8 @@ final class VolumeRules {
     private static Optional<Step> restart(
             ObservedState observed, DesiredState desired, Membership membership, ObservedPod pod) {
         ObservedPvc pvc = Objects.requireNonNull(observed.pvcs().get(pod.id()));
-        return MemberContacts.isLeader(observed, pod.id()) && membership.voters().size() > 1
+        return MemberContacts.isLeader(observed, pod.id())
+                        && membership.voters().size() > 1
                 ? MemberContacts.leader(observed).map(Step.HandOverLeader::new)
                 : Optional.of(new Step.EvictMember(
                         pod.id(), pod.name(), pod.uid(), desired.pod(pod.id(), pvc.uid(), true, List.of())));

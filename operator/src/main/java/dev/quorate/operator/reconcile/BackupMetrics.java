@@ -75,8 +75,8 @@ final class BackupMetrics extends Collector {
         ensembles.keySet().removeIf(exists.negate());
         ensembles.forEach((names, freshness) -> {
             List<String> labels = List.of(names.namespace(), names.ensemble());
-            age.addMetric(
-                    labels, (double) Duration.between(freshness.since(), clock.instant()).toSeconds());
+            age.addMetric(labels, (double)
+                    Duration.between(freshness.since(), clock.instant()).toSeconds());
             if (freshness.maxAge() != null) {
                 maxAge.addMetric(labels, (double) freshness.maxAge().toSeconds());
             }

@@ -80,13 +80,14 @@ record BackupSchedule(KubernetesClient client, Ensemble ensemble, Owner owner, B
     /** Creates the record of each new Job, and deletes the records of backups that retention has deleted. */
     void recordRuns(Collection<Job> cachedJobs, Collection<EnsembleBackup> backups) {
         Set<String> runs = names(cachedJobs.stream()
-                .filter(job -> job.getMetadata().getLabels().containsKey(Labels.SCHEDULED)
-                        && !job.isMarkedForDeletion()));
+                .filter(job ->
+                        job.getMetadata().getLabels().containsKey(Labels.SCHEDULED) && !job.isMarkedForDeletion()));
         Set<String> recorded = names(backups.stream());
         runs.stream().filter(name -> !recorded.contains(name)).forEach(this::createRecord);
-        of(ensemble).ifPresent(backup -> expired(backups, backup.keep()).stream()
-                .filter(old -> !runs.contains(old.getMetadata().getName()))
-                .forEach(old -> client.resource(old).delete()));
+        of(ensemble)
+                .ifPresent(backup -> expired(backups, backup.keep()).stream()
+                        .filter(old -> !runs.contains(old.getMetadata().getName()))
+                        .forEach(old -> client.resource(old).delete()));
     }
 
     /** Returns the finished scheduled backups beyond the newest {@code keep} and the newest few failures. */

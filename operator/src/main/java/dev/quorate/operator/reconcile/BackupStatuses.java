@@ -89,6 +89,11 @@ record BackupStatuses(EnsembleBackup backup, Instant now) {
                 .findFirst()
                 .orElse(now.toString());
         return new Condition(
-                type, status, reason.name(), message, since, backup.getMetadata().getGeneration());
+                type,
+                status,
+                reason.name(),
+                message,
+                since,
+                backup.getMetadata().getGeneration());
     }
 }

@@ -20,10 +20,10 @@ import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.javaoperatorsdk.operator.api.reconciler.ControllerConfiguration;
 import io.javaoperatorsdk.operator.api.reconciler.EventSourceContext;
 import io.javaoperatorsdk.operator.api.reconciler.Reconciler;
+import io.javaoperatorsdk.operator.api.reconciler.ResourceCache;
 import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
 import io.javaoperatorsdk.operator.processing.event.ResourceID;
 import io.javaoperatorsdk.operator.processing.event.source.EventSource;
-import io.javaoperatorsdk.operator.api.reconciler.ResourceCache;
 import io.javaoperatorsdk.operator.processing.event.source.informer.InformerEventSource;
 import io.prometheus.client.CollectorRegistry;
 import java.time.Duration;
@@ -151,7 +151,8 @@ public final class EnsembleJobsReconciler implements Reconciler<Ensemble> {
                 context.getSecondaryResources(EnsembleBackup.class),
                 scheduled.isPresent() ? Instant.parse(began.getMetadata().getCreationTimestamp()) : null,
                 scheduled
-                        .filter(backup -> !Boolean.TRUE.equals(ensemble.getSpec().hibernated()))
+                        .filter(backup ->
+                                !Boolean.TRUE.equals(ensemble.getSpec().hibernated()))
                         .map(backup -> Duration.ofHours(backup.maxAgeHours()))
                         .orElse(null));
     }

@@ -38,7 +38,10 @@ final class EnsembleMetrics extends Collector implements Collector.Describable {
     private record Gauge(String name, String help, ToDoubleFunction<View> value) {}
 
     private static final List<Gauge> GAUGES = List.of(
-            new Gauge("desired_members", "Number of members that the spec requests; 0 during hibernation.", View::desired),
+            new Gauge(
+                    "desired_members",
+                    "Number of members that the spec requests; 0 during hibernation.",
+                    View::desired),
             new Gauge("members", "Number of members, including those that are joining.", View::members),
             new Gauge(
                     "ready_members",
@@ -97,7 +100,9 @@ final class EnsembleMetrics extends Collector implements Collector.Describable {
             boolean leaderChanged = leader != 0 && lastLeader != 0 && leader != lastLeader;
             boolean sameRule = before != null && before.rule().equals(decision.rule());
             return new View(
-                    Boolean.TRUE.equals(observed.spec().hibernated()) ? 0 : observed.spec().replicas(),
+                    Boolean.TRUE.equals(observed.spec().hibernated())
+                            ? 0
+                            : observed.spec().replicas(),
                     status.replicas(),
                     status.readyMembers(),
                     (int) observed.freshReports().stream()

@@ -89,7 +89,11 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
      * @param serverImage the image of new ensembles whose spec names none, or empty
      */
     public EnsembleReconciler(
-            KubernetesClient client, CollectorRegistry registry, Duration busyPoll, Duration settledPoll, String serverImage) {
+            KubernetesClient client,
+            CollectorRegistry registry,
+            Duration busyPoll,
+            Duration settledPoll,
+            String serverImage) {
         this.serverImage = serverImage;
         this.client = client;
         this.secrets = new SecretCache(
@@ -140,7 +144,14 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
     public List<EventSource<?, Ensemble>> prepareEventSources(EventSourceContext<Ensemble> context) {
         var caches = new Caches(context);
         observer = new EnsembleObserver(
-                client, caches, secrets, poller, timers, EnsembleReconciler::monotonicMs, System::currentTimeMillis, serverImage);
+                client,
+                caches,
+                secrets,
+                poller,
+                timers,
+                EnsembleReconciler::monotonicMs,
+                System::currentTimeMillis,
+                serverImage);
         var sources = new ArrayList<>(caches.eventSources());
         sources.add(poller);
         return sources;

@@ -1,7 +1,7 @@
 package dev.quorate.operator.reconcile;
 
-import dev.quorate.crds.Condition.Status;
 import dev.quorate.crds.Condition;
+import dev.quorate.crds.Condition.Status;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleStatus;
 import dev.quorate.operator.desired.InputHash;
@@ -30,11 +30,14 @@ final class Events {
     private static final Logger LOG = LoggerFactory.getLogger(Events.class);
     private static final Set<String> EXPECTED_REASONS = Stream.concat(
                     Stream.of(Reason.values()).filter(reason -> reason.severity() == Severity.PLANNED),
-                    Stream.of(Reason.MaintenanceWindow, Reason.UpgradePending,
-                    Reason.AddressesChanging,
-                    Reason.Hibernating,
-                    Reason.Hibernated,
-                    Reason.LevelSettling, Reason.CaOverlap))
+                    Stream.of(
+                            Reason.MaintenanceWindow,
+                            Reason.UpgradePending,
+                            Reason.AddressesChanging,
+                            Reason.Hibernating,
+                            Reason.Hibernated,
+                            Reason.LevelSettling,
+                            Reason.CaOverlap))
             .map(Reason::name)
             .collect(Collectors.toUnmodifiableSet());
 

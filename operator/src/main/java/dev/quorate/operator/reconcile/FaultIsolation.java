@@ -100,16 +100,20 @@ final class FaultIsolation<P extends QuorateResource<?, ?>> {
      * of an unexpected exception is left out, because it may quote a Secret.
      */
     private static Optional<String> describe(RuntimeException failure) {
-        if (failure instanceof ReportedFailureException || Thread.currentThread().isInterrupted()) {
+        if (failure instanceof ReportedFailureException
+                || Thread.currentThread().isInterrupted()) {
             return Optional.empty();
         }
         if (failure instanceof UnreadableObjectException) {
             return Optional.ofNullable(failure.getMessage());
         }
-        if (failure instanceof KubernetesClientException call && !(call.getCause() instanceof JsonProcessingException)) {
+        if (failure instanceof KubernetesClientException call
+                && !(call.getCause() instanceof JsonProcessingException)) {
             return Actuator.isRefusal(call)
                     ? Optional.of("The API server refused a request: "
-                            + (call.getStatus() == null ? call.getCode() : call.getStatus().getMessage()))
+                            + (call.getStatus() == null
+                                    ? call.getCode()
+                                    : call.getStatus().getMessage()))
                     : Optional.empty();
         }
         return Optional.of("It failed with " + failure.getClass().getSimpleName() + "; see the operator's log");

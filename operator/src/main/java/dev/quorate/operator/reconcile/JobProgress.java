@@ -32,7 +32,8 @@ record JobProgress(Job job, List<Pod> pods) {
         List<Pod> pods = client
                 .pods()
                 .inNamespace(job.getMetadata().getNamespace())
-                .withLabel("batch.kubernetes.io/controller-uid", job.getMetadata().getUid())
+                .withLabel(
+                        "batch.kubernetes.io/controller-uid", job.getMetadata().getUid())
                 .list()
                 .getItems()
                 .stream()

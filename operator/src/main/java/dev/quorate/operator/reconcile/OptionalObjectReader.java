@@ -60,7 +60,8 @@ final class OptionalObjectReader {
 
     private ObservedState withPolicyAndCertificate(ObservedState observed, Ensemble ensemble) {
         var id = ResourceID.fromResource(ensemble);
-        String spec = ensemble.getMetadata().getUid() + "/" + ensemble.getMetadata().getGeneration();
+        String spec =
+                ensemble.getMetadata().getUid() + "/" + ensemble.getMetadata().getGeneration();
         if (spec.equals(clean.get(id))) {
             return observed;
         }

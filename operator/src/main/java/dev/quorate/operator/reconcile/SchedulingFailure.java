@@ -10,7 +10,8 @@ final class SchedulingFailure {
     /** The scheduler reports a failure while a volume is being provisioned, which is part of a healthy start. */
     private static final long PROVISIONING_MS = 60_000;
 
-    private static final Pattern WAITS_FOR_VOLUME = Pattern.compile("(?i)unbound immediate|persistentvolumeclaim .* not found");
+    private static final Pattern WAITS_FOR_VOLUME =
+            Pattern.compile("(?i)unbound immediate|persistentvolumeclaim .* not found");
 
     /** After the cause, the scheduler lists the remedies that it tried in vain. */
     private static final Pattern FAILED_REMEDIES =
@@ -23,6 +24,7 @@ final class SchedulingFailure {
         String text = Objects.requireNonNullElse(message, "the scheduler gives no reason");
         return unreadyMs < PROVISIONING_MS && WAITS_FOR_VOLUME.matcher(text).find()
                 ? Optional.empty()
-                : Optional.of("cannot be scheduled: " + FAILED_REMEDIES.matcher(text).replaceFirst(""));
+                : Optional.of(
+                        "cannot be scheduled: " + FAILED_REMEDIES.matcher(text).replaceFirst(""));
     }
 }

@@ -154,8 +154,7 @@ final class StatusWriter {
                                     + observed.names().client() + " has no endpoints");
         }
         if (Boolean.TRUE.equals(observed.spec().hibernated())) {
-            return condition(
-                    "Available", Status.False, Problem.Reason.Hibernated.name(), "spec.hibernated is true");
+            return condition("Available", Status.False, Problem.Reason.Hibernated.name(), "spec.hibernated is true");
         }
         Membership membership = membership().orElse(null);
         if (membership == null) {

@@ -141,7 +141,8 @@ final class StepRunner {
         try {
             boolean changed = actuator.perform(step, observed.names(), observed.owner());
             // Logged afterward, because a step that stale caches repeat is skipped and should not appear twice.
-            LOG.atLevel(changed ? Level.INFO : Level.DEBUG).log("{}: {} ({})", ensemble, step.summary(), decision.rule());
+            LOG.atLevel(changed ? Level.INFO : Level.DEBUG)
+                    .log("{}: {} ({})", ensemble, step.summary(), decision.rule());
             metrics.onStepExecuted(decision.rule());
             return Outcome.of(decision, changed ? NEXT_STEP : NO_EFFECT);
         } catch (StaleViewException e) {

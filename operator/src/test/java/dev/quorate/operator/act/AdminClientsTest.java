@@ -81,8 +81,25 @@ class AdminClientsTest {
                 .tls(tls)
                 .build();
         var pod = new ObservedPod(
-                1, "zk-1", "pod", IP, "node", true, false, false, false, true, null, null, null, null, 0, false, null,
-                null, PodInputs.of(spec));
+                1,
+                "zk-1",
+                "pod",
+                IP,
+                "node",
+                true,
+                false,
+                false,
+                false,
+                true,
+                null,
+                null,
+                null,
+                null,
+                0,
+                false,
+                null,
+                null,
+                PodInputs.of(spec));
         List<HasMetadata> secrets = trusted == null
                 ? List.of()
                 : List.of(TlsObjects.secret(
@@ -92,7 +109,15 @@ class AdminClientsTest {
                         Map.of(TlsObjects.CA, CertificateBundle.secretData(List.of(trusted.certificate()))),
                         Map.of()));
         clients.update(new ObservedState(
-                0, NAMES, OWNER, spec, null, null, new TreeMap<>(), new TreeMap<>(Map.of(1, pod)), new TreeMap<>(),
+                0,
+                NAMES,
+                OWNER,
+                spec,
+                null,
+                null,
+                new TreeMap<>(),
+                new TreeMap<>(Map.of(1, pod)),
+                new TreeMap<>(),
                 secrets));
     }
 

@@ -68,7 +68,8 @@ final class StubApiServer implements AutoCloseable {
     }
 
     void perform(Step step) {
-        new Actuator(client, new AdminClients(new AdminClient())).perform(step, new ResourceNames("ns", "zk"), new Owner("zk", "cr"));
+        new Actuator(client, new AdminClients(new AdminClient()))
+                .perform(step, new ResourceNames("ns", "zk"), new Owner("zk", "cr"));
     }
 
     @Override

@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 class CommonMetadataTest {
     @Test
     void everyObjectIsCreatedWithThem() {
-        DesiredState desired = SpecYaml.desired(
-                "commonLabels: {team: a}, commonAnnotations: {note: b}, storage: {log: {size: 1Gi}}");
+        DesiredState desired =
+                SpecYaml.desired("commonLabels: {team: a}, commonAnnotations: {note: b}, storage: {log: {size: 1Gi}}");
         var objects = new ArrayList<HasMetadata>(desired.prerequisites());
         objects.addAll(desired.supportingObjects(3));
         desired.withLogPvc(4, desired.learnerPvc(4)).forEach(objects::add);
@@ -34,7 +34,9 @@ class CommonMetadataTest {
     void onlyKeysThatTheOperatorAddedAreRemoved() {
         ObjectMeta live = SpecYaml.desired("commonLabels: {team: a}").pvc(1).getMetadata();
         live.getLabels().put("foreign", "x");
-        assertThat(CommonMetadata.NONE.patch(live).labels()).containsOnlyKeys("team").containsEntry("team", null);
+        assertThat(CommonMetadata.NONE.patch(live).labels())
+                .containsOnlyKeys("team")
+                .containsEntry("team", null);
     }
 
     @Test
@@ -42,7 +44,9 @@ class CommonMetadataTest {
         Pod pod = SpecYaml.pod("commonLabels: {team: a}, podTemplate: {labels: {team: b}}");
         assertThat(pod.getMetadata().getLabels()).containsEntry("team", "b");
         CommonMetadata common = CommonMetadata.of(SpecYaml.spec("commonLabels: {team: a}"));
-        assertThat(DesiredState.commonMetadata(common, pod).patch(pod.getMetadata()).isEmpty())
+        assertThat(DesiredState.commonMetadata(common, pod)
+                        .patch(pod.getMetadata())
+                        .isEmpty())
                 .isTrue();
     }
 

@@ -50,7 +50,8 @@ class ImagePinTest {
     }
 
     private static String image(List<Map<String, String>> annotations) {
-        return ImagePin.apply(NO_IMAGE, annotations.stream().map(ImagePinTest::pvc).toList(), "default")
+        return ImagePin.apply(
+                        NO_IMAGE, annotations.stream().map(ImagePinTest::pvc).toList(), "default")
                 .image();
     }
 

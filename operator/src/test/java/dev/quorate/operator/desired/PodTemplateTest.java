@@ -63,7 +63,9 @@ class PodTemplateTest {
         Container member = pod.getContainers().getFirst();
         assertThat(member.getEnv()).contains(new EnvVar("TZ", "UTC", null));
         assertThat(member.getEnvFrom().getFirst().getSecretRef().getName()).isEqualTo("s");
-        assertThat(member.getVolumeMounts()).extracting(VolumeMount::getMountPath).contains("/data", "/x");
+        assertThat(member.getVolumeMounts())
+                .extracting(VolumeMount::getMountPath)
+                .contains("/data", "/x");
         assertThat(pod.getVolumes()).extracting(Volume::getName).contains("data", "extra");
         assertThat(pod.getInitContainers())
                 .extracting(container -> container.getName() + " " + container.getRestartPolicy())

@@ -15,8 +15,8 @@ public final class SpecYaml {
 
     /** @param fields the fields of a spec in flow style, without braces */
     public static EnsembleSpec spec(String fields) {
-        EnsembleSpec spec = Serialization.unmarshal("spec: {" + fields + "}", Holder.class)
-                .spec();
+        EnsembleSpec spec =
+                Serialization.unmarshal("spec: {" + fields + "}", Holder.class).spec();
         return spec.toBuilder().image("i:1").build();
     }
 

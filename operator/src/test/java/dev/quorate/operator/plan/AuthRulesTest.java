@@ -40,7 +40,11 @@ class AuthRulesTest {
         run();
         assertThat(problems()).isEmpty();
         assertThat(podUids()).doesNotContainAnyElementsOf(before);
-        assertThat(Diagnosis.desired(cluster.observe()).orElseThrow().config().getData().values())
+        assertThat(Diagnosis.desired(cluster.observe())
+                        .orElseThrow()
+                        .config()
+                        .getData()
+                        .values())
                 .singleElement()
                 .asString()
                 .contains(

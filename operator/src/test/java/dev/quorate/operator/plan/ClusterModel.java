@@ -186,7 +186,11 @@ final class ClusterModel {
     }
 
     private void begin(Member member, ModelPvc pvc) {
-        if (member.node != null && !member.started && !downNodes.contains(member.node) && isAdmitted(member) && tls.canStart(member)) {
+        if (member.node != null
+                && !member.started
+                && !downNodes.contains(member.node)
+                && isAdmitted(member)
+                && tls.canStart(member)) {
             check(pvc.processNode == null, "Second process on PVC " + pvc.uid);
             check(
                     pvc.uid.equals(DesiredState.pvcUid(member.pod)),
@@ -205,8 +209,8 @@ final class ClusterModel {
     private boolean isRepelled(Member member, String node) {
         return pods.values().stream()
                 .filter(other -> node.equals(other.node) && !other.terminal)
-                .anyMatch(other ->
-                        ModelAntiAffinity.repels(member.pod, other.pod) || ModelAntiAffinity.repels(other.pod, member.pod));
+                .anyMatch(other -> ModelAntiAffinity.repels(member.pod, other.pod)
+                        || ModelAntiAffinity.repels(other.pod, member.pod));
     }
 
     private String availableNode(int id, Member member) {
@@ -567,10 +571,11 @@ final class ClusterModel {
         boolean isLog = name.startsWith("log-");
         return (isLog ? logPvcs : pvcs)
                 .entrySet().stream()
-                .filter(entry -> (isLog ? NAMES.logPvc(entry.getKey()) : NAMES.pvc(entry.getKey())).equals(name))
-                .map(Map.Entry::getValue)
-                .findFirst()
-                .orElse(null);
+                        .filter(entry ->
+                                (isLog ? NAMES.logPvc(entry.getKey()) : NAMES.pvc(entry.getKey())).equals(name))
+                        .map(Map.Entry::getValue)
+                        .findFirst()
+                        .orElse(null);
     }
 
     static void check(boolean condition, String message) {

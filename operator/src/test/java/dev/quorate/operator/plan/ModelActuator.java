@@ -10,9 +10,9 @@ import dev.quorate.operator.desired.PodInputs;
 import dev.quorate.operator.desired.ServerSettings;
 import dev.quorate.operator.plan.state.ObservedPvc.NodeState;
 import dev.quorate.operator.plan.state.VoterBudget;
+import dev.quorate.operator.plan.step.Step;
 import dev.quorate.operator.plan.step.Step.ChangeMembers;
 import dev.quorate.operator.plan.step.Step.Contact;
-import dev.quorate.operator.plan.step.Step;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
@@ -203,7 +203,8 @@ final class ModelActuator {
                 }
             }
             case FORCE -> {
-                if (cluster.nodeState(Objects.requireNonNull(cluster.pods.get(step.id())).node) == NodeState.NOT_READY) {
+                if (cluster.nodeState(Objects.requireNonNull(cluster.pods.get(step.id())).node)
+                        == NodeState.NOT_READY) {
                     cluster.podDeleted(step.id());
                 }
             }

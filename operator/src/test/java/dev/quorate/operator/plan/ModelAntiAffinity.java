@@ -48,7 +48,8 @@ final class ModelAntiAffinity {
         return affinity != null
                 && affinity.getPodAntiAffinity() != null
                 && affinity.getPodAntiAffinity().getRequiredDuringSchedulingIgnoredDuringExecution().stream()
-                        .anyMatch(term -> selects(term.getLabelSelector(), other.getMetadata().getLabels()));
+                        .anyMatch(term -> selects(
+                                term.getLabelSelector(), other.getMetadata().getLabels()));
     }
 
     private static boolean selects(LabelSelector selector, Map<String, String> labels) {

@@ -5,15 +5,15 @@ import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.Labels;
 import dev.quorate.operator.desired.PodInputs;
 import dev.quorate.operator.plan.state.IdentityResolver;
+import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.MemberReport.Committed;
 import dev.quorate.operator.plan.state.MemberReport.Role;
-import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.Membership;
 import dev.quorate.operator.plan.state.NodeTrouble;
 import dev.quorate.operator.plan.state.ObservedPod;
+import dev.quorate.operator.plan.state.ObservedPvc;
 import dev.quorate.operator.plan.state.ObservedPvc.NodeState;
 import dev.quorate.operator.plan.state.ObservedPvc.PvcOwner;
-import dev.quorate.operator.plan.state.ObservedPvc;
 import dev.quorate.operator.plan.state.ObservedState;
 import java.time.Instant;
 import java.util.List;
@@ -116,7 +116,8 @@ final class ModelObserver {
         ModelPvc pvc = cluster.pvcs.get(id);
         boolean hasProcess = pvc != null && pvc.processNode != null;
         boolean ready = cluster.isReady(id);
-        PodInputs inputs = PodInputs.parse(member.pod.getMetadata().getAnnotations().get(Labels.INPUTS))
+        PodInputs inputs = PodInputs.parse(
+                        member.pod.getMetadata().getAnnotations().get(Labels.INPUTS))
                 .orElse(null);
         return new ObservedPod(
                 id,

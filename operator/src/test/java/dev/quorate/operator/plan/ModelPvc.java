@@ -43,6 +43,7 @@ final class ModelPvc {
 
     @Nullable
     String diskOf;
+
     @Nullable
     StalledExpansion stalledExpansion;
 

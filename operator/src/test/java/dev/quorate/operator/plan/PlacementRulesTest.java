@@ -59,7 +59,9 @@ class PlacementRulesTest {
         createdByOlderOperator();
         assertThat(cluster.voters).containsExactly(1, 2, 3);
 
-        assertThat(operator.rounds()).filteredOn(Step.StopReplaced.class::isInstance).hasSize(1);
+        assertThat(operator.rounds())
+                .filteredOn(Step.StopReplaced.class::isInstance)
+                .hasSize(1);
         assertOnePerZone(2, 3, 4);
     }
 
@@ -115,6 +117,9 @@ class PlacementRulesTest {
 
     private void assertOnePerZone(Integer... voters) {
         assertThat(cluster.serving()).containsExactly(voters).isEqualTo(cluster.voters);
-        assertThat(cluster.pods.values()).extracting(member -> member.node).hasSize(3).doesNotHaveDuplicates();
+        assertThat(cluster.pods.values())
+                .extracting(member -> member.node)
+                .hasSize(3)
+                .doesNotHaveDuplicates();
     }
 }

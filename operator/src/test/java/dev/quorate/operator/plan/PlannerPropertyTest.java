@@ -87,13 +87,17 @@ class PlannerPropertyTest {
             injectReplacementFault(cluster, random);
             observedStates.addFirst(cluster.observe());
             int lag = random.nextInt(4) > 0 ? 0 : lag(random, observedStates.size());
-            ObservedState observed = observedStates.stream().skip(lag).findFirst().orElseThrow();
+            ObservedState observed =
+                    observedStates.stream().skip(lag).findFirst().orElseThrow();
             new ModelActuator(cluster).perform(planWithRefusals(observed, random), observed.owner());
         }
         cluster.nodesReturn();
 
         assertThat(converge(cluster)).isInstanceOf(Step.Done.class);
-        assertThat(cluster.serving()).hasSize(3).isEqualTo(cluster.voters).noneMatch(id -> cluster.replace.contains(id));
+        assertThat(cluster.serving())
+                .hasSize(3)
+                .isEqualTo(cluster.voters)
+                .noneMatch(id -> cluster.replace.contains(id));
         assertThat(cluster.pods.values()).extracting(member -> member.node).doesNotHaveDuplicates();
     }
 

@@ -61,8 +61,30 @@ class RestoredPodsTest {
                 status: {initContainerStatuses: [%s]}
                 """.formatted(metadata, initContainers, statuses), Pod.class);
         var pod = new ObservedPod(
-                1, "zk-1", "u", null, "n", false, false, false, false, false, null, null, null, null, 0, false, null,
-                null, null, "pvc", "admission", started, Placement.ANYWHERE, Instant.EPOCH);
+                1,
+                "zk-1",
+                "u",
+                null,
+                "n",
+                false,
+                false,
+                false,
+                false,
+                false,
+                null,
+                null,
+                null,
+                null,
+                0,
+                false,
+                null,
+                null,
+                null,
+                "pvc",
+                "admission",
+                started,
+                Placement.ANYWHERE,
+                Instant.EPOCH);
         var observed = new ObservedState(
                 0,
                 new ResourceNames("ns", "zk"),

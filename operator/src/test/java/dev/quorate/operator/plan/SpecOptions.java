@@ -36,7 +36,8 @@ final class SpecOptions {
             case 1 -> spec.podTemplate(on ? ALL.podTemplate() : PodTemplate.empty());
             case 2 -> spec.restartedAt(on ? cluster.uid() : null);
             case 3 -> spec.services(on ? ALL.services() : null);
-            case 4, 5 -> spec.storage(before.storage().withLog(on ? ALL.storage().log() : null));
+            case 4, 5 ->
+                spec.storage(before.storage().withLog(on ? ALL.storage().log() : null));
             case 6, 7 -> spec.config(on ? Map.of(NEW_SETTING, "true") : null);
             case 8 -> spec.hibernated(true);
             case 9, 10, 11, 12, 13 -> spec.hibernated(null);

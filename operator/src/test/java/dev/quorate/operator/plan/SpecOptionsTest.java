@@ -36,7 +36,9 @@ class SpecOptionsTest {
     @Test
     void restartRequestRestartsEachMemberOnce() {
         apply("");
-        assertThat(apply("restartedAt: first")).filteredOn(Step.EvictMember.class::isInstance).hasSize(3);
+        assertThat(apply("restartedAt: first"))
+                .filteredOn(Step.EvictMember.class::isInstance)
+                .hasSize(3);
         List<String> pods = podUids();
         apply("");
         assertThat(podUids()).isEqualTo(pods);
@@ -71,7 +73,9 @@ class SpecOptionsTest {
         apply("storage: {size: 1Gi, claimPolicy: Delete}");
         apply("storage: {size: 1Gi, claimPolicy: Delete, log: {size: 1Gi}}");
         assertThat(cluster.serving()).containsExactly(4, 5, 6);
-        assertThat(cluster.logPvcs).containsOnlyKeys(4, 5, 6).allSatisfy((id, log) -> assertThat(log.owned).isTrue());
+        assertThat(cluster.logPvcs)
+                .containsOnlyKeys(4, 5, 6)
+                .allSatisfy((id, log) -> assertThat(log.owned).isTrue());
         apply("storage: {size: 1Gi, claimPolicy: Delete, log: {size: 2Gi}}");
         assertThat(cluster.logPvcs.values()).allMatch(log -> log.size.equals("2Gi"));
         assertThat(cluster.pvcs.values()).allMatch(data -> data.size.equals("1Gi"));
@@ -97,7 +101,8 @@ class SpecOptionsTest {
     void settingThatTheImageLacksRestartsNoMember() {
         apply("");
         List<String> pods = podUids();
-        apply("config: {readonlymode.enabled: 'true', quorate.logLevel: debug, snapCount: '500'}, jvm: {heapPercent: 50}");
+        apply(
+                "config: {readonlymode.enabled: 'true', quorate.logLevel: debug, snapCount: '500'}, jvm: {heapPercent: 50}");
         assertThat(podUids()).isEqualTo(pods);
         assertThat(cluster.pods.values()).allMatch(member -> member.settings.equals(Map.of("snapCount", "500")));
         assertThat(problem().reason()).isEqualTo(Reason.UpgradeRequired);

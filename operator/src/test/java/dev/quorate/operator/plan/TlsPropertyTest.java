@@ -62,7 +62,8 @@ class TlsPropertyTest {
     private static void injectFault(ClusterModel cluster, Random random) {
         int id = Math.max(1, cluster.highestId + 1 - random.nextInt(4));
         switch (random.nextInt(90)) {
-            case 0, 1, 2 -> cluster.spec = cluster.spec.toBuilder().tls(tls(random)).build();
+            case 0, 1, 2 ->
+                cluster.spec = cluster.spec.toBuilder().tls(tls(random)).build();
             case 3, 4, 5 -> cluster.podDeleted(id);
             case 6 -> cluster.podTerminates(id);
             case 7 -> cluster.nodeFails(random.nextInt(3));
@@ -70,9 +71,8 @@ class TlsPropertyTest {
             case 13 -> cluster.drain();
             case 14 -> cluster.replace.add(id);
             case 15 ->
-                cluster.spec = cluster.spec.toBuilder()
-                        .replicas(random.nextInt(3) + 3)
-                        .build();
+                cluster.spec =
+                        cluster.spec.toBuilder().replicas(random.nextInt(3) + 3).build();
             case 16 ->
                 cluster.spec =
                         cluster.spec.toBuilder().paused(random.nextInt(3) == 0).build();

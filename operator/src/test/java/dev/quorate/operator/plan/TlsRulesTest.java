@@ -95,7 +95,11 @@ class TlsRulesTest {
     }
 
     private static Secret secret(String name, Credential credential) {
-        return secret(name, credential.certificatePem(), credential.keyPem(), credential.issuer().pem());
+        return secret(
+                name,
+                credential.certificatePem(),
+                credential.keyPem(),
+                credential.issuer().pem());
     }
 
     @Test
@@ -271,9 +275,18 @@ class TlsRulesTest {
                 "the key ca.crt is missing",
                 new SecretBuilder(secret("own", good)).removeFromData("ca.crt").build(),
                 "alternative name *.zk-members.ns.svc",
-                secret("own", ca.request("CN=zk").hosts(NAMES.host(1)).valid(Instant.EPOCH, Instant.now()).issue()),
+                secret(
+                        "own",
+                        ca.request("CN=zk")
+                                .hosts(NAMES.host(1))
+                                .valid(Instant.EPOCH, Instant.now())
+                                .issue()),
                 "expired at",
-                secret("own", request(ca).valid(Instant.EPOCH, Instant.EPOCH.plusSeconds(1)).issue()));
+                secret(
+                        "own",
+                        request(ca)
+                                .valid(Instant.EPOCH, Instant.EPOCH.plusSeconds(1))
+                                .issue()));
         var plain = running(3, null);
         assertThat(problem(change(plain, OWN)).message()).contains("Secret own", "it does not exist");
         var encrypted = running(3, TlsSpec.defaults());
@@ -303,7 +316,8 @@ class TlsRulesTest {
 
         assertThat(change(cluster, OWN)).noneMatch(Step.EvictMember.class::isInstance);
         assertThat(cluster.tls.loaded(1).certificate()).isEqualTo(own.certificate());
-        assertThat(cluster.tls.loaded(1).authorities()).containsExactly(own.issuer().certificate());
+        assertThat(cluster.tls.loaded(1).authorities())
+                .containsExactly(own.issuer().certificate());
 
         assertThat(problem(after(cluster, Duration.ofDays(51))).reason()).isEqualTo(Reason.CertificateExpiring);
     }

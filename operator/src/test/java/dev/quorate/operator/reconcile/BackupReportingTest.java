@@ -81,7 +81,8 @@ class BackupReportingTest {
 
     private static @Nullable Double age(CollectorRegistry registry) {
         return registry.getSampleValue(
-                "quorate_ensemble_backup_age_seconds", new String[] {"namespace", "ensemble"}, new String[] {"ns", "zk"});
+                "quorate_ensemble_backup_age_seconds", new String[] {"namespace", "ensemble"}, new String[] {"ns", "zk"
+                });
     }
 
     private static EnsembleBackupStatus status(String jobCondition, String containers) {

@@ -102,7 +102,9 @@ class HeldFieldTest {
                 .withMasterUrl("http://127.0.0.1:" + api.getAddress().getPort())
                 .build();
         try (var client = new KubernetesClientBuilder().withConfig(config).build()) {
-            return new StepRunner(new Actuator(client, new AdminClients(new AdminClient())), new OperatorMetrics(new CollectorRegistry()))
+            return new StepRunner(
+                            new Actuator(client, new AdminClients(new AdminClient())),
+                            new OperatorMetrics(new CollectorRegistry()))
                     .runNext(observed(budget));
         } finally {
             api.stop(0);

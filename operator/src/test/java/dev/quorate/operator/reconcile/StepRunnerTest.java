@@ -71,7 +71,9 @@ class StepRunnerTest {
                 .withMasterUrl("http://127.0.0.1:" + api.getAddress().getPort())
                 .build();
         try (var client = new KubernetesClientBuilder().withConfig(config).build()) {
-            return new StepRunner(new Actuator(client, new AdminClients(new AdminClient())), new OperatorMetrics(new CollectorRegistry()))
+            return new StepRunner(
+                            new Actuator(client, new AdminClients(new AdminClient())),
+                            new OperatorMetrics(new CollectorRegistry()))
                     .runNext(observed());
         } finally {
             api.stop(0);

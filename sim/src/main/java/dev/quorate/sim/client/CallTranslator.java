@@ -29,8 +29,7 @@ final class CallTranslator {
                 yield new Request.WriteMulti(new Command.Multi(ops), shapes);
             }
             case Call.SetAcl set ->
-                new Request.Write(
-                        new Command.SetAcl(set.path(), Users.acl(set.acl()), -1), Request.ReplyShape.PLAIN);
+                new Request.Write(new Command.SetAcl(set.path(), Users.acl(set.acl()), -1), Request.ReplyShape.PLAIN);
             case Call.CloseSession close -> new Request.CloseSession();
             case Call.Expire unused -> throw new IllegalArgumentException("Only the leader expires znodes");
             case Call.GetData get -> new Request.GetData(get.path(), get.watch());

@@ -65,8 +65,9 @@ class ImportedSessionsTest {
     private static final List<Long> RESUMED = List.of(1L << 56 | 5, 200L << 56 | 5);
 
     /** Sessions whose clients never return. Their ids are the zxids that the first new sessions would get. */
-    private static final List<Long> ABANDONED =
-            LongStream.rangeClosed(1, 12).mapToObj(counter -> Zxid.of(EPOCH + 1, counter)).toList();
+    private static final List<Long> ABANDONED = LongStream.rangeClosed(1, 12)
+            .mapToObj(counter -> Zxid.of(EPOCH + 1, counter))
+            .toList();
 
     private final Scheduler scheduler = new Scheduler();
     private final List<SimMember> members = new ArrayList<>();
@@ -96,7 +97,8 @@ class ImportedSessionsTest {
             var options = new ClientOptions(3, 100_000_000, 1, TIMEOUT_MS, 3, 0.3, 0, 0, 0);
             var client = new SimClient(context, members, random.split(), options, number + 1, history);
             if (number < RESUMED.size()) {
-                client.adoptSession(RESUMED.get(number), password(RESUMED.get(number)).toArray());
+                client.adoptSession(
+                        RESUMED.get(number), password(RESUMED.get(number)).toArray());
             }
             clients.add(client);
             client.start();
@@ -118,8 +120,11 @@ class ImportedSessionsTest {
         await(() -> members.stream().allMatch(member -> tree(member).sessions() == clients.size()));
         clients.forEach(client -> client.ask(List.of(new Call.Sync("/"))));
         await(() -> clients.stream().allMatch(SimClient::isIdle));
-        assertThat(clients.subList(0, RESUMED.size())).extracting(SimClient::session).isEqualTo(RESUMED);
-        await(() -> members.stream().map(member -> tree(member).digest()).distinct().count() == 1);
+        assertThat(clients.subList(0, RESUMED.size()))
+                .extracting(SimClient::session)
+                .isEqualTo(RESUMED);
+        await(() ->
+                members.stream().map(member -> tree(member).digest()).distinct().count() == 1);
         assertThat(history.size()).isGreaterThan(50);
         history.check(context.invariants().committed());
     }
@@ -135,12 +140,14 @@ class ImportedSessionsTest {
                 new Command.Bootstrap(FeatureLevel.TWO, CLUSTER_ID, Bytes.utf8("key"), voters));
         context.invariants().setInitialHistory(List.of(new Entry(START_ZXID, 0, TxnCodec.encode(bootstrap))));
         byte[] snapshot = snapshot(bootstrap);
-        List<InitialMember> initial =
-                voters.stream().map(voter -> new InitialMember(voter.id(), voter.incarnation())).toList();
+        List<InitialMember> initial = voters.stream()
+                .map(voter -> new InitialMember(voter.id(), voter.incarnation()))
+                .toList();
         for (ConfigMember voter : voters) {
             var disk = new DiskOptions(1_000_000, 1_000, 0, true, false, true);
             var member = new SimMember(context, voter.id(), random.split(), disk);
-            var settings = new StorageSettings("data", "log", voter.id(), CLUSTER_ID, "", false, LIMITS, random::nextLong);
+            var settings =
+                    new StorageSettings("data", "log", voter.id(), CLUSTER_ID, "", false, LIMITS, random::nextLong);
             try (var directory = DataDirImport.begin(member.disk(), settings)) {
                 directory.complete(START_ZXID, 0, voter.incarnation(), initial, sink -> sink.write(snapshot));
             }
@@ -161,7 +168,8 @@ class ImportedSessionsTest {
         });
         empty.continueSnapshot(Integer.MAX_VALUE);
         Stream.concat(RESUMED.stream(), ABANDONED.stream())
-                .forEach(id -> loader.load(new SnapshotRecord.SessionRow(new Session(id, TIMEOUT_MS, 0, password(id)))));
+                .forEach(
+                        id -> loader.load(new SnapshotRecord.SessionRow(new Session(id, TIMEOUT_MS, 0, password(id)))));
         loader.load(new SnapshotRecord.End(empty.znodeCount(), RESUMED.size() + ABANDONED.size()));
         DataTree imported = loader.finishWithoutDigest();
         var writer = new SnapshotCodec.Writer();

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * optionally encrypted. The compressed form is a series of gzip members, so that several cores can produce it.
  */
 public final class BackupWriter {
-    private static final int MAX_PENDING_BLOCKS = 2 * Math.min(8, Runtime.getRuntime().availableProcessors());
+    private static final int MAX_PENDING_BLOCKS =
+            2 * Math.min(8, Runtime.getRuntime().availableProcessors());
 
     private BackupWriter() {}
 

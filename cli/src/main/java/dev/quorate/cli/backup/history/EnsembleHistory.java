@@ -37,7 +37,8 @@ public final class EnsembleHistory {
                 if (members.isEmpty() || failure.exitCode() == ExitCode.DENIED) {
                     throw failure;
                 }
-                terminal.note(failure.getMessage() + ". Trying " + members.element().endpoint().name());
+                terminal.note(failure.getMessage() + ". Trying "
+                        + members.element().endpoint().name());
             }
         }
     }

@@ -84,8 +84,8 @@ public final class Replay {
             throw new IOException("The history is incomplete after zxid " + Zxid.text(tree.lastZxid()));
         }
         if (end.digest().isPresent() && end.digest().getAsLong() != tree.digest()) {
-            throw new IOException(
-                    "The member's files and its tree in memory have different digests at zxid " + Zxid.text(end.zxid()));
+            throw new IOException("The member's files and its tree in memory have different digests at zxid "
+                    + Zxid.text(end.zxid()));
         }
     }
 }

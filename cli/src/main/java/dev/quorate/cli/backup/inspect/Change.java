@@ -38,14 +38,14 @@ record Change(
 
     /** @param outcome null if the transaction was not applied */
     static List<Change> of(long previousZxid, Entry entry, Txn txn, @Nullable Outcome outcome) {
-        List<? extends Command> commands = txn.command() instanceof Command.Multi multi ? multi.ops() : List.of(txn.command());
-        long sessionId =
-                switch (txn.command()) {
-                    case Command.CreateSession create -> entry.zxid();
-                    case Command.AttachSession attach -> attach.sessionId();
-                    case Command.CloseSession close -> close.sessionId();
-                    default -> txn.caller().sessionId();
-                };
+        List<? extends Command> commands =
+                txn.command() instanceof Command.Multi multi ? multi.ops() : List.of(txn.command());
+        long sessionId = switch (txn.command()) {
+            case Command.CreateSession create -> entry.zxid();
+            case Command.AttachSession attach -> attach.sessionId();
+            case Command.CloseSession close -> close.sessionId();
+            default -> txn.caller().sessionId();
+        };
         String client = txn.caller().identities().stream()
                 .filter(identity -> identity.scheme().equals("ip"))
                 .map(AuthIdentity::id)
@@ -53,7 +53,8 @@ record Change(
                 .orElse("");
         var changes = new ArrayList<Change>();
         for (int i = 0; i < commands.size(); i++) {
-            Outcome own = outcome instanceof Outcome.MultiDone done ? done.results().get(i) : outcome;
+            Outcome own =
+                    outcome instanceof Outcome.MultiDone done ? done.results().get(i) : outcome;
             changes.add(new Change(
                     Units.hex(entry.zxid()),
                     Units.hex(previousZxid),

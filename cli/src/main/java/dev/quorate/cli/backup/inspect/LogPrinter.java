@@ -114,8 +114,8 @@ public final class LogPrinter implements Replay.Listener {
         if (first == null) {
             terminal.note("No transaction in the retained log matches");
         } else if (filter.deletesOnly()) {
-            terminal.note("To get the tree before the first of these deletes: " + backupCommand
-                    + " before.qbk --at " + first.before());
+            terminal.note("To get the tree before the first of these deletes: " + backupCommand + " before.qbk --at "
+                    + first.before());
         }
     }
 }

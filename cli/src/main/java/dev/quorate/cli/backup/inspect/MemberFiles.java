@@ -69,19 +69,26 @@ public final class MemberFiles {
                 .add("logAfterZxid", Units.hex(files.log().base().zxid()))
                 .add("logSegments", files.log().segments().size())
                 .add("tornTail", files.hasTornTail())
-                .add("snapshots", files.snapshots().stream().map(MemberFiles::fact).toList());
+                .add(
+                        "snapshots",
+                        files.snapshots().stream().map(MemberFiles::fact).toList());
     }
 
     private static SnapshotFact fact(OfflineDataDir.Snapshot snapshot) {
         return new SnapshotFact(
-                Units.hex(snapshot.zxid()), snapshot.intact() ? Report.time(snapshot.timeMs()) : null, snapshot.intact());
+                Units.hex(snapshot.zxid()),
+                snapshot.intact() ? Report.time(snapshot.timeMs()) : null,
+                snapshot.intact());
     }
 
     private static List<String> members(DataTree tree) {
         Configuration configuration = tree.configuration();
         return configuration == null
                 ? List.of()
-                : ConfigText.of(configuration).lines().filter(line -> line.startsWith("server.")).toList();
+                : ConfigText.of(configuration)
+                        .lines()
+                        .filter(line -> line.startsWith("server."))
+                        .toList();
     }
 
     public static Report snapshot(Path file) throws IOException {

@@ -117,7 +117,8 @@ public final class SubtreeRestore {
         boolean hasSequentialChild = false;
         for (SnapshotRecord.Znode child : znodes.children(placed.znode())) {
             String name = child.name().text();
-            hasSequentialChild |= SequenceCounter.isSequential(name, placed.znode().createdChildren());
+            hasSequentialChild |=
+                    SequenceCounter.isSequential(name, placed.znode().createdChildren());
             if (!Znodes.child(source, name).equals(SYSTEM_PATH)) {
                 copy(Znodes.child(source, name), new Placed(Znodes.child(placed.path(), name), child));
             }
@@ -194,7 +195,9 @@ public final class SubtreeRestore {
     /** The client calls {@code contains(null)}, which an immutable list rejects. */
     private static List<ACL> acl(SnapshotRecord.Znode znode) {
         return znode.acl().stream()
-                .map(line -> new ACL(line.perms(), new Id(line.identity().scheme(), line.identity().id())))
+                .map(line -> new ACL(
+                        line.perms(),
+                        new Id(line.identity().scheme(), line.identity().id())))
                 .collect(Collectors.toCollection(ArrayList::new));
     }
 }

@@ -41,7 +41,8 @@ public final class TargetOptions {
     @Option(
             names = "--member",
             paramLabel = "LINE",
-            description = "A server.N line of the new ensemble; repeat it for each member. Default: a standalone server.")
+            description =
+                    "A server.N line of the new ensemble; repeat it for each member. Default: a standalone server.")
     private List<String> memberLines = new ArrayList<>();
 
     @Option(
@@ -81,7 +82,10 @@ public final class TargetOptions {
         }
         List<ServerLine> lines = parseMembers();
         boolean separateLog = dataLogDir != null
-                && !dataLogDir.toFile().getCanonicalFile().equals(dataDir.toFile().getCanonicalFile());
+                && !dataLogDir
+                        .toFile()
+                        .getCanonicalFile()
+                        .equals(dataDir.toFile().getCanonicalFile());
         Path logDir = Objects.requireNonNullElse(separateLog ? dataLogDir : null, dataDir);
         return target(dataDir, logDir, parseId(environment.get(ID_VARIABLE), lines), cluster, lines);
     }
@@ -97,7 +101,8 @@ public final class TargetOptions {
                     cluster,
                     config.servers());
         } catch (ConfigException e) {
-            throw new CliException(ExitCode.USAGE, String.valueOf(e.getMessage()).replaceAll("\\s*\n\\s*", " "), e);
+            throw new CliException(
+                    ExitCode.USAGE, String.valueOf(e.getMessage()).replaceAll("\\s*\n\\s*", " "), e);
         }
     }
 

@@ -75,7 +75,8 @@ public final class S3Options {
                     .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                     .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED);
             if (endpoint != null) {
-                if (endpoint.getHost() == null || !String.valueOf(endpoint.getScheme()).matches("https?")) {
+                if (endpoint.getHost() == null
+                        || !String.valueOf(endpoint.getScheme()).matches("https?")) {
                     throw CliException.usage("--s3-endpoint must be an http or https URL, such as https://s3.example");
                 }
                 client.endpointOverride(endpoint);

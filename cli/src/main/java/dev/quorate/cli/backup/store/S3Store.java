@@ -56,7 +56,11 @@ final class S3Store implements BackupStore {
     @Override
     public boolean exists(String name) {
         String key = prefix + name;
-        return call("list", "", () -> s3.listObjectsV2(list -> list.bucket(bucket).prefix(key).maxKeys(1)))
+        return call(
+                        "list",
+                        "",
+                        () -> s3.listObjectsV2(
+                                list -> list.bucket(bucket).prefix(key).maxKeys(1)))
                 .contents()
                 .stream()
                 .anyMatch(object -> object.key().equals(key));
@@ -117,7 +121,11 @@ final class S3Store implements BackupStore {
 
         private void uploadPart() {
             if (uploadId == null) {
-                uploadId = call("write", name, () -> s3.createMultipartUpload(start -> start.bucket(bucket).key(key)))
+                uploadId = call(
+                                "write",
+                                name,
+                                () -> s3.createMultipartUpload(
+                                        start -> start.bucket(bucket).key(key)))
                         .uploadId();
             }
             int number = parts.size() + 1;
@@ -125,7 +133,11 @@ final class S3Store implements BackupStore {
                             "write",
                             name,
                             () -> s3.uploadPart(
-                                    put -> put.bucket(bucket).key(key).uploadId(uploadId).partNumber(number), body()))
+                                    put -> put.bucket(bucket)
+                                            .key(key)
+                                            .uploadId(uploadId)
+                                            .partNumber(number),
+                                    body()))
                     .eTag();
             parts.add(CompletedPart.builder().partNumber(number).eTag(tag).build());
             length = 0;
@@ -173,13 +185,14 @@ final class S3Store implements BackupStore {
         call(
                 "abort an upload to",
                 "",
-                () -> s3.abortMultipartUpload(abort -> abort.bucket(bucket).key(key).uploadId(uploadId)));
+                () -> s3.abortMultipartUpload(
+                        abort -> abort.bucket(bucket).key(key).uploadId(uploadId)));
     }
 
     @Override
     public InputStream open(String name) {
-        return new BufferedInputStream(
-                call("read", name, () -> s3.getObject(get -> get.bucket(bucket).key(prefix + name))));
+        return new BufferedInputStream(call(
+                "read", name, () -> s3.getObject(get -> get.bucket(bucket).key(prefix + name))));
     }
 
     @Override
@@ -203,25 +216,31 @@ final class S3Store implements BackupStore {
         return call(
                 "list",
                 "",
-                () -> s3
-                        .listObjectsV2Paginator(list -> list.bucket(bucket).prefix(prefix).delimiter("/"))
-                        .contents()
-                        .stream()
-                        .filter(object -> object.key().endsWith(SUFFIX))
-                        .map(object -> new Item(object.key().substring(prefix.length()), object.size()))
-                        .toList());
+                () ->
+                        s3
+                                .listObjectsV2Paginator(list ->
+                                        list.bucket(bucket).prefix(prefix).delimiter("/"))
+                                .contents()
+                                .stream()
+                                .filter(object -> object.key().endsWith(SUFFIX))
+                                .map(object -> new Item(object.key().substring(prefix.length()), object.size()))
+                                .toList());
     }
 
     @Override
     public void delete(String name) {
-        call("delete", name, () -> s3.deleteObject(delete -> delete.bucket(bucket).key(prefix + name)));
+        call(
+                "delete",
+                name,
+                () -> s3.deleteObject(delete -> delete.bucket(bucket).key(prefix + name)));
     }
 
     @Override
     public void deleteUnfinished(Instant before) {
         var uploads = call("list the uploads in", "", () -> {
             try {
-                return s3.listMultipartUploads(list -> list.bucket(bucket).prefix(prefix).delimiter("/"))
+                return s3.listMultipartUploads(
+                                list -> list.bucket(bucket).prefix(prefix).delimiter("/"))
                         .uploads();
             } catch (S3Exception e) {
                 // Some servers answer so for a bucket that has never had an upload.
@@ -244,12 +263,11 @@ final class S3Store implements BackupStore {
             return request.get();
         } catch (S3Exception refused) {
             var details = refused.awsErrorDetails();
-            ExitCode code =
-                    switch (refused.statusCode()) {
-                        case 401, 403 -> ExitCode.DENIED;
-                        case 404 -> ExitCode.NOT_FOUND;
-                        default -> ExitCode.FAILED;
-                    };
+            ExitCode code = switch (refused.statusCode()) {
+                case 401, 403 -> ExitCode.DENIED;
+                case 404 -> ExitCode.NOT_FOUND;
+                default -> ExitCode.FAILED;
+            };
             String reason = Stream.of("HTTP " + refused.statusCode(), details.errorCode(), details.errorMessage())
                     .filter(Objects::nonNull)
                     .distinct()

@@ -133,7 +133,8 @@ final class LogFile implements Closeable {
             if (closeWithOnlyDigest) {
                 return new TxnLogEntry(
                         null,
-                        SerializeUtils.deserializeTxn(Arrays.copyOf(payload, TXN_HEADER_BYTES)).getHeader(),
+                        SerializeUtils.deserializeTxn(Arrays.copyOf(payload, TXN_HEADER_BYTES))
+                                .getHeader(),
                         new TxnDigest(Replay.DIGEST_VERSION, fields.getLong(TXN_HEADER_BYTES + Integer.BYTES)));
             }
             return SerializeUtils.deserializeTxn(payload);

@@ -175,9 +175,10 @@ final class Replay {
             throw ServerFiles.damaged(files.dataDir() + " has no complete snapshot, and there is no transaction");
         }
         if (!expected.isEmpty()) {
-            throw ServerFiles.damaged("A log is missing or incomplete: " + expected.lastEntry().getValue()
-                    + " refers to transaction " + Zxid.text(expected.lastKey()) + ", which is in no log in "
-                    + files.dataLogDir());
+            throw ServerFiles.damaged(
+                    "A log is missing or incomplete: " + expected.lastEntry().getValue()
+                            + " refers to transaction " + Zxid.text(expected.lastKey()) + ", which is in no log in "
+                            + files.dataLogDir());
         }
         if (wrongDigestZxid != 0) {
             String finding = "The tree of " + files.dataDir() + " does not match ZooKeeper's digest from transaction "

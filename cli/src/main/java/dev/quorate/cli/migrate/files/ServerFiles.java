@@ -53,7 +53,8 @@ public record ServerFiles(Path dataDir, Path dataLogDir, List<DataFile> snapshot
             for (Path path : entries.sorted().toList()) {
                 Matcher matcher = name.matcher(path.getFileName().toString());
                 if (matcher.matches()) {
-                    found.add(new DataFile(path, Long.parseLong(matcher.group(1), 16), Files.getLastModifiedTime(path)));
+                    found.add(
+                            new DataFile(path, Long.parseLong(matcher.group(1), 16), Files.getLastModifiedTime(path)));
                 }
             }
         }
@@ -72,7 +73,9 @@ public record ServerFiles(Path dataDir, Path dataLogDir, List<DataFile> snapshot
         if (Files.notExists(file)) {
             return 0;
         }
-        String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8).replace("\uFEFF", "").strip();
+        String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8)
+                .replace("\uFEFF", "")
+                .strip();
         if (!text.matches("[0-9]{1,10}")) {
             throw damaged(file + " does not hold a number");
         }

@@ -112,7 +112,11 @@ public final class SnapshotExport {
             archive.writeLong(acl.getValue(), "key");
             archive.writeInt(acl.getKey().size(), "entries");
             for (Acl entry : acl.getKey()) {
-                new ACL(entry.perms(), new Id(entry.identity().scheme(), entry.identity().id()))
+                new ACL(
+                                entry.perms(),
+                                new Id(
+                                        entry.identity().scheme(),
+                                        entry.identity().id()))
                         .serialize(archive, "entry");
             }
         }

@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * @param highestZxid the newest transaction that has left a trace in it
  * @param digest null if it has none
  */
-record SnapshotFile(ZooKeeperState state, long highestZxid, @Nullable Digest digest) {
+record SnapshotFile(
+        ZooKeeperState state, long highestZxid, @Nullable Digest digest) {
     static final int FORMAT = 2;
 
     /** Far above any {@code jute.maxbuffer} in use. */

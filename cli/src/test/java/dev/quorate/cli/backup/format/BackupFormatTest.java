@@ -59,7 +59,8 @@ class BackupFormatTest {
     private static void assertRefused(byte[] file, @Nullable BackupKey key, ExitCode code, String text) {
         assertThatThrownBy(() -> read(file, key))
                 .hasMessageContaining(text)
-                .isInstanceOfSatisfying(CliException.class, e -> assertThat(e.exitCode()).isEqualTo(code));
+                .isInstanceOfSatisfying(
+                        CliException.class, e -> assertThat(e.exitCode()).isEqualTo(code));
     }
 
     @Test
@@ -91,7 +92,8 @@ class BackupFormatTest {
     @Test
     void backupsOfFormatOneStayReadable(@TempDir Path folder) throws IOException {
         assertThat(read(resource("format-1.qbk"), null).digest()).isEqualTo(tree().digest());
-        assertThat(read(resource("format-1-encrypted.qbk"), key(folder)).digest()).isEqualTo(tree().digest());
+        assertThat(read(resource("format-1-encrypted.qbk"), key(folder)).digest())
+                .isEqualTo(tree().digest());
     }
 
     private static byte[] resource(String name) throws IOException {

@@ -20,6 +20,7 @@ class EnsembleRestoreTest {
                 epoch = next;
             }
         }
-        assertThatThrownBy(() -> EnsembleRestore.epochAfter(Integer.MAX_VALUE, 0)).hasMessageContaining("No zxids");
+        assertThatThrownBy(() -> EnsembleRestore.epochAfter(Integer.MAX_VALUE, 0))
+                .hasMessageContaining("No zxids");
     }
 }

@@ -73,9 +73,14 @@ final class Authentication {
         if (connection.certificateChain().isEmpty()) {
             return caller;
         }
-        String subject = connection.certificateChain().getFirst().getSubjectX500Principal().getName();
+        String subject = connection
+                .certificateChain()
+                .getFirst()
+                .getSubjectX500Principal()
+                .getName();
         boolean isSuper = !subject.isEmpty() && subject.equals(x509Superuser);
-        return Objects.requireNonNullElse(extend(caller, new AuthIdentity(AuthIdentity.X509, subject), isSuper), caller);
+        return Objects.requireNonNullElse(
+                extend(caller, new AuthIdentity(AuthIdentity.X509, subject), isSuper), caller);
     }
 
     Set<String> requiredSchemes() {

@@ -302,11 +302,7 @@ public final class ClientTable implements ClientListener {
 
     Client newClient(ClientConnection connection) {
         return new Client(
-                connection,
-                authentication.newCaller(connection),
-                output,
-                pipelineServices,
-                clock.monotonicMs());
+                connection, authentication.newCaller(connection), output, pipelineServices, clock.monotonicMs());
     }
 
     /** Returns whether a new connection is accepted, and logs the reason if it is not. */

@@ -190,8 +190,11 @@ final class RequestPipeline {
                 && last.request instanceof Request.CloseSession
                 && last.heldCommand != null
                 && takeovers == 0) {
-            services.forwarder().submit(last.caller, last.heldCommand, (zxid, outcome) -> services.audit()
-                    .onApplied(last.caller, last.request, zxid, outcome));
+            services.forwarder()
+                    .submit(
+                            last.caller,
+                            last.heldCommand,
+                            (zxid, outcome) -> services.audit().onApplied(last.caller, last.request, zxid, outcome));
         }
     }
 

@@ -77,7 +77,8 @@ public final class RequestSample {
         total.add(write);
         counts(clients, sender).add(write);
         if (path != null) {
-            counts(paths, path.length() > MAX_PATH_CHARS ? truncate(path) : path).add(write);
+            counts(paths, path.length() > MAX_PATH_CHARS ? truncate(path) : path)
+                    .add(write);
         }
     }
 
@@ -89,7 +90,8 @@ public final class RequestSample {
     /** A full table forgets its quieter half, so a scan of many paths cannot hide a busy one that starts later. */
     private <K> Counts counts(Map<K, Counts> table, K key) {
         if (table.size() == MAX_KEYS && !table.containsKey(key)) {
-            long median = table.values().stream().mapToLong(Counts::sum).sorted().toArray()[MAX_KEYS / 2];
+            long median =
+                    table.values().stream().mapToLong(Counts::sum).sorted().toArray()[MAX_KEYS / 2];
             table.values().removeIf(counts -> counts.sum() < median);
             var remaining = table.values().iterator();
             while (table.size() > MAX_KEYS / 2) {

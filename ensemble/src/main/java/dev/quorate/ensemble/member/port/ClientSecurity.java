@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param audit null if there is no audit log
  */
 public record ClientSecurity(
-        @Nullable SaslAuthenticator sasl, Supplier<String> superPassword, @Nullable Consumer<AuditEvent> audit) {
+        @Nullable SaslAuthenticator sasl,
+        Supplier<String> superPassword,
+        @Nullable Consumer<AuditEvent> audit) {
     public static final ClientSecurity NONE = new ClientSecurity(null, () -> "", null);
 }

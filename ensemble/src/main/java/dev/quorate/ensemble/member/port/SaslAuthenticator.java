@@ -26,7 +26,8 @@ public interface SaslAuthenticator {
      * @param user the id of its {@code sasl} identity
      * @param token the server's last token, if the mechanism has one
      */
-    record Authenticated(String user, boolean superuser, @Nullable Bytes token) implements Result {}
+    record Authenticated(
+            String user, boolean superuser, @Nullable Bytes token) implements Result {}
 
     /** @param reason for the log; it holds no secret, but may hold text from the client */
     record Failed(String reason) implements Result {}

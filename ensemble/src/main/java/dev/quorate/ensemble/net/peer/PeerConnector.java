@@ -50,13 +50,7 @@ final class PeerConnector implements PeerDialer.Connector {
     /**
      * @param isLinked whether a link to the given member is up; called on the loop
      */
-    PeerConnector(
-            Network network,
-            Executor loop,
-            int timeoutMs,
-            Handlers handlers,
-            IntPredicate isLinked,
-            Logger log) {
+    PeerConnector(Network network, Executor loop, int timeoutMs, Handlers handlers, IntPredicate isLinked, Logger log) {
         this.network = network;
         this.loop = loop;
         this.timeoutMs = timeoutMs;

@@ -213,7 +213,8 @@ public final class PeerTransport implements Transport, WatermarkSender, AutoClos
             var connection = new PeerConnection(channel, frames, dialedId, timeoutMs, admission, tls, loop, links);
             // In front of TLS, so that a part of a record counts as activity.
             channel.pipeline()
-                    .addLast(new IdleStateHandler(2L * timeoutMs, Math.max(1, timeoutMs / 3), 0, TimeUnit.MILLISECONDS));
+                    .addLast(
+                            new IdleStateHandler(2L * timeoutMs, Math.max(1, timeoutMs / 3), 0, TimeUnit.MILLISECONDS));
             setup.addTo(channel, connection::onTlsFailure);
             channel.pipeline().addLast(frames, connection);
         }

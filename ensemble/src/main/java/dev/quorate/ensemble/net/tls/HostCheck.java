@@ -28,7 +28,8 @@ public interface HostCheck {
 
     private static boolean resolvesTo(String name, InetAddress address) {
         try {
-            return !name.startsWith("*") && List.of(InetAddress.getAllByName(name)).contains(address);
+            return !name.startsWith("*")
+                    && List.of(InetAddress.getAllByName(name)).contains(address);
         } catch (UnknownHostException unknown) {
             return false;
         }

@@ -57,7 +57,10 @@ public final class MemberTls implements AutoCloseable {
     public PortTls adminPort() {
         return quorum == null
                 ? PortTls.PLAIN
-                : port(settings.adminPort(), quorum, settings.adminNeedsCertificate() ? ClientAuth.NEED : ClientAuth.NONE);
+                : port(
+                        settings.adminPort(),
+                        quorum,
+                        settings.adminNeedsCertificate() ? ClientAuth.NEED : ClientAuth.NONE);
     }
 
     public TlsSettings settings() {

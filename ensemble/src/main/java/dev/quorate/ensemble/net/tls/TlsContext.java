@@ -111,7 +111,8 @@ public final class TlsContext {
         var problem = parsed.validityProblem();
         // If the certificate itself is unchanged, refusing would only hold back new CAs and revocations.
         if (problem != null && !parsed.certificate().equals(material.certificate())) {
-            var file = Objects.requireNonNullElse(files.certificate(), files.key().file());
+            var file =
+                    Objects.requireNonNullElse(files.certificate(), files.key().file());
             throw new TlsFileException(file + " cannot be used: " + problem);
         }
         return parsed;
@@ -173,7 +174,8 @@ public final class TlsContext {
         chain.getFirst().checkValidity();
         for (var certificate : chain) {
             if (current.isRevoked(certificate)) {
-                throw new CertificateException("the certificate of " + certificate.getSubjectX500Principal() + " is revoked");
+                throw new CertificateException(
+                        "the certificate of " + certificate.getSubjectX500Principal() + " is revoked");
             }
         }
         if (options.fetchesCrls() || options.asksOcsp()) {
@@ -192,7 +194,10 @@ public final class TlsContext {
         var target = new X509CertSelector();
         target.setCertificate(chain.getFirst());
         var parameters = new PKIXBuilderParameters(
-                trusted.stream().map(authority -> new TrustAnchor(authority, null)).collect(Collectors.toSet()), target);
+                trusted.stream()
+                        .map(authority -> new TrustAnchor(authority, null))
+                        .collect(Collectors.toSet()),
+                target);
         parameters.addCertStore(CertStore.getInstance("Collection", new CollectionCertStoreParameters(chain)));
         parameters.setRevocationEnabled(false);
         // The builder reports only that it found no path. The validator says which certificate is revoked.

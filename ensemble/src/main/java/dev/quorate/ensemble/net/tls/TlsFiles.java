@@ -28,7 +28,8 @@ public record TlsFiles(
         @Nullable Path revocationLists) {
 
     /** A file that may need a password. {@code passwordFile} takes precedence over {@code password}. */
-    public record Store(Path file, String password, @Nullable Path passwordFile) {
+    public record Store(
+            Path file, String password, @Nullable Path passwordFile) {
         /** Omits the password. */
         @Override
         public String toString() {

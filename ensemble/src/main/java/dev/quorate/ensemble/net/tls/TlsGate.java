@@ -78,7 +78,8 @@ final class TlsGate extends ChannelInboundHandlerAdapter {
     }
 
     private void onTimeout() {
-        fail((engine == null ? "it sent nothing" : "the TLS handshake did not complete") + " within " + timeoutMs + " ms");
+        fail((engine == null ? "it sent nothing" : "the TLS handshake did not complete") + " within " + timeoutMs
+                + " ms");
     }
 
     void startHandshake(SSLEngine started) {
@@ -86,7 +87,10 @@ final class TlsGate extends ChannelInboundHandlerAdapter {
         var handler = new SslHandler(new OffloadingEngine(started), tls.handshakeThreads());
         handler.setHandshakeTimeoutMillis(0); // the gate's timeout also covers the checks that follow
         handler.setCloseNotifyFlushTimeoutMillis(CLOSE_NOTIFY_TIMEOUT_MS);
-        context().pipeline().addBefore(context().name(), null, inputShutdown).addBefore(context().name(), null, handler);
+        context()
+                .pipeline()
+                .addBefore(context().name(), null, inputShutdown)
+                .addBefore(context().name(), null, handler);
     }
 
     @Override

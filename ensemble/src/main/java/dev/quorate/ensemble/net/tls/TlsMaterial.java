@@ -124,7 +124,8 @@ public final class TlsMaterial {
         char[] password = contents.password(files.key());
         var certificateFile = files.certificate();
         if (certificateFile != null || Pem.isPem(bytes)) {
-            return List.of(Pem.keyEntry(certificateFile == null ? bytes : contents.of(certificateFile), bytes, password));
+            return List.of(
+                    Pem.keyEntry(certificateFile == null ? bytes : contents.of(certificateFile), bytes, password));
         }
         var store = openStore(bytes, password);
         var keys = new ArrayList<KeyStore.PrivateKeyEntry>();

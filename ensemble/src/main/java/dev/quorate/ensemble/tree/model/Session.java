@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  * @param owner the id of the member that the client is connected to; 0 until an imported session is resumed
  * @param importedPassword the password that Apache ZooKeeper gave the client; null for a session that was created here
  */
-public record Session(long id, int timeoutMs, int owner, @Nullable Bytes importedPassword) {
+public record Session(
+        long id, int timeoutMs, int owner, @Nullable Bytes importedPassword) {
     public Session(long id, int timeoutMs, int owner) {
         this(id, timeoutMs, owner, null);
     }

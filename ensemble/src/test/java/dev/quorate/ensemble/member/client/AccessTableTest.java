@@ -79,7 +79,8 @@ class AccessTableTest extends ClientRig {
 
         boolean isAllowed(Scheme scheme, int granted, int needed) {
             String user = resumes.isEmpty() ? opens : resumes;
-            return user.equals("super") || ((granted & needed) != 0 && (scheme == Scheme.WORLD || user.equals("alice")));
+            return user.equals("super")
+                    || ((granted & needed) != 0 && (scheme == Scheme.WORLD || user.equals("alice")));
         }
     }
 
@@ -263,7 +264,8 @@ class AccessTableTest extends ClientRig {
 
     private static boolean wasNotified(RecordedConnection client, String path) {
         return client.sent.stream()
-                .anyMatch(sent -> sent instanceof WatchEvent event && event.path().equals(path));
+                .anyMatch(
+                        sent -> sent instanceof WatchEvent event && event.path().equals(path));
     }
 
     /** Returns the error of the reply, or of the first operation of a multi. */

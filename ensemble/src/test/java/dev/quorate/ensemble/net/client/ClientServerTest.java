@@ -534,7 +534,15 @@ class ClientServerTest {
                 new ClientLimits.Connections(perAddress, total, 300, slowTimeoutMs, 2000, 16 << 20, TOTAL_UNREAD_BYTES),
                 new ClientLimits.Requests(1_048_575, PER_CONNECTION, GLOBAL_LIMIT, 1 << 20));
         server = new ClientServer(
-                network, limits, PortTls.PLAIN, loop, clients, this::answerWord, new Histogram(), new ClientMetrics(), log);
+                network,
+                limits,
+                PortTls.PLAIN,
+                loop,
+                clients,
+                this::answerWord,
+                new Histogram(),
+                new ClientMetrics(),
+                log);
         address = server.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     }
 

@@ -31,7 +31,8 @@ import java.util.stream.Collectors;
  * @param authorities the trusted CAs
  * @param issuer the trusted CA to which the chain leads
  */
-public record CertificateBundle(List<X509Certificate> chain, List<X509Certificate> authorities, X509Certificate issuer) {
+public record CertificateBundle(
+        List<X509Certificate> chain, List<X509Certificate> authorities, X509Certificate issuer) {
     private static final String SERVER_AUTH = "1.3.6.1.5.5.7.3.1";
     private static final String CLIENT_AUTH = "1.3.6.1.5.5.7.3.2";
     private static final int PEM_LINE_LENGTH = 64;
@@ -125,10 +126,12 @@ public record CertificateBundle(List<X509Certificate> chain, List<X509Certificat
     public Optional<String> defect(ResourceNames names, TlsModes modes, Instant now) {
         for (X509Certificate link : chain) {
             if (now.isAfter(link.getNotAfter().toInstant())) {
-                return Optional.of("a certificate in tls.crt expired at " + link.getNotAfter().toInstant());
+                return Optional.of("a certificate in tls.crt expired at "
+                        + link.getNotAfter().toInstant());
             }
             if (now.isBefore(link.getNotBefore().toInstant())) {
-                return Optional.of("a certificate in tls.crt is not valid before " + link.getNotBefore().toInstant());
+                return Optional.of("a certificate in tls.crt is not valid before "
+                        + link.getNotBefore().toInstant());
             }
         }
         if (!allows(SERVER_AUTH)) {

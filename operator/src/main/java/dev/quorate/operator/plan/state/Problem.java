@@ -6,8 +6,6 @@ import static dev.quorate.operator.plan.state.Problem.Severity.NEEDS_ACTION;
 import static dev.quorate.operator.plan.state.Problem.Severity.PLANNED;
 import static dev.quorate.operator.plan.state.Problem.Severity.TRANSIENT;
 
-import dev.quorate.crds.MaintenanceWindow;
-
 /**
  * A reason why the ensemble is not in its desired state, as shown in conditions and events.
  *
