@@ -107,8 +107,12 @@ final class MemberCommands {
         if (now.committed().version() != step.fromVersion() || now.committed().changing()) {
             throw new StaleViewException("The configuration has changed");
         }
-        var request = ReconfigRequests.of(status.members(), step.add(), step.remove()).onlyFrom(step.fromVersion());
-        awaitCommand(step.leader(), "reconfig", admin(step.leader()).reconfig(address(step.leader()), token(names), request));
+        var request =
+                ReconfigRequests.of(status.members(), step.add(), step.remove()).onlyFrom(step.fromVersion());
+        awaitCommand(
+                step.leader(),
+                "reconfig",
+                admin(step.leader()).reconfig(address(step.leader()), token(names), request));
     }
 
     /** Forces a recovery, unless the member is part of a quorum again. The member checks the other members itself. */
@@ -117,7 +121,10 @@ final class MemberCommands {
         if (fetchReport(member).inSync()) {
             throw new StaleViewException("The ensemble has a quorum again");
         }
-        awaitCommand(member, "recover", admin(member).recover(address(member), token(names), RecoverRequest.of(step.lost())));
+        awaitCommand(
+                member,
+                "recover",
+                admin(member).recover(address(member), token(names), RecoverRequest.of(step.lost())));
     }
 
     /** Asks a member to hand leadership over, if it is still the leader. */
@@ -136,7 +143,9 @@ final class MemberCommands {
             return false;
         }
         awaitCommand(
-                member, "settings", admin(member).setSettings(address(member), token(names), new RuntimeSettings(settings)));
+                member,
+                "settings",
+                admin(member).setSettings(address(member), token(names), new RuntimeSettings(settings)));
         return true;
     }
 
