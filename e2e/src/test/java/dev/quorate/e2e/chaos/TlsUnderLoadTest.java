@@ -15,14 +15,13 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * TLS is switched on, the certificate is renewed, the CA is rotated and TLS is switched off, while clients read and
  * write. The clients follow the manual: they change to TLS and back while the members accept both, in the same
- * sessions. The short form has one member. The long form has three, and kills the operator half way.
+ * sessions. The operator is killed half way.
  */
 @Tag("cluster")
 @Tag("timed")
 @EnabledIfSystemProperty(named = "quorate.cluster", matches = "kubernetes")
 class TlsUnderLoadTest {
-    private static final boolean FULL = Boolean.getBoolean("quorate.full");
-    private static final int MEMBERS = FULL ? 3 : 1;
+    private static final int MEMBERS = 3;
     private static final int CLIENTS = 2;
 
     @Test
@@ -37,9 +36,7 @@ class TlsUnderLoadTest {
                 ensemble.change("{\"tls\":{}}");
                 tls.awaitStatus(
                         status -> status.tls() != null && status.tls().peers().equals("Preferred"));
-                if (FULL) {
-                    cluster.replaceOperator();
-                }
+                cluster.replaceOperator();
                 tls.awaitProblem("WaitingForClients");
                 ensemble.useTls(tls.context());
                 tls.awaitSettled(MEMBERS);

@@ -21,11 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(SharedEnsemble.class)
 class OtherLanguagesTest {
     private static final int LIMIT_SECONDS = 180;
-    private static final String KAZOO = "kazoo==2.11.0";
-    private static final String PURE_SASL = "pure-sasl==0.6.2";
     private static final String GO_CLIENT = "github.com/go-zookeeper/zk@v1.0.4";
-    /** A virtual environment that is created once and reused. */
-    private static final Path PYTHON = Path.of("target", "kazoo").toAbsolutePath();
 
     @TempDir
     Path folder;
@@ -34,19 +30,14 @@ class OtherLanguagesTest {
 
     @Test
     void kazooWorks(EnsembleProcesses ensemble) throws Exception {
-        var python = requireKazoo();
+        var python = Kazoo.python();
         program("kazoo_check.py");
         assertPasses("kazoo", python + " kazoo_check.py " + ensemble.connectString());
     }
 
     @Test
     void kazooAuthenticatesBySasl() throws Exception {
-        var environment = Path.of("target", "kazoo-sasl").toAbsolutePath();
-        var python = environment.resolve("bin/python");
-        require(
-                "python3 with venv, " + KAZOO + " and " + PURE_SASL,
-                python + " -c 'import kazoo, puresasl' || (python3 -m venv " + environment + " && " + python
-                        + " -m pip install --quiet " + KAZOO + " " + PURE_SASL + ")");
+        var python = Kazoo.python();
         program("kazoo_sasl_check.py");
         var users = Files.createDirectory(folder.resolve("users"));
         Files.writeString(users.resolve("alice"), "secret of alice");
@@ -67,7 +58,7 @@ class OtherLanguagesTest {
 
     @Test
     void kazooConnectsOverTls() throws Exception {
-        var python = requireKazoo();
+        var python = Kazoo.python();
         program("kazoo_tls_check.py");
         try (var member = TlsMember.start(folder)) {
             assertPasses("kazoo", python + " kazoo_tls_check.py " + member.address());
@@ -90,15 +81,6 @@ class OtherLanguagesTest {
         assertPasses(
                 "c",
                 "cc -DTHREADED -o c_check c_check.c -lzookeeper_mt -lpthread && ./c_check " + ensemble.connectString());
-    }
-
-    private Path requireKazoo() throws IOException, InterruptedException {
-        var python = PYTHON.resolve("bin/python");
-        require(
-                "python3 with venv, and " + KAZOO,
-                python + " -c 'import kazoo' || (python3 -m venv " + PYTHON + " && " + python
-                        + " -m pip install --quiet " + KAZOO + ")");
-        return python;
     }
 
     private void require(String tools, String setUp) throws IOException, InterruptedException {

@@ -23,7 +23,6 @@ import dev.quorate.crds.EnsembleBackup;
 import dev.quorate.ensemble.member.ExclusionReason;
 import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.operator.desired.Labels;
-import dev.quorate.operator.desired.TlsAnnotations;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.step.StepReason;
 import java.io.IOException;
@@ -125,7 +124,7 @@ final class DeclaredSurface {
             Arrays.stream(reasons.getEnumConstants()).forEach(reason -> add("condition-reason", reason.toString()));
         }
         constants(Labels.class).forEach(name -> add(name.contains("/") ? "label-or-annotation" : "label-value", name));
-        constants(TlsAnnotations.class).forEach(name -> add("label-or-annotation", name));
+        addMatches("label-or-annotation", "String \\w+ = \"(quorate\\.dev/[^\"]+)\"", "operator/src/main/java");
         addMatches("planner-rule", "(?:[rR]ule|Blocker|Decision)\\(\"([a-z-]+)\"", "operator/src/main/java");
         addMatches("operator-environment", "\"(QUORATE_[A-Z_]+)\"", "operator/src/main/java");
         addMatches("operator-exit-code", "int (EXIT_\\w+ = \\d+)", "operator/src/main/java");
