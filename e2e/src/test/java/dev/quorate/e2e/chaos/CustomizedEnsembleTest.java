@@ -14,14 +14,18 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import java.io.ByteArrayInputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.framework.imps.EnsembleTracker;
 import org.apache.curator.retry.RetryForever;
+import org.apache.zookeeper.server.quorum.flexible.QuorumMaj;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -106,7 +110,7 @@ class CustomizedEnsembleTest {
             assertThat(pod.getStatus().getInitContainerStatuses())
                     .singleElement()
                     .matches(sidecar -> sidecar.getState().getRunning() != null);
-            assertThat(log(pod)).contains("dataLogDir=/txnlog/", "maxHeapMiB=256", "\"level\":\"INFO\"");
+            assertThat(log(pod)).contains("dataLogDir=\\/txnlog\\/", "maxHeapMiB=256", "\"level\":\"INFO\"");
         });
     }
 
@@ -154,10 +158,13 @@ class CustomizedEnsembleTest {
         String outside = cluster.connectString(List.of("zk-2"));
         try (var curator = CuratorFrameworkFactory.newClient(outside, new RetryForever(100))) {
             curator.start();
-            await().atMost(LoadedEnsemble.LIMIT)
-                    .until(() -> curator.getCurrentConfig().getAllMembers().size() == 3);
-            assertThat(curator.getCurrentConfig().getAllMembers().values())
-                    .allMatch(member -> member.clientAddr == null);
+            var config = new Properties();
+            config.load(new ByteArrayInputStream(curator.getConfig().forEnsemble()));
+            var members = new QuorumMaj(config);
+            assertThat(members.getAllMembers()).hasSize(3);
+            assertThat(EnsembleTracker.configToConnectionString(members))
+                    .as("the addresses that Curator would switch to")
+                    .isEmpty();
             assertThat(curator.getZookeeperClient().getCurrentConnectionString())
                     .isEqualTo(outside);
         }

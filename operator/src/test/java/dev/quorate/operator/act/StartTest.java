@@ -68,7 +68,7 @@ class StartTest {
         assertThat(patches)
                 .containsExactly(
                         "{\"metadata\":{\"annotations\":{\"quorate.dev/inputs\":\"{\\\"image\\\":\\\"i:1\\\"}\","
-                                + "\"quorate.dev/inputs-of\":\"cr\"}}}",
+                                + "\"quorate.dev/inputs-of\":\"cr\",\"quorate.dev/image\":\"i:1\"}}}",
                         "{\"metadata\":{\"annotations\":{\"quorate.dev/inputs\":null,\"quorate.dev/inputs-of\":null}}}");
     }
 
