@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The peer key and the admin token are rotated while clients write, and then authentication becomes required. */
 @Tag("cluster")
+@Tag("longest")
 @EnabledIfSystemProperty(named = "quorate.cluster", matches = "kubernetes")
 class AuthUnderLoadTest {
     private static final String LOGIN_PREFIX = "login:";

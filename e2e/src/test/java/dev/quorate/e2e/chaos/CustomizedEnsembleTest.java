@@ -39,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** An Ensemble under load with a sidecar, a log volume, JVM options, required zone anti-affinity and no image. */
 @Tag("cluster")
+@Tag("longest")
 @Tag("timed")
 @EnabledIfSystemProperty(named = "quorate.cluster", matches = "kubernetes")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

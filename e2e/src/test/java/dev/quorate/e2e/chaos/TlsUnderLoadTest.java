@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * sessions. The operator is killed half way.
  */
 @Tag("cluster")
+@Tag("longest")
 @Tag("timed")
 @EnabledIfSystemProperty(named = "quorate.cluster", matches = "kubernetes")
 class TlsUnderLoadTest {
