@@ -59,7 +59,6 @@ public final class Terminal {
     }
 
     /** Returns the terminal of this process. */
-    @SuppressWarnings("SystemConsoleNull") // JDK 25 returns null again without a terminal
     public static Terminal system() {
         return new Terminal(
                 System.in,
@@ -70,6 +69,7 @@ public final class Terminal {
     }
 
     /** {@code System.console()} cannot tell the streams apart, so it is only the fallback. */
+    @SuppressWarnings("SystemConsoleNull") // JDK 25 returns null again without a terminal
     private static Device device(int descriptor) {
         try {
             Path path = Path.of("/dev/fd/" + descriptor);
