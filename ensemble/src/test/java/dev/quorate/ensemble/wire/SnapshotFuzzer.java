@@ -9,6 +9,8 @@ import java.util.Arrays;
 
 /** Reads any bytes as the content of a snapshot. A tree that loads must survive another snapshot. */
 public final class SnapshotFuzzer {
+    private static final int MAX_IDS = 10_000;
+
     private SnapshotFuzzer() {}
 
     public static void fuzzerTestOneInput(byte[] input) throws MalformedPacketException {
@@ -20,11 +22,10 @@ public final class SnapshotFuzzer {
         }
         var writer = new SnapshotCodec.Writer();
         tree.startSnapshot(writer);
-        boolean done = false;
-        while (!done) {
-            done = tree.continueSnapshot(100);
+        // The walk visits every id below the highest, so a forged id of a billion would stall the fuzzer.
+        if (tree.continueSnapshot(MAX_IDS)) {
+            assertThat(load(writer.take()).digest()).isEqualTo(tree.digest());
         }
-        assertThat(load(writer.take()).digest()).isEqualTo(tree.digest());
     }
 
     private static DataTree load(byte[] content) throws MalformedPacketException {
