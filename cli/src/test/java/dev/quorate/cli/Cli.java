@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import javax.security.auth.login.Configuration;
 
 /** Runs the tool in this process. Each method that configures it returns a new instance. */
 public final class Cli {
@@ -54,7 +55,12 @@ public final class Cli {
 
         /** Waits for the command to finish. */
         public int exitCode() {
-            return exitCode.orTimeout(5, TimeUnit.MINUTES).join();
+            try {
+                return exitCode.orTimeout(5, TimeUnit.MINUTES).join();
+            } finally {
+                // A SASL login sets this for the whole JVM, and would make the clients of later tests log in too.
+                Configuration.setConfiguration(null);
+            }
         }
 
         /** Waits for the command to finish, and checks its exit code. */

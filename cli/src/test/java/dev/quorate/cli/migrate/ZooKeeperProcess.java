@@ -3,7 +3,6 @@ package dev.quorate.cli.migrate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import org.apache.zookeeper.client.FourLetterWordMain;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -61,19 +60,13 @@ final class ZooKeeperProcess implements AutoCloseable {
 
     /** Connects a client, and fails with the server's output if the server exits first. */
     ZooKeeper connect() throws Exception {
-        // A starting ZooKeeper can leave a handshake unanswered, for which a client waits its whole session timeout.
-        await().atMost(Trees.LIMIT).ignoreExceptions().until(() -> !process.isAlive() || isServing());
+        var client = new ZooKeeper(address, Trees.SESSION_TIMEOUT_MS, event -> {});
+        await().atMost(Trees.LIMIT).until(() -> client.getState().isConnected() || !process.isAlive());
         if (!process.isAlive()) {
+            client.close();
             throw new AssertionError("ZooKeeper has exited:\n" + Files.readString(output));
         }
-        var client = new ZooKeeper(address, Trees.SESSION_TIMEOUT_MS, event -> {});
-        await().atMost(Trees.LIMIT).until(() -> client.getState().isConnected());
         return client;
-    }
-
-    private boolean isServing() throws Exception {
-        int port = Integer.parseInt(address.substring(address.indexOf(':') + 1));
-        return FourLetterWordMain.send4LetterWord("127.0.0.1", port, "srvr").contains("Mode:");
     }
 
     private static String classPath(String release) {
