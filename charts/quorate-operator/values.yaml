@@ -24,7 +24,6 @@ ensemble:
   name: zk
   namespace: ""
   spec: {}
-  installHook: true
 crds:
   install: true
 rbac:

@@ -4,34 +4,54 @@
 {{- fail (printf "ensemble.namespace is %s, which the operator does not watch: add it to watch.namespaces" $namespace) }}
 {{- end }}
 {{- /*
-Helm cannot install a CRD and one of its objects together, so the install that brings the CRD creates the Ensemble as a
-hook. The meta.helm.sh annotations let the next upgrade adopt it as an ordinary object. helm template knows no kinds,
-not even Namespace, and gets an ordinary object.
+Helm cannot install a CRD and one of its objects together, so a hook applies the Ensemble. The release therefore does
+not own it, and uninstalling never deletes it.
 */}}
-{{- $apis := .Capabilities.APIVersions }}
-{{- $asHook := and .Values.ensemble.installHook .Release.IsInstall ($apis.Has "v1/Namespace") (not ($apis.Has "quorate.dev/v1alpha1/Ensemble")) }}
-{{- if $asHook }}
-{{- /* Without --wait, Helm runs hooks before the API server serves a new CRD. An active operator shows that it does. */}}
-{{- $first := dict "helm.sh/hook" "post-install" "helm.sh/hook-weight" "-1" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" }}
-{{ include "operator.checkPod" (list . "wait" $first list) }}
+{{- $account := printf "%s-ensemble" (include "operator.fullname" .) }}
+{{- $name := default "zk" .Values.ensemble.name }}
+{{- $labels := include "operator.otherLabels" (list . "ensemble") }}
+{{- $metadata := dict "name" $name "namespace" $namespace "labels" (default dict .Values.commonLabels) }}
+{{- $ensemble := dict "apiVersion" "quorate.dev/v1alpha1" "kind" "Ensemble" "metadata" $metadata "spec" (default dict .Values.ensemble.spec) }}
+{{- $annotations := dict "helm.sh/hook" "post-install,post-upgrade,post-rollback" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" }}
+{{ include "operator.hookPod" (dict "root" . "name" "ensemble" "annotations" $annotations "serviceAccount" $account "class" "EnsembleInstaller" "arguments" (list (toJson $ensemble))) }}
 ---
-{{- end }}
-apiVersion: quorate.dev/v1alpha1
-kind: Ensemble
+apiVersion: v1
+kind: ServiceAccount
 metadata:
-  name: {{ default "zk" .Values.ensemble.name | quote }}
+  name: {{ $account }}
+  namespace: {{ .Release.Namespace | quote }}
+  labels:
+    {{- $labels | nindent 4 }}
+automountServiceAccountToken: false
+{{- if .Values.rbac.create }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: {{ $account }}
   namespace: {{ $namespace | quote }}
   labels:
-    {{- include "operator.otherLabels" (list . "ensemble") | nindent 4 }}
-  annotations:
-    # Removing the release must not stop the service or delete its data.
-    helm.sh/resource-policy: keep
-    argocd.argoproj.io/sync-options: Prune=false,Delete=false,SkipDryRunOnMissingResource=true
-    {{- if $asHook }}
-    helm.sh/hook: post-install
-    meta.helm.sh/release-name: {{ .Release.Name | quote }}
-    meta.helm.sh/release-namespace: {{ .Release.Namespace | quote }}
-    {{- end }}
-spec:
-  {{- default dict .Values.ensemble.spec | toYaml | nindent 2 }}
+    {{- $labels | nindent 4 }}
+rules:
+  - apiGroups: [quorate.dev]
+    resources: [ensembles]
+    resourceNames: [{{ quote $name }}]
+    verbs: [create, patch]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: {{ $account }}
+  namespace: {{ $namespace | quote }}
+  labels:
+    {{- $labels | nindent 4 }}
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: {{ $account }}
+subjects:
+  - kind: ServiceAccount
+    name: {{ $account }}
+    namespace: {{ .Release.Namespace | quote }}
+{{- end }}
 {{- end }}

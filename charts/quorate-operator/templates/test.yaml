@@ -1,5 +1,6 @@
-{{- $ensemble := list }}
+{{- $arguments := list (include "operator.fullname" .) }}
 {{- if (.Values.ensemble).create }}
-{{- $ensemble = list (include "operator.ensembleNamespace" .) (default "zk" .Values.ensemble.name) }}
+{{- $arguments = concat $arguments (list (include "operator.ensembleNamespace" .) (default "zk" .Values.ensemble.name)) }}
 {{- end }}
-{{ include "operator.checkPod" (list . "test" (dict "helm.sh/hook" "test") $ensemble) }}
+{{- $annotations := dict "helm.sh/hook" "test" }}
+{{ include "operator.hookPod" (dict "root" . "name" "test" "annotations" $annotations "serviceAccount" (include "operator.serviceAccount" .) "class" "InstallCheck" "arguments" $arguments) }}

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
+import io.fabric8.kubernetes.client.utils.Serialization;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -15,15 +16,12 @@ class EnsembleTemplateTest {
     }
 
     @Test
-    void renderedEnsembleIsAnOrdinaryObjectThatOutlivesTheRelease() {
+    void hookAppliesTheSpecInTheFirstWatchedNamespace() {
         var ensemble = ensembles("ensemble.create=true", "ensemble.spec.replicas=5", "watch.namespaces[0]=team-a")
                 .getFirst();
 
         assertThat(ensemble.getMetadata().getNamespace()).isEqualTo("team-a");
         assertThat(ensemble.<Integer>get("spec", "replicas")).isEqualTo(5);
-        assertThat(ensemble.getMetadata().getAnnotations())
-                .containsEntry("helm.sh/resource-policy", "keep")
-                .doesNotContainKey("helm.sh/hook");
     }
 
     @Test
@@ -34,7 +32,10 @@ class EnsembleTemplateTest {
 
     private static List<GenericKubernetesResource> ensembles(String... values) {
         return Chart.objects(Chart.render(values)).stream()
-                .filter(object -> object.getKind().equals("Ensemble"))
+                .filter(object -> object.getKind().equals("Pod")
+                        && object.getMetadata().getName().endsWith("-ensemble"))
+                .map(pod -> pod.<String>get("spec", "containers", 0, "args", 0))
+                .map(json -> Serialization.unmarshal(json, GenericKubernetesResource.class))
                 .toList();
     }
 }

@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The program behind {@code helm test} and the chart's install hook. It waits until an operator renews its Lease and, if the chart created an
+ * The program behind {@code helm test}. It waits until an operator renews its Lease and, if the chart created an
  * Ensemble, until that is Ready.
  */
 public final class InstallCheck {

@@ -1,27 +1,25 @@
 {{- /*
-A Pod that waits until an operator is active. Takes the context, a name, the hook's annotations, and a list that is
-empty or holds the namespace and name of an Ensemble to wait for.
+A hook Pod that runs a class of the operator's image. Takes a dict of root (the context), name, annotations,
+serviceAccount, class and arguments.
 */ -}}
-{{- define "operator.checkPod" -}}
-{{- $name := index . 1 -}}
-{{- $annotations := index . 2 -}}
-{{- $arguments := index . 3 -}}
-{{- with first . -}}
+{{- define "operator.hookPod" -}}
+{{- $hook := . -}}
+{{- with .root -}}
 apiVersion: v1
 kind: Pod
 metadata:
-  name: {{ include "operator.fullname" . }}-{{ $name }}
+  name: {{ include "operator.fullname" . }}-{{ $hook.name }}
   namespace: {{ .Release.Namespace | quote }}
   labels:
-    {{- include "operator.otherLabels" (list . $name) | nindent 4 }}
+    {{- include "operator.otherLabels" (list . $hook.name) | nindent 4 }}
   annotations:
-    {{- toYaml $annotations | nindent 4 }}
+    {{- toYaml $hook.annotations | nindent 4 }}
     # A sidecar would keep the Pod from completing.
     sidecar.istio.io/inject: "false"
     linkerd.io/inject: disabled
 spec:
   restartPolicy: Never
-  serviceAccountName: {{ include "operator.serviceAccount" . }}
+  serviceAccountName: {{ $hook.serviceAccount }}
   automountServiceAccountToken: true
   enableServiceLinks: false
   {{- with .Values.imagePullSecrets }}
@@ -31,14 +29,14 @@ spec:
   securityContext:
     {{- toYaml .Values.podSecurityContext | nindent 4 }}
   containers:
-    - name: check
+    - name: {{ $hook.name }}
       image: {{ include "operator.image" . }}
       imagePullPolicy: {{ .Values.image.pullPolicy }}
-      command: [/opt/java/bin/java, -cp, /opt/quorate/lib/*, dev.quorate.operator.InstallCheck]
+      command: [/opt/java/bin/java, -cp, /opt/quorate/lib/*, dev.quorate.operator.{{ $hook.class }}]
       args:
-        - {{ include "operator.fullname" . | quote }}
-        {{- range $arguments }}
-        - {{ quote . }}
+        {{- range $hook.arguments }}
+        {{- /* The kubelet would expand $(NAME). */}}
+        - {{ replace "$" "$$" . | quote }}
         {{- end }}
       resources:
         {{- toYaml .Values.resources | nindent 8 }}
