@@ -43,6 +43,19 @@
       <artifactId>cli</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- Only orders the build: the tarball, the images and the packaged chart must exist first. -->
+    <dependency>
+      <groupId>dev.quorate</groupId>
+      <artifactId>dist</artifactId>
+      <version>${project.version}</version>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <dependency>
       <groupId>org.apache.zookeeper</groupId>
       <artifactId>zookeeper</artifactId>
@@ -152,21 +165,6 @@
     <profile>
       <!-- Runs the scenarios again, on a real Kubernetes. -->
       <id>kubernetes</id>
-      <dependencies>
-        <!-- Only orders the build: the images and the packaged chart must exist first. -->
-        <dependency>
-          <groupId>dev.quorate</groupId>
-          <artifactId>dist</artifactId>
-          <version>${project.version}</version>
-          <scope>provided</scope>
-          <exclusions>
-            <exclusion>
-              <groupId>*</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-          </exclusions>
-        </dependency>
-      </dependencies>
       <build>
         <plugins>
           <plugin>
