@@ -23,8 +23,8 @@ class KilledOperatorTest {
                 .untilAsserted(() -> assertThat(Thread.getAllStackTraces().keySet())
                         .filteredOn(thread -> !before.contains(thread))
                         .extracting(Thread::getName)
-                        .as("new threads, apart from the carriers of virtual threads")
-                        .filteredOn(name -> !name.startsWith("ForkJoinPool"))
+                        .as("new threads, apart from those that the JDK starts once for virtual threads")
+                        .filteredOn(name -> !name.matches("ForkJoinPool.*|MasterPoller|VirtualThread-unblocker"))
                         .isEmpty());
     }
 
