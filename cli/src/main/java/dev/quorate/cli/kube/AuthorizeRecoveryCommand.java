@@ -42,7 +42,7 @@ public final class AuthorizeRecoveryCommand extends KubeCommand {
         List<Integer> ids =
                 lost.stream().map(this::memberId).distinct().sorted().toList();
         Ensemble ensemble = kube().ensemble();
-        // The field would stay in the spec, and authorize a later recovery that nobody has thought about.
+        // The field would stay in the spec, and authorize a later recovery by accident.
         if (condition(ensemble, "Available", Condition.Status.True).isPresent()) {
             throw new CliException(
                     ExitCode.CONFLICT,

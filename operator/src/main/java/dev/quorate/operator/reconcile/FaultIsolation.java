@@ -119,7 +119,7 @@ final class FaultIsolation<P extends QuorateResource<?, ?>> {
         return Optional.of("It failed with " + failure.getClass().getSimpleName() + "; see the operator's log");
     }
 
-    /** Another writer has damaged the status. The operator bases no decision on it, so it is written anew. */
+    /** Another writer has damaged the status. The operator bases no decision on it, so it is rewritten. */
     private void discardStatus(P resource, String error) {
         patchStatus(resource, JsonNodeFactory.instance.nullNode());
         LOG.warn("Discarded the status of {}, which cannot be read: {}", name(resource), error);
