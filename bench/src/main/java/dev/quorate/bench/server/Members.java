@@ -121,6 +121,8 @@ public final class Members implements AutoCloseable {
         var config = new ArrayList<>(List.of(
                 "serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory",
                 "client.portUnification=true",
+                // Without a secureClientPort, ZooKeeper lacks this provider and closes every TLS connection.
+                "authProvider.x509=org.apache.zookeeper.server.auth.X509AuthenticationProvider",
                 "sslQuorum=true"));
         for (String prefix : List.of("ssl.", "ssl.quorum.")) {
             config.add(prefix + "keyStore.location=" + keys);
