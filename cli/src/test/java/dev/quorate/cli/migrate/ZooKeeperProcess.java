@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.zookeeper.ZooKeeper;
-import org.apache.zookeeper.client.FourLetterWordMain;
 
 /** A standalone server of a release of Apache ZooKeeper, in a process of its own. */
 final class ZooKeeperProcess implements AutoCloseable {
