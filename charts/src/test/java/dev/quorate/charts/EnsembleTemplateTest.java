@@ -4,38 +4,38 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
-import io.fabric8.kubernetes.client.utils.Serialization;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests the Ensemble that the chart can create. */
+/**
+ * Tests the role of the hook that applies the chart's Ensemble. The Helm library renders no hooks, so {@code
+ * ReleaseInstallTest} covers the hook itself.
+ */
 class EnsembleTemplateTest {
     @Test
-    void noEnsembleIsCreatedByDefault() {
-        assertThat(ensembles()).isEmpty();
+    void nothingMayCreateAnEnsembleByDefault() {
+        assertThat(hookRoles()).isEmpty();
     }
 
     @Test
-    void hookAppliesTheSpecInTheFirstWatchedNamespace() {
-        var ensemble = ensembles("ensemble.create=true", "ensemble.spec.replicas=5", "watch.namespaces[0]=team-a")
+    void hookMayApplyOnlyItsEnsembleInTheFirstWatchedNamespace() {
+        var role = hookRoles("ensemble.create=true", "ensemble.name=main", "watch.namespaces[0]=team-a")
                 .getFirst();
 
-        assertThat(ensemble.getMetadata().getNamespace()).isEqualTo("team-a");
-        assertThat(ensemble.<Integer>get("spec", "replicas")).isEqualTo(5);
+        assertThat(role.getMetadata().getNamespace()).isEqualTo("team-a");
+        assertThat(role.<List<String>>get("rules", 0, "resourceNames")).containsExactly("main");
     }
 
     @Test
     void ensembleInAnUnwatchedNamespaceIsRefused() {
-        assertThatThrownBy(() -> ensembles("ensemble.create=true", "ensemble.namespace=elsewhere"))
+        assertThatThrownBy(() -> hookRoles("ensemble.create=true", "ensemble.namespace=elsewhere"))
                 .hasMessageContaining("ensemble.namespace is elsewhere, which the operator does not watch");
     }
 
-    private static List<GenericKubernetesResource> ensembles(String... values) {
+    private static List<GenericKubernetesResource> hookRoles(String... values) {
         return Chart.objects(Chart.render(values)).stream()
-                .filter(object -> object.getKind().equals("Pod")
-                        && object.getMetadata().getName().endsWith("-ensemble"))
-                .map(pod -> pod.<String>get("spec", "containers", 0, "args", 0))
-                .map(json -> Serialization.unmarshal(json, GenericKubernetesResource.class))
+                .filter(object -> object.getKind().equals("Role"))
+                .filter(role -> role.getMetadata().getName().endsWith("-ensemble"))
                 .toList();
     }
 }
