@@ -118,6 +118,11 @@ public final class AdminClient implements AutoCloseable {
                 .thenApply(response -> response.body().get());
     }
 
+    /** Performs one step of a live migration. Any member that is in sync accepts the request. */
+    public CompletableFuture<MigrationStatus> migrate(URI member, String token, MigrationRequest request) {
+        return post(member, Routes.MIGRATION, token, AdminJson.write(request), MigrationStatus.class);
+    }
+
     /** Counts the operations of one member's clients. The command timeout must exceed the request's duration. */
     public CompletableFuture<TopResponse> top(URI member, String token, TopRequest request) {
         return post(member, Routes.TOP, token, AdminJson.write(request), TopResponse.class);

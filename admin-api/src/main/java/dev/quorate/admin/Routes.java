@@ -35,5 +35,8 @@ public final class Routes {
     /** POST a {@link TopRequest}: a {@link TopResponse}, when the sample is complete. */
     public static final String TOP = "/v1/top";
 
+    /** POST a {@link MigrationRequest}: a {@link MigrationStatus}, once the step is applied. */
+    public static final String MIGRATION = "/v1/migration";
+
     private Routes() {}
 }

@@ -1,0 +1,42 @@
+package dev.quorate.admin;
+
+import com.fasterxml.jackson.annotation.JsonEnumDefaultValue;
+import com.fasterxml.jackson.annotation.JsonProperty;
+
+/**
+ * The state of a live move from or to Apache ZooKeeper. It is the response to a {@link MigrationRequest}.
+ *
+ * @param attempt the id of the latest import, or 0
+ * @param batches how many batches that import has applied
+ * @param sourceZxid the last zxid of ZooKeeper that they cover
+ * @param empty whether the tree has no sessions, and no znodes but the built-in ones
+ * @param contentDigest the digest of the sessions, and of all znodes but {@code /zookeeper/config}
+ * @param sessionsNotExportable how many sessions have a password that ZooKeeper would refuse
+ */
+public record MigrationStatus(
+        Phase phase,
+        @HexNumber long attempt,
+        long batches,
+        @HexNumber long sourceZxid,
+        boolean empty,
+        @HexNumber long contentDigest,
+        long sessionsNotExportable) {
+
+    /** Clients are served in every phase but {@link #IMPORTING} and {@link #FENCED}. */
+    public enum Phase {
+        @JsonProperty("none")
+        NONE,
+        @JsonProperty("importing")
+        IMPORTING,
+        @JsonProperty("imported")
+        IMPORTED,
+        @JsonProperty("exporting")
+        EXPORTING,
+        @JsonProperty("fenced")
+        FENCED,
+        /** A phase that a later release added. No member sends this value. */
+        @JsonEnumDefaultValue
+        @JsonProperty("unknown")
+        UNKNOWN
+    }
+}

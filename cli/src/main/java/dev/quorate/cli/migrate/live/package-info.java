@@ -1,0 +1,5 @@
+/** Moves a running Apache ZooKeeper ensemble to Quorate: copies its tree, and leads through the cut-over. */
+@NullMarked
+package dev.quorate.cli.migrate.live;
+
+import org.jspecify.annotations.NullMarked;

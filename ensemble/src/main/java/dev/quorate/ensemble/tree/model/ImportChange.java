@@ -1,0 +1,44 @@
+package dev.quorate.ensemble.tree.model;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** One change to the copy of a running ZooKeeper. It states a result, so no ACL, version or quota is checked. */
+public sealed interface ImportChange {
+    /**
+     * Adds a znode below an existing parent, or overwrites it and keeps its children. The parent's pzxid and sequence
+     * counter stay. {@code /zookeeper/config} takes only the ACL and its version.
+     *
+     * @param createdChildren the number of children ever created
+     * @param ephemeralOwner the owning session's id, or 0
+     * @param ttlMs the time to live, or 0
+     */
+    record PutZnode(
+            String path,
+            long czxid,
+            long mzxid,
+            long pzxid,
+            long ctimeMs,
+            long mtimeMs,
+            int version,
+            int createdChildren,
+            int aversion,
+            long ephemeralOwner,
+            boolean container,
+            List<Acl> acl,
+            @Nullable Bytes data,
+            long ttlMs)
+            implements ImportChange {}
+
+    /** Sets the fields of an existing znode that change with its children. */
+    record PutChildCounters(String path, int createdChildren, long pzxid) implements ImportChange {}
+
+    /** Removes a znode without children, if it exists. The parent's pzxid and sequence counter stay. */
+    record RemoveZnode(String path) implements ImportChange {}
+
+    /** Adds or overwrites a session, with ZooKeeper's password for its id and without an owner. */
+    record PutSession(long id, int timeoutMs) implements ImportChange {}
+
+    /** Removes a session, if it exists. Its ephemeral znodes must have been removed. */
+    record RemoveSession(long id) implements ImportChange {}
+}
