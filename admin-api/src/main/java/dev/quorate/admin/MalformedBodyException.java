@@ -4,11 +4,11 @@ import java.util.Objects;
 
 /** A request or response body does not have the form that its route requires. The message explains the problem. */
 public final class MalformedBodyException extends RuntimeException {
-    MalformedBodyException(String message, Throwable cause) {
+    public MalformedBodyException(String message, Throwable cause) {
         super(message, cause);
     }
 
-    MalformedBodyException(String message) {
+    public MalformedBodyException(String message) {
         super(message);
     }
 

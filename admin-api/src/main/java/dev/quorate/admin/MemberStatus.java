@@ -38,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  * @param peerKeyIds the {@link PeerKeyId} of the peer key and then of its alternate; null if the member's release cannot
  *     rotate keys
  * @param heap the use of the JVM's heap; null if the member's release does not report it
+ * @param migration the state of a live migration at {@code appliedZxid}; null if the member's release has none
  * @param settings the runtime settings that are set, by zoo.cfg key
  */
 public record MemberStatus(
@@ -81,6 +82,7 @@ public record MemberStatus(
         @MayBeAbsent @Nullable TlsStatus tls,
         @MayBeAbsent @Nullable List<String> peerKeyIds,
         @MayBeAbsent @Nullable Heap heap,
+        @MayBeAbsent @Nullable MigrationStatus migration,
         SortedMap<String, String> settings) {
 
     /** The version of the admin API. */

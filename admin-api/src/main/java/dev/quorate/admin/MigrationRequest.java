@@ -22,7 +22,7 @@ public record MigrationRequest(
 
     /** The steps. */
     public enum Action {
-        /** Closes an empty ensemble to clients, or supersedes an earlier attempt and removes a part of its copy. */
+        /** Closes an empty ensemble to clients, or supersedes an earlier attempt and removes its copy. */
         @JsonProperty("begin")
         BEGIN,
         /** Applies the next batch of the copy. */
@@ -42,7 +42,7 @@ public record MigrationRequest(
         REOPEN
     }
 
-    /** Repeat it until the response is {@link MigrationStatus#empty}. */
+    /** A new attempt leaves the tree {@link MigrationStatus#empty}. */
     public static MigrationRequest begin(long attempt) {
         return new MigrationRequest(Action.BEGIN, attempt, null, null, null);
     }

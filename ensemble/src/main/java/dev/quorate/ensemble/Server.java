@@ -12,6 +12,7 @@ import dev.quorate.ensemble.admin.LoopGateway;
 import dev.quorate.ensemble.admin.MemberView;
 import dev.quorate.ensemble.admin.MembershipCommands;
 import dev.quorate.ensemble.admin.MetricsPage;
+import dev.quorate.ensemble.admin.MigrationCommand;
 import dev.quorate.ensemble.admin.RecoverCommand;
 import dev.quorate.ensemble.admin.SettingsCommand;
 import dev.quorate.ensemble.admin.TopCommand;
@@ -342,6 +343,8 @@ public final class Server implements AutoCloseable {
                         membership::raiseLevel,
                         Routes.RECOVER,
                         new RecoverCommand(this::recover)::recover,
+                        Routes.MIGRATION,
+                        new MigrationCommand(member::submit)::step,
                         Routes.TOP,
                         new TopCommand(ask, member.sampler())::sample,
                         Routes.SETTINGS,
@@ -349,6 +352,11 @@ public final class Server implements AutoCloseable {
         var history = new HistoryRoute(
                 ask, commands, member::submit, member.inspector()::treeDigest, storage.exports()::open);
         return new HttpServer.Handler() {
+            @Override
+            public boolean acceptsLargeBody(String path, String bearer) {
+                return path.equals(Routes.MIGRATION) && commands.isAccepted(bearer);
+            }
+
             @Override
             public void post(
                     String path,

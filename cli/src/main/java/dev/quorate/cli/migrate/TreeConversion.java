@@ -5,6 +5,7 @@ import dev.quorate.cli.migrate.files.ZooKeeperState;
 import dev.quorate.ensemble.tree.DataTree;
 import dev.quorate.ensemble.tree.FeatureLevels;
 import dev.quorate.ensemble.tree.SnapshotLoader;
+import dev.quorate.ensemble.tree.ZooKeeperPassword;
 import dev.quorate.ensemble.tree.model.Acl;
 import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Bytes;
@@ -19,7 +20,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Random;
 import java.util.concurrent.atomic.LongAccumulator;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.StatPersisted;
@@ -27,10 +27,7 @@ import org.apache.zookeeper.server.DataNode;
 
 /** Converts ZooKeeper's tree and sessions to Quorate's. Equal states give equal trees, whichever server had them. */
 final class TreeConversion {
-    /** ZooKeeper derives a session's password from its id and this constant, in every release. */
-    private static final long PASSWORD_SEED = 0xB3415C00L;
 
-    private static final int PASSWORD_BYTES = 16;
     private static final int NO_PARENT = -1;
     private static final int NO_MEMBER = 0;
 
@@ -63,17 +60,11 @@ final class TreeConversion {
         loader.load(new SnapshotRecord.Header(
                 lastZxid, lastTimeMs.get(), 0, "", new Bytes(new byte[1]), new Membership(placeholder, 0, null)));
         source.sessions()
-                .forEach((id, timeoutMs) -> loader.load(
-                        new SnapshotRecord.SessionRow(new Session(id, timeoutMs, NO_MEMBER, password(id)))));
+                .forEach((id, timeoutMs) -> loader.load(new SnapshotRecord.SessionRow(
+                        new Session(id, timeoutMs, NO_MEMBER, ZooKeeperPassword.of(id)))));
         source.forEach(this::add);
         loader.load(new SnapshotRecord.End(znodeCount, source.sessions().size()));
         return loader.finishWithoutDigest();
-    }
-
-    private static Bytes password(long sessionId) {
-        var password = new byte[PASSWORD_BYTES];
-        new Random(sessionId ^ PASSWORD_SEED).nextBytes(password);
-        return new Bytes(password);
     }
 
     /** The configuration's stat differs between ZooKeeper's servers, and the new ensemble overwrites it. */

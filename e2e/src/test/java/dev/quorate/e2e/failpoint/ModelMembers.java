@@ -206,6 +206,7 @@ final class ModelMembers {
                 null,
                 null,
                 null,
+                null,
                 new TreeMap<>()));
     }
 }

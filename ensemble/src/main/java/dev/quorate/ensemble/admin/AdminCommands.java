@@ -110,7 +110,8 @@ public final class AdminCommands {
                 : CommandResult.error(401, "Missing or wrong admin token: send Authorization: Bearer TOKEN");
     }
 
-    private boolean isAccepted(String bearer) {
+    /** Any thread may call this. */
+    public boolean isAccepted(String bearer) {
         byte[] given = bearer.getBytes(StandardCharsets.UTF_8);
         return tokens.get().stream()
                 .anyMatch(token -> MessageDigest.isEqual(token.getBytes(StandardCharsets.UTF_8), given));

@@ -102,15 +102,17 @@ public final class MembershipCommands {
 
     private CompletionStage<CommandResult> submit(MemberView view, Command command) {
         if (!view.isServing()) {
-            return CommandResult.error(
-                            503,
-                            "This member is not part of a quorum: send the request to another member. "
-                                    + view.notServingReason())
-                    .completed();
+            return notServing(view).completed();
         }
         var result = new CompletableFuture<CommandResult>();
         submitter.submit(command, (zxid, outcome) -> result.complete(toResult(zxid, outcome)));
         return result;
+    }
+
+    static CommandResult notServing(MemberView view) {
+        return CommandResult.error(
+                503,
+                "This member is not part of a quorum: send the request to another member. " + view.notServingReason());
     }
 
     /** Checks a change against the configuration that this member knows. */

@@ -92,6 +92,7 @@ final class StatusPage {
                 tls.get(),
                 peerKeyIds.get(),
                 heap(),
+                MigrationCommand.status(tree.migration()),
                 settings.get());
     }
 

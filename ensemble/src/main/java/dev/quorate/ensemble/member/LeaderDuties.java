@@ -106,7 +106,10 @@ final class LeaderDuties implements RoleDuties {
         handOver.checkDisk(view, nowMs);
         // The hand-over may have ended this leadership. The peer then has no fresh quorum.
         if (peer.hasFreshQuorum() && leadership.mayReconfigure(nowMs) && leadership.reconfigure(peer.view(), nowMs)) {
-            driver.step(new Event.NewEpochWanted());
+            driver.step(new Event.NewEpochWanted(0));
+        }
+        if (peer.hasFreshQuorum() && leadership.importedEpoch() >= view.epoch()) {
+            driver.step(new Event.NewEpochWanted(leadership.importedEpoch()));
         }
     }
 

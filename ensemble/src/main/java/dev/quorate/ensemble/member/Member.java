@@ -82,6 +82,7 @@ public final class Member implements Loop.Handler {
     private final ReplicationMeter meter;
     private final SessionExpiryLog expiryLog;
     private final BootstrapLog bootstrapLog;
+    private final MigrationLog migrationLog;
     private final BootstrapLevel bootstrapLevel;
 
     /** Creates a member whose latencies are not published. */
@@ -168,6 +169,7 @@ public final class Member implements Loop.Handler {
         forcedRecovery = new ForcedRecoveryRequests(storage);
         proposals = new ProposalMetrics(clock, latencies.commit);
         expiryLog = new SessionExpiryLog(log);
+        migrationLog = new MigrationLog(log);
         bootstrapLog = new BootstrapLog(
                 settings.id(), initial.voters(), disk.recovered().dataLoss() != null, log);
         bootstrapLevel = new BootstrapLevel(settings.id(), settings.levels().highest(), initial.members());
@@ -274,6 +276,7 @@ public final class Member implements Loop.Handler {
         }
         roles.duties().submitPending();
         snapshots.step(roles.view().inSync());
+        migrationLog.observe(replica.tree());
         clients.flush();
         transport.flush();
     }

@@ -44,6 +44,9 @@ final class PendingRequests {
     }
 
     void onApplied(long zxid, Txn txn, Outcome outcome) {
+        if (outcome instanceof Outcome.Migrated) {
+            clients.onMigrated();
+        }
         boolean local = txn.origin().equals(forwarder.origin());
         if (local) {
             forwarder.onApplied(txn.seq(), zxid, outcome);

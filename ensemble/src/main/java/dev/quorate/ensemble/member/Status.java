@@ -4,6 +4,7 @@ import dev.quorate.ensemble.member.port.QuarantinedData;
 import dev.quorate.ensemble.tree.DataTree;
 import dev.quorate.ensemble.tree.SizeLimit;
 import dev.quorate.ensemble.tree.model.Membership;
+import dev.quorate.ensemble.tree.model.MigrationReport;
 import dev.quorate.ensemble.zab.ConfigMember;
 import dev.quorate.ensemble.zab.Configuration;
 import dev.quorate.ensemble.zab.PeerView;
@@ -97,7 +98,8 @@ public record Status(
                 tree.watchCount(),
                 tree.approximateDataSize(),
                 tree.sessionCount(),
-                size);
+                size,
+                tree.migrationReport());
     }
 
     /**
@@ -117,7 +119,8 @@ public record Status(
             long watches,
             long dataBytes,
             long sessions,
-            TreeSize size) {
+            TreeSize size,
+            MigrationReport migration) {
         /** Creates the statistics of a tree without a size limit. */
         public Tree(
                 long appliedZxid,
@@ -135,7 +138,8 @@ public record Status(
                     watches,
                     dataBytes,
                     sessions,
-                    new TreeSize(dataBytes, SizeLimit.NONE, 0));
+                    new TreeSize(dataBytes, SizeLimit.NONE, 0),
+                    MigrationReport.NONE);
         }
     }
 

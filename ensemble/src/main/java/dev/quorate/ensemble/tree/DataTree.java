@@ -4,6 +4,8 @@ import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.ErrorCode;
 import dev.quorate.ensemble.tree.model.Membership;
+import dev.quorate.ensemble.tree.model.Migration;
+import dev.quorate.ensemble.tree.model.MigrationReport;
 import dev.quorate.ensemble.tree.model.OriginSeq;
 import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.ensemble.tree.model.QuotaViolation;
@@ -68,7 +70,9 @@ public final class DataTree {
             return new Outcome.Skipped();
         }
         Outcome outcome = execute(txn);
-        if (outcome instanceof Outcome.Failed || outcome instanceof Outcome.MultiFailed) {
+        if (outcome instanceof Outcome.Failed
+                || outcome instanceof Outcome.MultiFailed
+                || outcome instanceof Outcome.MigrationRefused) {
             state.undo();
             watches.discardChanges();
         } else {
@@ -184,6 +188,19 @@ public final class DataTree {
     /** Returns a hash of the replicated state. It is equal on all members at the same zxid. */
     public long digest() {
         return state.digest();
+    }
+
+    /** Returns a hash of the sessions, and of all znodes but {@code /zookeeper/config}. It takes constant time. */
+    public long contentDigest() {
+        return state.contentDigest();
+    }
+
+    public Migration migration() {
+        return state.migration;
+    }
+
+    public MigrationReport migrationReport() {
+        return state.migrationReport();
     }
 
     public int znodeCount() {

@@ -134,6 +134,12 @@ final class MembershipRules {
     /** Makes a configuration current and publishes it in {@code /zookeeper/config}. */
     private void install(Configuration configuration) {
         state.membership = new Membership(configuration, 0, null);
+        publishConfiguration();
+    }
+
+    /** Rewrites {@code /zookeeper/config}, which gives it this transaction's zxid. */
+    void publishConfiguration() {
+        Configuration configuration = current().configuration();
         int id = configZnode();
         long pathHash = state.znodes.foundHash();
         byte[] node = state.znodes.node(id);

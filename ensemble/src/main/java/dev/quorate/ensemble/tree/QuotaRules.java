@@ -28,6 +28,7 @@ final class QuotaRules {
     private int rootId = ZnodeTable.NONE;
 
     private long rootHash;
+
     /**
      * The usage before the current transaction, by the path hash of the stats znode. As in ZooKeeper, each operation of
      * a multi is checked against this usage, so a multi as a whole can exceed a hard limit.
@@ -53,6 +54,11 @@ final class QuotaRules {
         usageBefore = null;
         walkedZnodes = 0;
         violation = null;
+    }
+
+    /** Must be called when the znodes may have got new ids. */
+    void forgetRoot() {
+        rootId = ZnodeTable.NONE;
     }
 
     /** Returns the limit that the last transaction exceeded, or null. */

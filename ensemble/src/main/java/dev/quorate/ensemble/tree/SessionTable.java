@@ -28,6 +28,7 @@ final class SessionTable {
     private final TreeMap<Long, TreeSet<String>> ephemerals = new TreeMap<>();
     private Bytes clusterKey = Bytes.EMPTY;
     private @Nullable Mac mac;
+    private int importedPasswordCount;
     private int ephemeralCount;
     private long ephemeralBytes;
     private long digest;
@@ -49,6 +50,10 @@ final class SessionTable {
 
     int size() {
         return sessions.size();
+    }
+
+    int importedPasswordCount() {
+        return importedPasswordCount;
     }
 
     int ephemeralCount() {
@@ -90,11 +95,27 @@ final class SessionTable {
     void put(Session session) {
         Session before = sessions.put(session.id(), session);
         digest += hash(session) - (before == null ? 0 : hash(before));
+        importedPasswordCount += importedPasswords(session) - importedPasswords(before);
     }
 
     void remove(long id) {
         Session before = sessions.remove(id);
         digest -= before == null ? 0 : hash(before);
+        importedPasswordCount -= importedPasswords(before);
+    }
+
+    private static int importedPasswords(@Nullable Session session) {
+        return session == null || session.importedPassword() == null ? 0 : 1;
+    }
+
+    /** Removes all sessions, and forgets their ephemerals. */
+    void clear() {
+        sessions.clear();
+        ephemerals.clear();
+        importedPasswordCount = 0;
+        ephemeralCount = 0;
+        ephemeralBytes = 0;
+        digest = 0;
     }
 
     /** Returns a session's password: the first 16 bytes of the HMAC-SHA256 of its big-endian id. */
@@ -109,10 +130,11 @@ final class SessionTable {
         return new Bytes(Arrays.copyOf(mac.doFinal(message), PASSWORD_BYTES));
     }
 
+    /** The HMAC stays valid beside an imported password, because the answer that carried that one may be lost. */
     boolean isValidPassword(long id, Bytes password) {
         Session session = sessions.get(id);
         Bytes imported = session == null ? null : session.importedPassword();
-        return MessageDigest.isEqual((imported == null ? password(id) : imported).toArray(), password.toArray());
+        return password.equals(imported) || MessageDigest.isEqual(password(id).toArray(), password.toArray());
     }
 
     /** The number is limited because one transaction deletes all of them and blocks all other requests meanwhile. */

@@ -38,6 +38,7 @@ public final class SnapshotLoader {
             case SnapshotRecord.Header first -> begin(first);
             case SnapshotRecord.OriginRow row -> state.origins.put(row.origin());
             case SnapshotRecord.SessionRow row -> state.sessions.put(row.session());
+            case SnapshotRecord.MigrationRow row -> state.migration = row.migration();
             case SnapshotRecord.SizeLimitRow row -> state.sizeLimit.put(row.memberId(), row.bytes());
             case SnapshotRecord.Znode row -> place(row);
             case SnapshotRecord.End end -> {

@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.tree;
 
+import dev.quorate.ensemble.tree.model.Migration;
 import dev.quorate.ensemble.tree.model.OriginSeq;
 import dev.quorate.ensemble.tree.model.Session;
 import dev.quorate.ensemble.tree.model.SnapshotRecord;
@@ -11,7 +12,8 @@ import java.util.List;
  * about to change before its turn is emitted first, and a znode created after the snapshot's zxid is skipped.
  */
 final class SnapshotWalk {
-    private final TreeState state;
+    private final ZnodeTable znodes;
+    private final AclTable acls;
     private final SnapshotSink sink;
     private final List<Session> sessions;
     private final List<OriginSeq> origins;
@@ -22,14 +24,18 @@ final class SnapshotWalk {
     private int originCursor;
     private int cursor;
 
+    /** The tree has new tables, so its changes no longer concern those of this snapshot. */
+    private boolean detached;
+
     SnapshotWalk(TreeState state, SnapshotSink sink) {
-        this.state = state;
+        znodes = state.znodes;
+        acls = state.acls;
         this.sink = sink;
         sessions = state.sessions.all();
         origins = state.origins.all();
-        limit = state.znodes.limit();
+        limit = znodes.limit();
         done = new long[(limit >>> 6) + 1];
-        znodeCount = state.znodes.count();
+        znodeCount = znodes.count();
         sink.record(new SnapshotRecord.Header(
                 state.lastZxid,
                 state.lastTimeMs,
@@ -38,6 +44,9 @@ final class SnapshotWalk {
                 state.sessions.clusterKey(),
                 state.membership));
         state.sizeLimit.rows().forEach(sink::record);
+        if (!state.migration.equals(Migration.NONE)) {
+            sink.record(new SnapshotRecord.MigrationRow(state.migration));
+        }
     }
 
     /** Visits up to {@code budget} rows, and returns true if the snapshot is complete. */
@@ -50,7 +59,7 @@ final class SnapshotWalk {
             sink.record(new SnapshotRecord.SessionRow(sessions.get(sessionCursor++)));
         }
         for (; left > 0 && cursor < limit; left--) {
-            if (!isDone(cursor) && state.znodes.exists(cursor)) {
+            if (!isDone(cursor) && znodes.exists(cursor)) {
                 emit(cursor);
             }
             cursor++;
@@ -64,7 +73,7 @@ final class SnapshotWalk {
 
     /** Must be called before a znode is changed or deleted. */
     void beforeChange(int id) {
-        if (id >= cursor && id < limit && !isDone(id)) {
+        if (!detached && id >= cursor && id < limit && !isDone(id)) {
             emit(id);
             setDone(id);
         }
@@ -72,16 +81,20 @@ final class SnapshotWalk {
 
     /** Excludes a newly created znode from the snapshot. */
     void onAdded(int id) {
-        if (id < limit) {
+        if (!detached && id < limit) {
             setDone(id);
         }
     }
 
+    void onTablesReplaced() {
+        detached = true;
+    }
+
     private void emit(int id) {
-        byte[] node = state.znodes.node(id);
+        byte[] node = znodes.node(id);
         sink.record(new SnapshotRecord.Znode(
                 id,
-                state.znodes.parent(id),
+                znodes.parent(id),
                 Znode.name(node),
                 Znode.czxid(node),
                 Znode.mzxid(node),
@@ -93,7 +106,7 @@ final class SnapshotWalk {
                 Znode.aversion(node),
                 Znode.owner(node),
                 Znode.isContainer(node),
-                state.acls.acl(Znode.acl(node)),
+                acls.acl(Znode.acl(node)),
                 Znode.data(node),
                 Znode.ttlMs(node)));
     }

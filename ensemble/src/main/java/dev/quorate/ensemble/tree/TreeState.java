@@ -3,6 +3,10 @@ package dev.quorate.ensemble.tree;
 import dev.quorate.ensemble.tree.model.FeatureLevel;
 import dev.quorate.ensemble.tree.model.Hash;
 import dev.quorate.ensemble.tree.model.Membership;
+import dev.quorate.ensemble.tree.model.Migration;
+import dev.quorate.ensemble.tree.model.MigrationReport;
+import dev.quorate.ensemble.tree.model.Session;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -14,8 +18,14 @@ import org.jspecify.annotations.Nullable;
  * progress, and can be undone until {@link #commit}.
  */
 final class TreeState {
-    final ZnodeTable znodes = new ZnodeTable();
-    final AclTable acls = new AclTable();
+    static final int SYSTEM_ZNODES = 4;
+
+    private static final byte[] CONFIG = ZnodePaths.CONFIG.getBytes(StandardCharsets.UTF_8);
+
+    /** {@link #clearContent} replaces this table and that of the ACLs. */
+    ZnodeTable znodes = new ZnodeTable();
+
+    AclTable acls = new AclTable();
     final SessionTable sessions = new SessionTable();
     final OriginTable origins = new OriginTable();
     final SizeLimit sizeLimit = new SizeLimit(this);
@@ -26,6 +36,8 @@ final class TreeState {
     /** Null before bootstrap. */
     @Nullable
     Membership membership;
+
+    Migration migration = Migration.NONE;
 
     long lastZxid;
     long lastTimeMs;
@@ -49,17 +61,42 @@ final class TreeState {
 
         record Replaced(int id, byte[] before, long pathHash) implements Undo {}
 
+        record Overwritten(int id, byte[] before, long pathHash) implements Undo {}
+
+        record SessionSet(long id, @Nullable Session before) implements Undo {}
+
         record ChildrenCounted(int id, int created, int count, long pzxid, long pathHash) implements Undo {}
     }
 
-    /** Returns a hash of the znodes, sessions, origins, size limit and membership. */
+    /** Returns a hash of the znodes, sessions, origins, size limit, migration and membership. */
     long digest() {
         Membership present = membership;
         if (!Objects.equals(present, digested)) {
             digested = present;
             membershipDigest = present == null ? 0 : present.digest();
         }
-        return Hash.mix(znodeDigest + sessions.digest() + origins.digest() + sizeLimit.digest(), membershipDigest);
+        return Hash.mix(
+                znodeDigest + sessions.digest() + origins.digest() + sizeLimit.digest() + migration.digest(),
+                membershipDigest);
+    }
+
+    /** Returns a hash of the sessions, and of all znodes but {@code /zookeeper/config}. */
+    long contentDigest() {
+        int config = znodes.find(CONFIG, CONFIG.length);
+        return znodeDigest - hash(znodes.node(config), znodes.foundHash()) + sessions.digest();
+    }
+
+    private long hash(byte[] node, long pathHash) {
+        return Znode.hash(node, pathHash, acls.hash(Znode.acl(node))) + Znode.childrenHash(node, pathHash);
+    }
+
+    boolean isEmpty() {
+        return sessions.size() == 0 && znodes.count() == SYSTEM_ZNODES;
+    }
+
+    MigrationReport migrationReport() {
+        int exportable = sessions.importedPasswordCount();
+        return new MigrationReport(migration, isEmpty(), contentDigest(), exportable, sessions.size() - exportable);
     }
 
     /** Returns the zxid of the transaction that set the configuration; 0 before bootstrap. */
@@ -92,7 +129,7 @@ final class TreeState {
         acls.dropUnused();
     }
 
-    /** Rolls back all znode changes since the last {@link #commit}. */
+    /** Rolls back all changes of znodes, and those of {@link #setSession}, since the last {@link #commit}. */
     void undo() {
         List<Undo> undone = new ArrayList<>(journal);
         for (int i = undone.size() - 1; i >= 0; i--) {
@@ -103,6 +140,8 @@ final class TreeState {
                     place(removed.id(), removed.parent(), removed.node(), removed.pathHash());
                 }
                 case Undo.Replaced replaced -> replace(replaced.id(), replaced.before(), replaced.pathHash());
+                case Undo.Overwritten old -> overwrite(old.id(), old.before(), old.pathHash());
+                case Undo.SessionSet set -> setSession(set.id(), set.before());
                 case Undo.ChildrenCounted counted ->
                     setChildren(counted.id(), counted.created(), counted.count(), counted.pzxid(), counted.pathHash());
             }
@@ -132,7 +171,7 @@ final class TreeState {
         acls.retain(acl);
         contentBytes += Znode.contentBytes(node);
         znodeBytes += HeapEstimate.znode(node);
-        znodeDigest += Znode.hash(node, pathHash, acls.hash(acl)) + Znode.childrenHash(node, pathHash);
+        znodeDigest += hash(node, pathHash);
         if (Znode.owner(node) != 0) {
             sessions.addEphemeral(Znode.owner(node), znodes.path(id));
         }
@@ -142,13 +181,11 @@ final class TreeState {
         ttls.add(id, node);
     }
 
-    void remove(int id, long pathHash) {
-        beforeChange(id);
-        byte[] node = znodes.node(id);
+    private void unregister(int id, byte[] node, long pathHash) {
         int acl = Znode.acl(node);
         contentBytes -= Znode.contentBytes(node);
         znodeBytes -= HeapEstimate.znode(node);
-        znodeDigest -= Znode.hash(node, pathHash, acls.hash(acl)) + Znode.childrenHash(node, pathHash);
+        znodeDigest -= hash(node, pathHash);
         acls.release(acl);
         if (Znode.owner(node) != 0) {
             sessions.removeEphemeral(Znode.owner(node), znodes.path(id));
@@ -157,6 +194,12 @@ final class TreeState {
             containers.remove(id);
         }
         ttls.remove(id, node);
+    }
+
+    void remove(int id, long pathHash) {
+        beforeChange(id);
+        byte[] node = znodes.node(id);
+        unregister(id, node, pathHash);
         journal.add(new Undo.Removed(id, znodes.parent(id), node, pathHash));
         znodes.remove(id);
     }
@@ -175,6 +218,44 @@ final class TreeState {
         ttls.add(id, node);
         journal.add(new Undo.Replaced(id, before, pathHash));
         znodes.set(id, node);
+    }
+
+    /** Like {@link #replace}, but only the name stays. The caller must restore the count of the children. */
+    void overwrite(int id, byte[] node, long pathHash) {
+        beforeChange(id);
+        byte[] before = znodes.node(id);
+        unregister(id, before, pathHash);
+        znodes.set(id, node);
+        register(id, node, pathHash);
+        journal.add(new Undo.Overwritten(id, before, pathHash));
+    }
+
+    /** Adds, replaces or, for null, removes a session. */
+    void setSession(long id, @Nullable Session session) {
+        journal.add(new Undo.SessionSet(id, sessions.get(id)));
+        if (session == null) {
+            sessions.remove(id);
+        } else {
+            sessions.put(session);
+        }
+    }
+
+    /**
+     * Drops all sessions and znodes, even the root. Removing them in bounded steps instead would need an order of the
+     * znodes that is equal on all members. A snapshot in progress continues on the old tables.
+     */
+    void clearContent() {
+        znodes = new ZnodeTable();
+        acls = new AclTable();
+        sessions.clear();
+        containers.clear();
+        ttls.clear();
+        znodeDigest = 0;
+        contentBytes = 0;
+        znodeBytes = 0;
+        if (snapshot != null) {
+            snapshot.onTablesReplaced();
+        }
     }
 
     /** Sets a znode's child counters and pzxid. */

@@ -30,6 +30,10 @@ final class TtlIndex {
         }
     }
 
+    void clear() {
+        deadlines.clear();
+    }
+
     /** Returns the paths of up to {@code limit} expired znodes that have no children. */
     List<String> expired(ZnodeTable znodes, long nowMs, int limit) {
         List<String> paths = new ArrayList<>();

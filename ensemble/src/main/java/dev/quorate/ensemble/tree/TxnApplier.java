@@ -8,6 +8,7 @@ import dev.quorate.ensemble.tree.model.CreateMode;
 import dev.quorate.ensemble.tree.model.ErrorCode;
 import dev.quorate.ensemble.tree.model.FeatureLevel;
 import dev.quorate.ensemble.tree.model.Hash;
+import dev.quorate.ensemble.tree.model.Migration;
 import dev.quorate.ensemble.tree.model.Origin;
 import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.ensemble.tree.model.Session;
@@ -28,6 +29,7 @@ final class TxnApplier {
     private final TreeState state;
     private final WatchManager watches;
     private final MembershipRules membership;
+    private final MigrationRules migration;
     private final QuotaRules quotas;
     private final SubtreeCollector subtrees;
     private Caller caller = Caller.ENSEMBLE;
@@ -37,6 +39,7 @@ final class TxnApplier {
         this.state = state;
         this.watches = watches;
         this.membership = new MembershipRules(state, watches);
+        this.migration = new MigrationRules(state, membership);
         this.quotas = quotas;
         this.subtrees = new SubtreeCollector(state);
     }
@@ -71,7 +74,14 @@ final class TxnApplier {
         if (state.membership == null && !(txn.command() instanceof Command.Bootstrap)) {
             return fail(ErrorCode.SYSTEM_ERROR);
         }
+        if (state.migration.isClosed() && isClientWork(txn)) {
+            return fail(ErrorCode.CONNECTION_LOSS);
+        }
         return switch (txn.command()) {
+            case Command.MigrationStep step -> {
+                quotas.forgetRoot();
+                yield txn.caller().isSuper() ? migration.apply(step) : fail(ErrorCode.NO_AUTH);
+            }
             case Command.Bootstrap found -> membership.bootstrap(found);
             case Command.CreateSession create -> createSession(create, txn.origin());
             case Command.AttachSession attach -> attachSession(attach, txn.origin());
@@ -110,6 +120,19 @@ final class TxnApplier {
         };
     }
 
+    /** Returns true for a client's request, and for the expiry of a session or znode. */
+    private static boolean isClientWork(Txn txn) {
+        Command command = txn.command();
+        return txn.caller().sessionId() != 0
+                || (command instanceof Command.Op && !(command instanceof Command.Check))
+                || command instanceof Command.Multi
+                || command instanceof Command.SetAcl
+                || command instanceof Command.CreateSession
+                || command instanceof Command.AttachSession
+                || command instanceof Command.CloseSession
+                || command instanceof Command.DeleteContainer;
+    }
+
     /** Returns true if the leader itself generated the transaction. Such a transaction is never forwarded. */
     private static boolean isLeader(Txn txn) {
         return txn.origin().id() == 0;
@@ -126,9 +149,15 @@ final class TxnApplier {
         if (state.sessions.get(id) != null) {
             return fail(ErrorCode.NODE_EXISTS); // an imported session has this id
         }
-        Bytes password = state.sessions.password(id);
-        state.sessions.put(new Session(id, create.timeoutMs(), origin.id()));
-        return new Outcome.SessionCreated(id, create.timeoutMs(), password);
+        Bytes exported = exportPassword(id);
+        state.sessions.put(new Session(id, create.timeoutMs(), origin.id(), exported));
+        return new Outcome.SessionCreated(
+                id, create.timeoutMs(), exported != null ? exported : state.sessions.password(id));
+    }
+
+    /** Returns ZooKeeper's password while an export is prepared, and otherwise null. */
+    private @Nullable Bytes exportPassword(long sessionId) {
+        return state.migration.phase() == Migration.Phase.EXPORTING ? ZooKeeperPassword.of(sessionId) : null;
     }
 
     private Outcome attachSession(Command.AttachSession attach, Origin origin) {
@@ -136,10 +165,10 @@ final class TxnApplier {
         if (session == null || !state.sessions.isValidPassword(session.id(), attach.password())) {
             return new Outcome.SessionRefused(attach.sessionId());
         }
-        if (session.owner() != origin.id()) {
-            state.sessions.put(session.withOwner(origin.id()));
-        }
-        return new Outcome.SessionAttached(session.id(), session.timeoutMs(), attach.password());
+        Bytes imported = session.importedPassword() != null ? session.importedPassword() : exportPassword(session.id());
+        state.sessions.put(new Session(session.id(), session.timeoutMs(), origin.id(), imported));
+        return new Outcome.SessionAttached(
+                session.id(), session.timeoutMs(), imported != null ? imported : attach.password());
     }
 
     private Outcome closeSession(Command.CloseSession close, Origin origin) {
@@ -532,7 +561,7 @@ final class TxnApplier {
         return data == null ? 0 : data.length();
     }
 
-    private static int lastSlash(byte[] path) {
+    static int lastSlash(byte[] path) {
         int at = path.length - 1;
         while (path[at] != '/') {
             at--;

@@ -5,6 +5,7 @@ import dev.quorate.ensemble.tree.FeatureLevels;
 import dev.quorate.ensemble.tree.SnapshotLoader;
 import dev.quorate.ensemble.tree.model.Acl;
 import dev.quorate.ensemble.tree.model.Bytes;
+import dev.quorate.ensemble.tree.model.Migration;
 import dev.quorate.ensemble.tree.model.Origin;
 import dev.quorate.ensemble.tree.model.OriginSeq;
 import dev.quorate.ensemble.tree.model.Session;
@@ -34,6 +35,7 @@ import java.util.List;
  *
  * 20 SIZE_LIMIT  member id 4, bytes 8 (feature level 2)
  * 40 IMPORTED_SESSION  the fields of SESSION, password bytes (feature level 2)
+ * 50 MIGRATION  phase 1, attempt 8, batches 8, sourceZxid 8 (feature level 2)
  * </pre>
  *
  * <p>HEADER is first and END is last. The other records come in any order, so a child may precede its parent. The root
@@ -55,6 +57,7 @@ public final class SnapshotCodec {
     private static final int SIZE_LIMIT = 20;
     private static final int TTL_ZNODE = 10;
     private static final int IMPORTED_SESSION = 40;
+    private static final int MIGRATION = 50;
 
     private SnapshotCodec() {}
 
@@ -209,6 +212,13 @@ public final class SnapshotCodec {
                 out.writeInt(row.memberId());
                 out.writeLong(row.bytes());
             }
+            case SnapshotRecord.MigrationRow row -> {
+                out.writeByte(MIGRATION);
+                out.writeByte(row.migration().phase().ordinal());
+                out.writeLong(row.migration().attempt());
+                out.writeLong(row.migration().batches());
+                out.writeLong(row.migration().sourceZxid());
+            }
             case SnapshotRecord.Znode znode -> writeZnode(znode, out);
             case SnapshotRecord.End end -> {
                 out.writeByte(END);
@@ -274,11 +284,22 @@ public final class SnapshotCodec {
                         in.readInt(),
                         new Bytes(in.readBytes().toArray())));
             case SIZE_LIMIT -> new SnapshotRecord.SizeLimitRow(in.readInt(), in.readLong());
+            case MIGRATION ->
+                new SnapshotRecord.MigrationRow(
+                        new Migration(phase(in.readByte()), in.readLong(), in.readLong(), in.readLong()));
             case ZNODE -> readZnode(0, in);
             case TTL_ZNODE -> readZnode(in.readLong(), in);
             case END -> new SnapshotRecord.End(in.readLong(), in.readLong());
             default -> throw new MalformedPacketException("Unknown snapshot record type " + type);
         };
+    }
+
+    private static Migration.Phase phase(int ordinal) throws MalformedPacketException {
+        Migration.Phase[] phases = Migration.Phase.values();
+        if (ordinal < 0 || ordinal >= phases.length) {
+            throw new MalformedPacketException("Unknown migration phase " + ordinal);
+        }
+        return phases[ordinal];
     }
 
     private static SnapshotRecord.Znode readZnode(long ttlMs, ByteReader in) throws MalformedPacketException {

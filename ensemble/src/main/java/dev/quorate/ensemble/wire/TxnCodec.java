@@ -52,6 +52,14 @@ import org.jspecify.annotations.Nullable;
  * 40 CHECK_NOT_EXISTS      path string, version 4; feature level 2, also in a MULTI
  * 41 CREATE_IF_NOT_EXISTS  a command of type 2 or 20; feature level 2, also in a MULTI
  * 42 REMOVE_RECURSIVE      path string, limit 4; feature level 2, also in a MULTI
+ *
+ * A migration, at feature level 2:
+ * 50 BEGIN_IMPORT    attempt 8
+ * 51 APPLY_IMPORT    attempt 8, batch 8, sourceZxid 8, the changes as in {@link ImportCodec}
+ * 52 ADOPT_IMPORT    attempt 8, lastBatch 8, sourceZxid 8
+ * 53 PREPARE_EXPORT
+ * 54 FENCE
+ * 55 REOPEN
  * </pre>
  */
 public final class TxnCodec {
@@ -102,6 +110,12 @@ public final class TxnCodec {
     private static final int CHECK_NOT_EXISTS = 40;
     private static final int CREATE_IF_NOT_EXISTS = 41;
     private static final int REMOVE_RECURSIVE = 42;
+    private static final int BEGIN_IMPORT = 50;
+    private static final int APPLY_IMPORT = 51;
+    private static final int ADOPT_IMPORT = 52;
+    private static final int PREPARE_EXPORT = 53;
+    private static final int FENCE = 54;
+    private static final int REOPEN = 55;
 
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
@@ -257,6 +271,7 @@ public final class TxnCodec {
         switch (command) {
             case Command.Op op -> writeOp(op, out);
             case Command.Multi multi -> writeMulti(multi, out);
+            case Command.MigrationStep step -> writeMigrationStep(step, out);
             case Command.SetAcl set -> {
                 out.writeByte(SET_ACL);
                 out.writeString(set.path());
@@ -320,6 +335,31 @@ public final class TxnCodec {
                 out.writeBytes(bootstrap.clusterKey());
                 ConfigurationCodec.writeMembers(bootstrap.members(), out);
             }
+        }
+    }
+
+    private static void writeMigrationStep(Command.MigrationStep step, ByteWriter out) {
+        switch (step) {
+            case Command.BeginImport begin -> {
+                out.writeByte(BEGIN_IMPORT);
+                out.writeLong(begin.attempt());
+            }
+            case Command.ApplyImport batch -> {
+                out.writeByte(APPLY_IMPORT);
+                out.writeLong(batch.attempt());
+                out.writeLong(batch.batch());
+                out.writeLong(batch.sourceZxid());
+                ImportCodec.write(out, batch.changes());
+            }
+            case Command.AdoptImport adopt -> {
+                out.writeByte(ADOPT_IMPORT);
+                out.writeLong(adopt.attempt());
+                out.writeLong(adopt.lastBatch());
+                out.writeLong(adopt.sourceZxid());
+            }
+            case Command.PrepareExport prepare -> out.writeByte(PREPARE_EXPORT);
+            case Command.Fence fence -> out.writeByte(FENCE);
+            case Command.Reopen reopen -> out.writeByte(REOPEN);
         }
     }
 
@@ -405,6 +445,13 @@ public final class TxnCodec {
                 new Command.Final(in.readLong(), in.readInt(), in.readInt(), ConfigurationCodec.readMembers(in));
             case ABANDON -> new Command.Abandon(in.readLong(), error(in.readInt()));
             case RECOVER -> new Command.Recover(in.readInt(), in.readInt(), ConfigurationCodec.readMembers(in));
+            case BEGIN_IMPORT -> new Command.BeginImport(in.readLong());
+            case APPLY_IMPORT ->
+                new Command.ApplyImport(in.readLong(), in.readLong(), in.readLong(), ImportCodec.read(in));
+            case ADOPT_IMPORT -> new Command.AdoptImport(in.readLong(), in.readLong(), in.readLong());
+            case PREPARE_EXPORT -> new Command.PrepareExport();
+            case FENCE -> new Command.Fence();
+            case REOPEN -> new Command.Reopen();
             case MULTI -> {
                 int count = in.readCount(9);
                 List<Command.Op> ops = new ArrayList<>(count);

@@ -80,8 +80,8 @@ public sealed interface Event {
     /** Old segments were purged, so the log is complete only after {@code floorZxid}. */
     record FloorRaised(long floorZxid) implements Event {}
 
-    /** Leader only: continue in a new epoch above all known epochs. */
-    record NewEpochWanted() implements Event {}
+    /** Leader only: continue in a new epoch above all known epochs, and above {@code floorEpoch}. */
+    record NewEpochWanted(long floorEpoch) implements Event {}
 
     /** Leader only: answer with {@link Effect.SyncReady} after a quorum round that starts now. */
     record SyncRequested(long token) implements Event {}

@@ -405,9 +405,10 @@ final class Leading implements Role {
         return stepDown(null, 0);
     }
 
-    /** Requested when a learner that has promised a later epoch is about to become a voter. */
+    /** Requested when a learner that has promised a later epoch is about to become a voter, and by an import. */
     @Override
-    public Next onNewEpochWanted() {
+    public Next onNewEpochWanted(long floorEpoch) {
+        context.epochs().observeEpoch(floorEpoch);
         return phase instanceof Broadcast broadcast ? beginNewEpoch(broadcast) : Next.STAY;
     }
 

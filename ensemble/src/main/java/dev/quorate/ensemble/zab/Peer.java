@@ -247,7 +247,7 @@ public final class Peer {
             case Event.Submitted e -> role.onSubmitted(e.payloads(), e.timeMs());
             case Event.SyncRequested e -> role.onSyncRequested(e.token());
             case Event.HandOver e -> role.onHandOverRequested(e.exceptTo());
-            case Event.NewEpochWanted unused -> role.onNewEpochWanted();
+            case Event.NewEpochWanted e -> role.onNewEpochWanted(e.floorEpoch());
             case Event.Appended e -> isCurrent(e.generation()) ? role.onAppended(e.zxid()) : Next.STAY;
             case Event.EpochsSaved e -> isCurrent(e.generation()) ? role.onEpochsSaved() : Next.STAY;
             case Event.Truncated e -> isCurrent(e.generation()) ? role.onTruncated(e.zxid()) : Next.STAY;

@@ -8,7 +8,7 @@ package dev.quorate.ensemble.zab;
  * ensemble, even if those members keep holding elections. No zxid is assigned twice, and a client that saw one of their
  * zxids is still served. A member that hears of a later generation than its own knows that it is superseded.
  */
-final class RecoveryGeneration {
+public final class RecoveryGeneration {
     /**
      * A generation has 2²⁴ epochs. Even half of them last more than 90 days at one election a second. Epochs stay below
      * 2³¹, so an ensemble can be recovered 127 times.
@@ -17,7 +17,15 @@ final class RecoveryGeneration {
 
     private static final long LAST = 127;
 
+    /** The epochs that an import must leave for later elections in its generation. */
+    private static final long RESERVED_EPOCHS = 1 << 20;
+
     private RecoveryGeneration() {}
+
+    /** Returns whether an ensemble in {@code epoch} is above {@code floor}, or can get there within its generation. */
+    public static boolean canExceed(long epoch, long floor) {
+        return floor < epoch || of(floor + RESERVED_EPOCHS) == of(epoch);
+    }
 
     /** Returns the recovery generation of an epoch, counted from 0. */
     static long of(long epoch) {

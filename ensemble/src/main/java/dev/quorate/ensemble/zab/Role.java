@@ -120,7 +120,7 @@ interface Role {
         return Long.MIN_VALUE / 2;
     }
 
-    default Next onNewEpochWanted() {
+    default Next onNewEpochWanted(long floorEpoch) {
         return Next.STAY;
     }
 

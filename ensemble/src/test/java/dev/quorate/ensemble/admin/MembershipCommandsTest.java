@@ -8,6 +8,7 @@ import dev.quorate.ensemble.metrics.Histogram;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.ErrorCode;
+import dev.quorate.ensemble.tree.model.MigrationReport;
 import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.ensemble.tree.model.Stat;
 import dev.quorate.ensemble.zab.ConfigMember;
@@ -137,7 +138,7 @@ class MembershipCommandsTest {
                 new Status.MemberInfo(1, "c", 1, 1, true, "h:2181", 5),
                 view,
                 new Status.MembershipInfo(configuration, null),
-                new Status.Tree(1, 1, 1, 1, 1, 1, 1, new Status.TreeSize(treeBytes, 1000, 0)),
+                new Status.Tree(1, 1, 1, 1, 1, 1, 1, new Status.TreeSize(treeBytes, 1000, 0), MigrationReport.NONE),
                 new Status.Work(1, 1, 1, 1, 1, 1),
                 new Status.Disk(1, false, false, 1));
         var memberView = new MemberView(status, new MemberView.Traffic(0, 0, 0, 0, 0, 0, 0, 0, new Histogram()), false);

@@ -307,7 +307,7 @@ class ReconfigRulesTest {
         assertThat(rig.role()).isEqualTo(RoleName.LEADING);
         rig.receive(9, new Message.AckEpoch(2, false, 0, E1)).receive(9, new Message.AckNewLeader(2, E1));
         assertThat(rig.peer.view().learners()).anyMatch(learner -> learner.id() == 9 && !learner.counts());
-        rig.step(new Event.NewEpochWanted()).fenced(E1);
+        rig.step(new Event.NewEpochWanted(0)).fenced(E1);
         rig.receive(2, new Message.LearnerInfo(2));
         assertThat(rig.all(Effect.SaveEpochs.class))
                 .allMatch(save -> save.acceptedEpoch() == 78)

@@ -132,6 +132,7 @@ public final class UnknownWriteResolver {
                 placed.put(zxid, new Op(0, Long.MAX_VALUE, 0, new Call.Expire(delete.path()), null));
             case Command.Reconfig reconfig -> {}
             case Command.AnnounceCapacity capacity -> {}
+            case Command.MigrationStep step -> {}
             case Command.RaiseLevel raise -> {}
             case Command.Joint joint -> {}
             case Command.Final done -> {}

@@ -8,7 +8,9 @@ import dev.quorate.ensemble.member.port.MemberSettings;
 import dev.quorate.ensemble.member.replica.Forwarder;
 import dev.quorate.ensemble.member.replica.Replica;
 import dev.quorate.ensemble.metrics.SessionMetrics;
+import dev.quorate.ensemble.tree.model.Migration;
 import dev.quorate.ensemble.tree.model.Request;
+import dev.quorate.ensemble.tree.model.Session;
 import dev.quorate.ensemble.tree.model.WatchEvent;
 import dev.quorate.ensemble.zab.MemberMessage;
 import java.util.HashMap;
@@ -25,6 +27,9 @@ import org.slf4j.LoggerFactory;
  * {@link RequestPipeline} for reads and writes, and {@link SessionLiveness} for pings and reports to the leader.
  */
 public final class ClientTable implements ClientListener {
+    /** Spreads the reconnects that an export needs. */
+    private static final int EXPORT_DISCONNECTS_PER_TICK = 10;
+
     private final MemberSettings settings;
     private final Clock clock;
     private final Forwarder forwarder;
@@ -90,7 +95,7 @@ public final class ClientTable implements ClientListener {
     @Override
     public void onConnect(
             ClientConnection connection, long lastZxidSeen, int timeoutMs, long sessionId, byte[] password) {
-        if (!readOnly.isActive() && !admit(connection, sessionId)) {
+        if (!admit(connection, sessionId)) {
             connection.close();
             connection.flush();
             return;
@@ -98,7 +103,7 @@ public final class ClientTable implements ClientListener {
         Client client = newClient(connection);
         byConnection.put(connection, client);
         if (readOnly.isActive()) {
-            handshake.startReadOnly(client, lastZxidSeen, timeoutMs, sessionId, readOnly);
+            handshake.startReadOnly(client, lastZxidSeen, timeoutMs, sessionId, password, readOnly);
         } else {
             handshake.start(client, lastZxidSeen, timeoutMs, sessionId, password);
         }
@@ -187,6 +192,17 @@ public final class ClientTable implements ClientListener {
         }
     }
 
+    /** Disconnects all clients without an answer, also those in the handshake, if the ensemble is now closed. */
+    public void onMigrated() {
+        Migration migration = replica.tree().migration();
+        if (migration.isClosed()) {
+            for (Client client : List.copyOf(byConnection.values())) {
+                refusals.onClosedForMigration(client, migration);
+                close(client);
+            }
+        }
+    }
+
     /** Ends a batch: writes the queued output and renews the budget for reads. */
     public void flush() {
         output.flush();
@@ -268,6 +284,24 @@ public final class ClientTable implements ClientListener {
             refusals.onLeaseLapsed(client);
             close(client);
         }
+        if (replica.tree().migration().phase() == Migration.Phase.EXPORTING && serving.isServing()) {
+            disconnectForExport();
+        }
+    }
+
+    /** A client gets ZooKeeper's password when it resumes its session, so it is disconnected only once. */
+    private void disconnectForExport() {
+        if (replica.tree().migrationReport().sessionsNotExportable() == 0) {
+            return;
+        }
+        bySession.values().stream()
+                .filter(client -> {
+                    Session session = replica.tree().session(client.sessionId());
+                    return session != null && session.importedPassword() == null;
+                })
+                .limit(EXPORT_DISCONNECTS_PER_TICK)
+                .toList()
+                .forEach(this::close);
     }
 
     /**
@@ -307,6 +341,13 @@ public final class ClientTable implements ClientListener {
 
     /** Returns whether a new connection is accepted, and logs the reason if it is not. */
     private boolean admit(ClientConnection connection, long sessionId) {
+        if (replica.tree().migration().isClosed()) {
+            refusals.onClosedForMigration(connection, sessionId, replica.tree().migration());
+            return false;
+        }
+        if (readOnly.isActive()) {
+            return true;
+        }
         if (!serving.mayHaveClients(clock.monotonicMs())) {
             if (readOnly.isEnabled() && connection.acceptsReadOnly() && !readOnly.isSafe()) {
                 refusals.onReadOnlyUnavailable(connection, sessionId);

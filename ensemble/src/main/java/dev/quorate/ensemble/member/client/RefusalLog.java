@@ -12,6 +12,7 @@ import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.ErrorCode;
 import dev.quorate.ensemble.tree.model.FeatureLevel;
+import dev.quorate.ensemble.tree.model.Migration;
 import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.ensemble.tree.model.QuotaViolation;
 import dev.quorate.ensemble.tree.model.Request;
@@ -31,6 +32,7 @@ final class RefusalLog {
 
     private enum Cause {
         NOT_SERVING,
+        MIGRATION,
         UNAPPLIED_WRITES,
         UNAPPLIED_BYTES_AT_CONNECT,
         UNAPPLIED_BYTES_AT_WRITE,
@@ -92,6 +94,20 @@ final class RefusalLog {
                 sessionId,
                 "this member is not serving. It is stopping, is resynchronizing, or has had no quorum for more than "
                         + settings.noQuorumLimitMs() + " ms (quorate.noQuorumLimitMs)");
+    }
+
+    void onClosedForMigration(ClientConnection connection, long sessionId, Migration migration) {
+        warn(Cause.MIGRATION, REFUSED_CONNECTION, connection, sessionId, closedReason(migration));
+    }
+
+    void onClosedForMigration(Client client, Migration migration) {
+        warn(Cause.MIGRATION, DISCONNECTED, client, closedReason(migration));
+    }
+
+    private static String closedReason(Migration migration) {
+        return migration.phase() == Migration.Phase.IMPORTING
+                ? "the ensemble is importing from ZooKeeper, and serves clients after the cut-over (quorate migrate)"
+                : "the ensemble is fenced for an export to ZooKeeper (quorate export --reopen ends that)";
     }
 
     void onUnappliedWritesLimit(ClientConnection connection, long sessionId) {

@@ -3,9 +3,11 @@ package dev.quorate.ensemble.member.client;
 import dev.quorate.ensemble.member.port.MemberSettings;
 import dev.quorate.ensemble.member.replica.Forwarder;
 import dev.quorate.ensemble.member.replica.Replica;
+import dev.quorate.ensemble.tree.ZooKeeperPassword;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.ErrorCode;
+import dev.quorate.ensemble.tree.model.Migration;
 import dev.quorate.ensemble.tree.model.Outcome;
 import java.util.HashMap;
 import java.util.Map;
@@ -54,20 +56,47 @@ final class SessionHandshake {
     void start(Client client, long lastZxidSeen, int timeoutMs, long sessionId, byte[] password) {
         // Session ids are visible in Stats. A client that knows only the id must not delay the owner's writes.
         if (sessionId != 0 && replica.tree().isWrongPassword(sessionId, new Bytes(password))) {
-            refuseAsExpired(client, sessionId);
+            if (isZooKeeperPassword(sessionId, password)) {
+                // This member may not have applied the migration step that made the password valid.
+                syncs.add(new AfterSync(client, () -> resume(client, lastZxidSeen, timeoutMs, sessionId, password)));
+            } else {
+                refuseAsExpired(client, sessionId);
+            }
         } else if (sessionId == 0 && lastZxidSeen > replica.tree().lastZxid()) {
-            syncs.add(new CatchUp(client, lastZxidSeen, timeoutMs));
+            syncs.add(new AfterSync(client, () -> create(client, lastZxidSeen, timeoutMs)));
         } else {
             submit(client, lastZxidSeen, timeoutMs, sessionId, password);
         }
     }
 
+    private static boolean isZooKeeperPassword(long sessionId, byte[] password) {
+        return ZooKeeperPassword.of(sessionId).equals(new Bytes(password));
+    }
+
+    private void resume(Client client, long lastZxidSeen, int timeoutMs, long sessionId, byte[] password) {
+        if (replica.tree().isWrongPassword(sessionId, new Bytes(password))) {
+            refuseAsExpired(client, sessionId);
+        } else {
+            submit(client, lastZxidSeen, timeoutMs, sessionId, password);
+        }
+    }
+
+    private void create(Client client, long lastZxidSeen, int timeoutMs) {
+        if (lastZxidSeen > replica.tree().lastZxid()) {
+            refusals.onZxidAhead(client, 0, lastZxidSeen, replica.tree().lastZxid());
+            sessions.close(client);
+        } else {
+            submit(client, lastZxidSeen, timeoutMs, 0, new byte[PASSWORD_BYTES]);
+        }
+    }
+
     /** Answers at once with a new session of {@link ReadOnlyMode}, or refuses the client. */
-    void startReadOnly(Client client, long lastZxidSeen, int timeoutMs, long sessionId, ReadOnlyMode mode) {
+    void startReadOnly(
+            Client client, long lastZxidSeen, int timeoutMs, long sessionId, byte[] password, ReadOnlyMode mode) {
         if (!client.connection().acceptsReadOnly()) {
             refusals.onNotReadOnlyClient(client, sessionId);
             sessions.close(client);
-        } else if (mode.isReadOnlySession(sessionId)) {
+        } else if (mode.isReadOnlySession(sessionId) && !isZooKeeperPassword(sessionId, password)) {
             refuseAsExpired(client, sessionId); // it ended with its connection
         } else if (sessionId != 0) {
             // Only the leader knows whether the session is alive, so the client must not be told either way.
@@ -145,6 +174,8 @@ final class SessionHandshake {
                     // Without a response, the client retries. An expired session would make it give up.
                     refusals.onSessionLimit(client, replica.tree().sizeLimit().maxSessions());
                     sessions.close(client);
+                } else if (failed.error() == ErrorCode.CONNECTION_LOSS) {
+                    sessions.close(client); // a migration has closed the ensemble
                 } else if (failed.error() == ErrorCode.NODE_EXISTS) {
                     sessions.close(client); // the id belongs to an imported session, and the retry gets another
                 } else {
@@ -173,41 +204,26 @@ final class SessionHandshake {
     }
 
     private void refuseAsExpired(Client client, long sessionId) {
+        Migration migration = replica.tree().migration();
+        if (migration.isClosed()) {
+            refusals.onClosedForMigration(client, migration);
+            sessions.close(client);
+            return;
+        }
         refusals.onUnknownSession(client, sessionId);
         client.output().sendConnectResponse(0, 0, new byte[PASSWORD_BYTES], false);
         sessions.close(client);
     }
 
     /**
-     * Delays a new session for a client that is ahead of this member. A sync shows whether the member only lags, and
-     * unlike a CreateSession it leaves nothing behind if the client is refused.
+     * Delays the handshake of a client that may be ahead of this member. A sync shows whether the member only lags, and
+     * unlike a write it leaves nothing behind if the client is refused.
      */
-    private final class CatchUp implements SyncRequests.Sync {
-        private final Client client;
-        private final long lastZxidSeen;
-        private final int timeoutMs;
-
-        CatchUp(Client client, long lastZxidSeen, int timeoutMs) {
-            this.client = client;
-            this.lastZxidSeen = lastZxidSeen;
-            this.timeoutMs = timeoutMs;
-        }
-
-        @Override
-        public Client client() {
-            return client;
-        }
-
+    private record AfterSync(Client client, Runnable handshake) implements SyncRequests.Sync {
         @Override
         public void release() {
-            if (client.isClosed()) {
-                return;
-            }
-            if (lastZxidSeen > replica.tree().lastZxid()) {
-                refusals.onZxidAhead(client, 0, lastZxidSeen, replica.tree().lastZxid());
-                sessions.close(client);
-            } else {
-                submit(client, lastZxidSeen, timeoutMs, 0, new byte[PASSWORD_BYTES]);
+            if (!client.isClosed()) {
+                handshake.run();
             }
         }
     }

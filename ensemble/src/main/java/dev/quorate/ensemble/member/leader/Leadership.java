@@ -6,6 +6,7 @@ import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.Membership;
+import dev.quorate.ensemble.tree.model.Migration;
 import dev.quorate.ensemble.tree.model.Origin;
 import dev.quorate.ensemble.tree.model.OriginSeq;
 import dev.quorate.ensemble.tree.model.Outcome;
@@ -16,6 +17,7 @@ import dev.quorate.ensemble.zab.ConfigMember;
 import dev.quorate.ensemble.zab.MemberMessage;
 import dev.quorate.ensemble.zab.Payload;
 import dev.quorate.ensemble.zab.PeerView;
+import dev.quorate.ensemble.zab.Zxid;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -40,12 +42,15 @@ public final class Leadership {
     private final Replica replica;
     private final SessionExpiryLog expiryLog;
     private final OriginSequencer orderer;
-    private final SessionExpiryTracker sessions = new SessionExpiryTracker();
+    private SessionExpiryTracker sessions = new SessionExpiryTracker();
     private final PendingAttachments pendingAttachments = new PendingAttachments();
     private final SortedMap<Long, SyncRoute> syncs = new TreeMap<>();
     private List<Payload> submissions = new ArrayList<>();
     /** Sessions that have timed out. They are closed with the next submission unless they are touched first. */
     private final Set<Long> expiredSessions = new LinkedHashSet<>();
+
+    /** A migration has closed the ensemble to clients, so nothing expires. */
+    private boolean closed;
 
     private long lastSyncToken;
     /** A longer gap between two ticks counts as a process pause, after which touches may still be queued. */
@@ -84,6 +89,13 @@ public final class Leadership {
         this.lastTickMs = nowMs;
         this.lastFreshMs = nowMs;
         this.containers = new ContainerReaper(settings, nowMs);
+        this.closed = replica.tree().migration().isClosed();
+        trackAllSessions(nowMs);
+    }
+
+    /** Gives every session of the tree its full timeout. */
+    private void trackAllSessions(long nowMs) {
+        sessions = new SessionExpiryTracker();
         for (Session session : replica.tree().sessions()) {
             sessions.add(session.id(), session.timeoutMs(), nowMs);
         }
@@ -176,11 +188,26 @@ public final class Leadership {
         switch (outcome) {
             case Outcome.SessionCreated created -> sessions.add(created.sessionId(), created.timeoutMs(), nowMs);
             case Outcome.SessionAttached attached -> sessions.touch(attached.sessionId(), nowMs);
-            case Outcome.SessionClosed closed -> sessions.remove(closed.sessionId());
+            case Outcome.SessionClosed ended -> sessions.remove(ended.sessionId());
+            case Outcome.Migrated migrated -> onMigrated(migrated.report().migration(), nowMs);
             default -> {
                 // Other outcomes do not affect sessions.
             }
         }
+    }
+
+    private void onMigrated(Migration migration, long nowMs) {
+        if (closed != migration.isClosed()) {
+            closed = migration.isClosed();
+            expiredSessions.clear();
+            trackAllSessions(nowMs);
+        }
+    }
+
+    /** Returns the last epoch of the ZooKeeper that is being imported, or 0. The leader must move above it. */
+    public long importedEpoch() {
+        Migration migration = replica.tree().migration();
+        return migration.phase() == Migration.Phase.IMPORTING ? Zxid.epoch(migration.sourceZxid()) : 0;
     }
 
     public void touch(long[] sessionIds, long nowMs) {
@@ -223,6 +250,9 @@ public final class Leadership {
             return;
         }
         lastFreshMs = nowMs;
+        if (closed) {
+            return;
+        }
         expiredSessions.addAll(sessions.pollExpired(nowMs));
         for (String path : containers.poll(replica.tree(), nowMs, wallMs)) {
             order(new Command.DeleteContainer(path));

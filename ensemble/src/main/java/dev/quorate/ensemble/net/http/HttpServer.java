@@ -21,7 +21,9 @@ import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMessage;
 import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpObjectAggregator;
+import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpServerKeepAliveHandler;
@@ -54,6 +56,9 @@ public final class HttpServer implements AutoCloseable {
     private static final int MAX_HEADER_BYTES = 8192;
     private static final int MAX_LINE_BYTES = 2048;
     private static final int MAX_BODY_BYTES = 64 << 10;
+    /** Holds the Base64 of the largest transaction. */
+    private static final int MAX_LARGE_BODY_BYTES = 96 << 20;
+
     private static final int IDLE_MS = 60_000;
     private static final String BEARER = "Bearer ";
     private static final String TEXT = "text/plain; charset=utf-8";
@@ -64,6 +69,7 @@ public final class HttpServer implements AutoCloseable {
         REQUEST_LINE("its request line exceeds " + MAX_LINE_BYTES + " bytes"),
         HEADERS("its headers exceed " + MAX_HEADER_BYTES + " bytes"),
         BODY("its request body exceeds " + MAX_BODY_BYTES + " bytes"),
+        LARGE_BODY("its request body exceeds " + MAX_LARGE_BODY_BYTES + " bytes"),
         FIRST_REQUEST("it sent no complete request and was idle for " + IDLE_MS + " ms");
 
         private final String reason;
@@ -99,6 +105,11 @@ public final class HttpServer implements AutoCloseable {
          * @param bearer the token from the header {@code Authorization: Bearer TOKEN}, or empty if there is none
          */
         void post(String path, String from, String bearer, String body, Consumer<Answer> answer, Streamer streamer);
+
+        /** Returns whether a request may exceed the usual body limit. It is called before the body is read. */
+        default boolean acceptsLargeBody(String path, String bearer) {
+            return false;
+        }
     }
 
     /** Starts a response with status 200 and a body of unknown length. */
@@ -180,14 +191,17 @@ public final class HttpServer implements AutoCloseable {
     }
 
     /** Collects the request body, and logs when it refuses one that is too large. */
-    private final class BodyAggregator extends HttpObjectAggregator {
-        BodyAggregator() {
-            super(MAX_BODY_BYTES);
+    private class BodyAggregator extends HttpObjectAggregator {
+        private final Limit limit;
+
+        BodyAggregator(int maxBytes, Limit limit) {
+            super(maxBytes);
+            this.limit = limit;
         }
 
         @Override
         protected void handleOversizedMessage(ChannelHandlerContext context, HttpMessage message) throws Exception {
-            warn(Limit.BODY, context.channel().remoteAddress());
+            warn(limit, context.channel().remoteAddress());
             super.handleOversizedMessage(context, message);
         }
 
@@ -196,10 +210,33 @@ public final class HttpServer implements AutoCloseable {
         protected Object newContinueResponse(HttpMessage start, int maxBytes, ChannelPipeline pipeline) {
             Object response = super.newContinueResponse(start, maxBytes, pipeline);
             if (response != null && isContentLengthInvalid(start, maxBytes)) {
-                warn(Limit.BODY, pipeline.channel().remoteAddress());
+                warn(limit, pipeline.channel().remoteAddress());
             }
             return response;
         }
+    }
+
+    /** Collects the requests that may have a large body, and passes all others on. */
+    private final class LargeBodyAggregator extends BodyAggregator {
+        LargeBodyAggregator() {
+            super(MAX_LARGE_BODY_BYTES, Limit.LARGE_BODY);
+        }
+
+        @Override
+        protected boolean isStartMessage(HttpObject message) {
+            return message instanceof HttpRequest request && handler.acceptsLargeBody(path(request), bearer(request));
+        }
+    }
+
+    private static String path(HttpRequest request) {
+        return request.uri().split("\\?", 2)[0];
+    }
+
+    private static String bearer(HttpRequest request) {
+        var authorization = request.headers().get(HttpHeaderNames.AUTHORIZATION, "");
+        return authorization.regionMatches(true, 0, BEARER, 0, BEARER.length())
+                ? authorization.substring(BEARER.length()).strip()
+                : "";
     }
 
     private final class Initializer extends ChannelInitializer<Channel> {
@@ -218,7 +255,8 @@ public final class HttpServer implements AutoCloseable {
                             new ReadTimeoutHandler(IDLE_MS, TimeUnit.MILLISECONDS),
                             new HttpServerCodec(limits),
                             new HttpServerKeepAliveHandler(),
-                            new BodyAggregator(),
+                            new LargeBodyAggregator(),
+                            new BodyAggregator(MAX_BODY_BYTES, Limit.BODY),
                             new FlowControlHandler(),
                             new RequestHandler());
         }
@@ -244,7 +282,7 @@ public final class HttpServer implements AutoCloseable {
                         .addListener(ChannelFutureListener.CLOSE);
                 return;
             }
-            var path = request.uri().split("\\?", 2)[0];
+            var path = path(request);
             Consumer<Answer> answer = page -> context.executor().execute(() -> write(context, page, head));
             boolean reads = head || request.method().equals(HttpMethod.GET);
             if (requiresTls && !PortTls.isEncrypted(context.channel()) && !(reads && plainPaths.contains(path))) {
@@ -260,13 +298,6 @@ public final class HttpServer implements AutoCloseable {
             } else {
                 write(context, Answer.line(405, "Only GET, HEAD and POST are supported"), false);
             }
-        }
-
-        private static String bearer(FullHttpRequest request) {
-            var authorization = request.headers().get(HttpHeaderNames.AUTHORIZATION, "");
-            return authorization.regionMatches(true, 0, BEARER, 0, BEARER.length())
-                    ? authorization.substring(BEARER.length()).strip()
-                    : "";
         }
 
         @Override

@@ -224,4 +224,36 @@ public sealed interface Command {
 
     /** Deletes an empty container, or an expired TTL znode without children. Only the leader proposes it. */
     record DeleteContainer(String path) implements Command {}
+
+    /** A step of a live move from or to Apache ZooKeeper. Only the admin API submits one. */
+    sealed interface MigrationStep extends Command {
+        @Override
+        default int requiredLevel() {
+            return FeatureLevel.TWO;
+        }
+    }
+
+    /** Closes an empty ensemble to clients, or replaces the import in progress and discards its copy. */
+    record BeginImport(long attempt) implements MigrationStep {}
+
+    /**
+     * Applies the next batch of the copy atomically.
+     *
+     * @param batch consecutive from 1
+     * @param sourceZxid the last zxid of ZooKeeper that the copy then covers
+     */
+    record ApplyImport(long attempt, long batch, long sourceZxid, List<ImportChange> changes)
+            implements MigrationStep {}
+
+    /** Makes the copy the ensemble's data if it ends with this batch and zxid, and admits clients. */
+    record AdoptImport(long attempt, long lastBatch, long sourceZxid) implements MigrationStep {}
+
+    /** From now on, new and resumed sessions get the password that ZooKeeper accepts. */
+    record PrepareExport() implements MigrationStep {}
+
+    /** Closes the ensemble to clients, and freezes its znodes and sessions. */
+    record Fence() implements MigrationStep {}
+
+    /** Ends an export, or an import without a copy, and admits clients. */
+    record Reopen() implements MigrationStep {}
 }

@@ -59,6 +59,12 @@ public sealed interface Outcome {
      */
     record ChangeDone(Origin origin, long seq, Outcome result) implements Outcome {}
 
+    /** A step of a migration was applied, now or earlier. */
+    record Migrated(MigrationReport report) implements Outcome {}
+
+    /** @param message the cause and the remedy, for the administrator */
+    record MigrationRefused(MigrationRefusal reason, String message) implements Outcome {}
+
     record Failed(ErrorCode error) implements Outcome {}
 
     /** The transaction is a duplicate, or comes from an earlier boot of its origin. No client is waiting for it. */

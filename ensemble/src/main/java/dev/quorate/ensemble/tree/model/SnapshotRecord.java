@@ -43,6 +43,14 @@ public sealed interface SnapshotRecord {
         }
     }
 
+    /** The state of a migration. It is omitted if it is {@link Migration#NONE}. */
+    record MigrationRow(Migration migration) implements SnapshotRecord {
+        @Override
+        public int requiredLevel() {
+            return FeatureLevel.TWO;
+        }
+    }
+
     /**
      * A znode.
      *
