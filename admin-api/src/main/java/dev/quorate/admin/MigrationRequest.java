@@ -1,5 +1,6 @@
 package dev.quorate.admin;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param batch the number of the batch to apply, from 1; for {@code adopt}, the number of the last batch
  * @param changes the encoded changes of the batch, in Base64
  */
+@JsonInclude(JsonInclude.Include.NON_NULL)
 public record MigrationRequest(
         Action action,
         @MayBeAbsent @HexNumber @Nullable Long attempt,

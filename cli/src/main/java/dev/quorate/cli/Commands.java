@@ -12,6 +12,7 @@ import dev.quorate.cli.kube.ReplaceCommand;
 import dev.quorate.cli.kube.RestartCommand;
 import dev.quorate.cli.migrate.ExportCommand;
 import dev.quorate.cli.migrate.ImportCommand;
+import dev.quorate.cli.migrate.live.MigrateCommand;
 import dev.quorate.cli.operate.ChangeMembersCommand;
 import dev.quorate.cli.operate.HandOverCommand;
 import dev.quorate.cli.operate.LevelCommand;
@@ -52,6 +53,7 @@ final class Commands {
         commands.add(new PruneCommand());
         commands.add(new RestoreCommand());
         commands.add(new InspectCommand());
+        commands.add(new MigrateCommand());
         commands.add(new ImportCommand());
         commands.add(new ExportCommand());
         return commands;

@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
-import java.security.URIParameter;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -127,7 +126,7 @@ public final class Session implements AutoCloseable {
         if (login instanceof Login.Password user && user.sasl()) {
             jaas = digestMd5(user);
         } else if (login instanceof Login.Jaas file) {
-            jaas = readJaas(file.file());
+            jaas = JaasFiles.read("--jaas-config", file.file(), JAAS_SECTION);
             if (file.serverPrincipal() != null) {
                 config.setProperty(ZKClientConfig.ZOOKEEPER_SERVER_PRINCIPAL, file.serverPrincipal());
             }
@@ -152,22 +151,6 @@ public final class Session implements AutoCloseable {
                 return name.equals(JAAS_SECTION) ? new AppConfigurationEntry[] {entry} : null;
             }
         };
-    }
-
-    private static Configuration readJaas(Path file) {
-        if (!Files.isReadable(file)) {
-            throw CliException.usage("Cannot read --jaas-config " + file);
-        }
-        try {
-            var jaas = Configuration.getInstance("JavaLoginConfig", new URIParameter(file.toUri()));
-            if (jaas.getAppConfigurationEntry(JAAS_SECTION) == null) {
-                throw CliException.usage("--jaas-config " + file + " has no section " + JAAS_SECTION);
-            }
-            return jaas;
-        } catch (GeneralSecurityException | SecurityException e) {
-            // The parser's message may quote a password.
-            throw CliException.usage("--jaas-config " + file + " is not a valid JAAS file");
-        }
     }
 
     /** ZooKeeper's client reads key stores only from files, again at each reconnect. */

@@ -18,7 +18,7 @@ import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.server.DataNode;
 
 /** Finds what would not work in Quorate, and which settings ZooKeeper's data and configuration need. */
-final class Compatibility {
+public final class Compatibility {
     private static final int SHORT_TIMEOUT_MS = 10_000;
 
     /** The part of a request that is neither path nor data, with an ACL of usual size. */
@@ -35,7 +35,7 @@ final class Compatibility {
     private Compatibility() {}
 
     /** @param converted the same tree in Quorate's form */
-    static List<Finding> ofData(ZooKeeperState state, DataTree converted) {
+    public static List<Finding> ofData(ZooKeeperState state, DataTree converted) {
         var check = new Compatibility();
         state.forEach((path, node) -> check.visit(state, path, node));
         var findings = new ArrayList<Finding>();

@@ -3,8 +3,8 @@ package dev.quorate.cli.migrate;
 import java.util.Locale;
 
 /** One result of checking ZooKeeper's data or configuration. */
-record Finding(Kind kind, String text) {
-    enum Kind {
+public record Finding(Kind kind, String text) {
+    public enum Kind {
         /** It would not work here. */
         PROBLEM,
         /** It works differently here. */

@@ -26,7 +26,7 @@ import org.apache.zookeeper.data.StatPersisted;
 import org.apache.zookeeper.server.DataNode;
 
 /** Converts ZooKeeper's tree and sessions to Quorate's. Equal states give equal trees, whichever server had them. */
-final class TreeConversion {
+public final class TreeConversion {
 
     private static final int NO_PARENT = -1;
     private static final int NO_MEMBER = 0;
@@ -49,7 +49,7 @@ final class TreeConversion {
      *
      * @param source must have finished its replay
      */
-    static DataTree convert(ZooKeeperState source, long lastZxid) {
+    public static DataTree convert(ZooKeeperState source, long lastZxid) {
         return new TreeConversion(source).run(lastZxid);
     }
 
@@ -100,7 +100,7 @@ final class TreeConversion {
         ancestors.add(znodeCount++);
     }
 
-    private static List<Acl> convertAcl(List<ACL> acl) {
+    public static List<Acl> convertAcl(List<ACL> acl) {
         return acl.stream()
                 .map(entry -> new Acl(
                         entry.getPerms(),

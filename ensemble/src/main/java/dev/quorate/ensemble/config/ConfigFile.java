@@ -120,6 +120,10 @@ final class ConfigFile {
         return value == null || value.isBlank() ? null : value.strip();
     }
 
+    Map<String, String> lines() {
+        return lines.stringPropertyNames().stream().collect(Collectors.toMap(key -> key, lines::getProperty));
+    }
+
     boolean has(Setting<?> setting) {
         return text(setting) != null;
     }

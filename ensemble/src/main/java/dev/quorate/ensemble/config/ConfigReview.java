@@ -25,6 +25,11 @@ public record ConfigReview(
         List<String> warnings,
         List<String> ignoredKeys,
         List<String> settings) {
+    /** Returns all lines of the file and of its dynamic configuration, without judging them. */
+    public static Map<String, String> lines(Path path) throws ConfigException {
+        return new ConfigFile(path, new Properties()).lines();
+    }
+
     /** @throws ConfigException if the file cannot be read at all */
     public static ConfigReview of(Path path) throws ConfigException {
         var file = new ConfigFile(path, new Properties());

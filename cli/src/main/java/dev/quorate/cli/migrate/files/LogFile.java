@@ -10,11 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.zip.Adler32;
-import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.server.TxnLogEntry;
 import org.apache.zookeeper.server.persistence.FileTxnLog;
-import org.apache.zookeeper.server.util.SerializeUtils;
-import org.apache.zookeeper.txn.TxnDigest;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,14 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class LogFile implements Closeable {
     private static final int FILE_HEADER_BYTES = 16;
     private static final int RECORD_HEADER_BYTES = 12;
-    private static final int TXN_HEADER_BYTES = 32;
-    private static final int DIGEST_BYTES = 12;
     private static final byte END_MARKER = 0x42;
-
-    static {
-        // ZooKeeper's decoder reads this property once, and by default refuses data above 2 MB.
-        System.getProperties().putIfAbsent("jute.maxbuffer", Integer.toString(SnapshotFile.MAX_RECORD_BYTES));
-    }
 
     private final Path file;
     private final InputStream in;
@@ -54,7 +44,7 @@ final class LogFile implements Closeable {
         var header = ByteBuffer.wrap(Arrays.copyOf(in.readNBytes(RECORD_HEADER_BYTES), RECORD_HEADER_BYTES));
         long checksum = header.getLong();
         int length = header.getInt();
-        if (checksum >>> Integer.SIZE != 0 || length < 0 || length > SnapshotFile.MAX_RECORD_BYTES) {
+        if (checksum >>> Integer.SIZE != 0 || length < 0 || length > Transactions.MAX_RECORD_BYTES) {
             throw damaged("an invalid record header");
         }
         if (length == 0) {
@@ -124,20 +114,8 @@ final class LogFile implements Closeable {
     }
 
     private TxnLogEntry decode(byte[] payload) {
-        // With closeSessionTxn.enabled=false there is no list of paths, and ZooKeeper would take the digest for it.
-        var fields = ByteBuffer.wrap(payload);
-        boolean closeWithOnlyDigest = payload.length == TXN_HEADER_BYTES + DIGEST_BYTES
-                && fields.getInt(TXN_HEADER_BYTES - Integer.BYTES) == ZooDefs.OpCode.closeSession
-                && fields.getInt(TXN_HEADER_BYTES) == Replay.DIGEST_VERSION;
         try {
-            if (closeWithOnlyDigest) {
-                return new TxnLogEntry(
-                        null,
-                        SerializeUtils.deserializeTxn(Arrays.copyOf(payload, TXN_HEADER_BYTES))
-                                .getHeader(),
-                        new TxnDigest(Replay.DIGEST_VERSION, fields.getLong(TXN_HEADER_BYTES + Integer.BYTES)));
-            }
-            return SerializeUtils.deserializeTxn(payload);
+            return Transactions.decode(payload);
         } catch (IOException e) {
             throw damaged("a record that cannot be decoded (" + CliException.describe(e) + ")");
         }

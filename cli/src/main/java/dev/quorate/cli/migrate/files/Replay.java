@@ -16,8 +16,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Replays one server's logs over its newest complete snapshot, and refuses a history with a hole. */
 final class Replay {
-    static final int DIGEST_VERSION = 2;
-
     private final ServerFiles files;
     private final History.Waivers waivers;
     private final List<String> notes = new ArrayList<>();
@@ -160,7 +158,7 @@ final class Replay {
 
     /** The digest covers the whole tree, so only the last comparison decides. The tree is fuzzy at first. */
     private void compareDigest(int version, long digest) {
-        if (version != DIGEST_VERSION || lastZxid < snapshot.highestZxid()) {
+        if (version != Transactions.DIGEST_VERSION || lastZxid < snapshot.highestZxid()) {
             return;
         }
         if (digest == snapshot.state().tree().getTreeDigest()) {

@@ -2,7 +2,6 @@ package dev.quorate.cli.migrate.files;
 
 import dev.quorate.cli.terminal.CliException;
 import java.io.BufferedInputStream;
-import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -15,7 +14,6 @@ import org.apache.jute.BinaryInputArchive;
 import org.apache.zookeeper.server.persistence.FileHeader;
 import org.apache.zookeeper.server.persistence.FileSnap;
 import org.apache.zookeeper.server.persistence.SnapStream;
-import org.apache.zookeeper.server.util.SerializeUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,9 +26,6 @@ import org.jspecify.annotations.Nullable;
 record SnapshotFile(
         ZooKeeperState state, long highestZxid, @Nullable Digest digest) {
     static final int FORMAT = 2;
-
-    /** Far above any {@code jute.maxbuffer} in use. */
-    static final int MAX_RECORD_BYTES = 256 << 20;
 
     // The trailers have no tags, and each depends on a setting of the server. Their sizes include a checksum.
     private static final int DIGEST_TRAILER_BYTES = 33;
@@ -60,14 +55,13 @@ record SnapshotFile(
     private static SnapshotFile read(BufferedInputStream buffered) throws IOException {
         // The checksum must cover only what is consumed, so it is computed above the buffer.
         var in = new CheckedInputStream(buffered, new Adler32());
-        var archive = new BinaryInputArchive(new DataInputStream(in), MAX_RECORD_BYTES, 0);
+        var archive = Transactions.reader(in);
         var header = new FileHeader();
         header.deserialize(archive, "header");
         if (header.getMagic() != FileSnap.SNAP_MAGIC || header.getVersion() != FORMAT) {
             throw new IOException("it is not a snapshot of ZooKeeper 3.4 to 3.9");
         }
-        var state = new ZooKeeperState();
-        SerializeUtils.deserializeSnapshot(state.tree(), archive, state.sessions());
+        ZooKeeperState state = ZooKeeperState.read(archive);
         checkSeal(in, archive);
 
         int trailerBytes = DIGEST_TRAILER_BYTES + ZXID_TRAILER_BYTES;
@@ -86,7 +80,6 @@ record SnapshotFile(
             archive.readLong("lastZxid");
             checkSeal(in, archive);
         }
-        state.markUnknownAcls();
         return new SnapshotFile(state, highestZxid(state), digest);
     }
 

@@ -1,5 +1,6 @@
 package dev.quorate.cli.migrate.files;
 
+import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -7,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import org.apache.jute.InputArchive;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.data.ACL;
@@ -14,6 +16,7 @@ import org.apache.zookeeper.data.Id;
 import org.apache.zookeeper.server.DataNode;
 import org.apache.zookeeper.server.DataTree;
 import org.apache.zookeeper.server.TxnLogEntry;
+import org.apache.zookeeper.server.util.SerializeUtils;
 import org.apache.zookeeper.txn.CreateSessionTxn;
 import org.apache.zookeeper.txn.TxnHeader;
 
@@ -28,6 +31,14 @@ public final class ZooKeeperState {
     private final DataTree tree = new DataTree();
     private final Map<Long, Integer> sessions = new TreeMap<>();
 
+    /** Reads the sessions and znodes of a fuzzy snapshot, from a file or from a leader. */
+    public static ZooKeeperState read(InputArchive archive) throws IOException {
+        var state = new ZooKeeperState();
+        SerializeUtils.deserializeSnapshot(state.tree, archive, state.sessions);
+        state.markUnknownAcls();
+        return state;
+    }
+
     public DataTree tree() {
         return tree;
     }
@@ -38,19 +49,24 @@ public final class ZooKeeperState {
     }
 
     /** Applies a transaction. One that a fuzzy snapshot already contains does no harm. */
-    public void apply(TxnLogEntry entry) {
+    public DataTree.ProcessTxnResult apply(TxnLogEntry entry) {
         TxnHeader header = entry.getHeader();
         if (entry.getTxn() instanceof CreateSessionTxn created) {
             sessions.put(header.getClientId(), created.getTimeOut());
         } else if (header.getType() == ZooDefs.OpCode.closeSession) {
             sessions.remove(header.getClientId());
         }
-        tree.processTxn(header, entry.getTxn());
+        return tree.processTxn(header, entry.getTxn());
     }
 
     /** Visits all znodes depth-first, with siblings in the order of their names. */
     public void forEach(BiConsumer<String, DataNode> visitor) {
-        var pending = new ArrayDeque<>(List.of("/"));
+        forEach("/", visitor);
+    }
+
+    /** Visits an existing znode and its descendants. */
+    public void forEach(String top, BiConsumer<String, DataNode> visitor) {
+        var pending = new ArrayDeque<>(List.of(top));
         while (!pending.isEmpty()) {
             String path = pending.pop();
             DataNode node = tree.getNode(path);
@@ -64,7 +80,7 @@ public final class ZooKeeperState {
      * Prepares a fuzzy snapshot for the replay. Its ACL table was written before its znodes, so it may lack ACLs that
      * the log will set. ZooKeeper's code would fail on such a znode, or reuse its key for another ACL.
      */
-    void markUnknownAcls() {
+    private void markUnknownAcls() {
         var paths = new ArrayList<String>();
         forEach((path, node) -> {
             try {

@@ -1,5 +1,11 @@
 package dev.quorate.cli.migrate.live;
 
+import dev.quorate.cli.terminal.CliException;
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.ensemble.tree.model.InvalidServerLineException;
+import dev.quorate.ensemble.tree.model.ServerLine;
+import dev.quorate.ensemble.zab.MemberIds;
+
 /**
  * One server of the ZooKeeper ensemble.
  *
@@ -8,6 +14,27 @@ package dev.quorate.cli.migrate.live;
  * @param clientPort its client port without TLS, or 0 if that is unknown
  */
 public record SourceServer(long id, String host, int quorumPort, int electionPort, int clientPort, boolean voter) {
+    /**
+     * Parses a {@code server.N} line.
+     *
+     * @param defaultClientPort for a line without one
+     */
+    public static SourceServer parse(String key, String value, int defaultClientPort) {
+        try {
+            // Of several addresses, any one reaches the server.
+            ServerLine line = ServerLine.parse(key, value.replaceFirst("\\|[^;]*", ""));
+            return new SourceServer(
+                    MemberIds.number(line.id()),
+                    line.host(),
+                    line.peerPort(),
+                    line.electionPort(),
+                    line.clientPort() == 0 ? defaultClientPort : line.clientPort(),
+                    !line.observer());
+        } catch (InvalidServerLineException e) {
+            throw new CliException(ExitCode.USAGE, String.valueOf(e.getMessage()), e);
+        }
+    }
+
     @Override
     public String toString() {
         return "server " + id + " (" + host + ")";

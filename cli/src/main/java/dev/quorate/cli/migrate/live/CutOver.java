@@ -1,0 +1,169 @@
+package dev.quorate.cli.migrate.live;
+
+import dev.quorate.cli.migrate.live.SourceControl.State;
+import dev.quorate.cli.terminal.CliException;
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.Terminal;
+import dev.quorate.ensemble.zab.Zxid;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Takes ZooKeeper's quorum away while its leader lives, and lets that leader show where its history ends. The steps and
+ * the safety argument are in docs/internals/migration.md.
+ */
+final class CutOver {
+    private static final Duration STEP_LIMIT = Duration.ofSeconds(60);
+    private static final Duration REPORT_INTERVAL = Duration.ofSeconds(10);
+
+    private final SourceEnsemble zooKeeper;
+    private final SourceControl control;
+    private final Attempt attempt;
+    private final SourceFollower follower;
+    private final Terminal terminal;
+    private final Duration maxPause;
+    /** The servers that were seen stopped. None of them may run again. */
+    private final Set<SourceServer> stopped = new LinkedHashSet<>();
+
+    private long pauseStartNs;
+
+    CutOver(SourceEnsemble zooKeeper, Attempt attempt, Terminal terminal, Duration maxPause) {
+        this.zooKeeper = zooKeeper;
+        this.control = zooKeeper.control();
+        this.attempt = attempt;
+        this.follower = attempt.follower();
+        this.terminal = terminal;
+        this.maxPause = maxPause;
+    }
+
+    /** Returns when ZooKeeper serves no client and Quorate has its whole history, so that only the commit is left. */
+    void run() throws IOException, InterruptedException {
+        control.prepare();
+        List<SourceServer> followers = narrow();
+        control.redirect(List.copyOf(stopped));
+        try (StandIn standIn = pin()) {
+            breakQuorum(followers);
+            follower.seal();
+            duringPause("ZooKeeper's leader to confirm the end of its history", () -> follower.sealZxid() != 0);
+        }
+        fence();
+        duringPause("Quorate to receive the last transactions", attempt::isComplete);
+        check();
+        attempt.requireRightDigest();
+    }
+
+    /** Returns the time since the last follower was seen stopped. */
+    Duration pause() {
+        return Duration.ofNanos(System.nanoTime() - pauseStartNs);
+    }
+
+    /** Stops servers until exactly a quorum runs, and returns the followers in it. */
+    private List<SourceServer> narrow() throws IOException, InterruptedException {
+        Source source = zooKeeper.source();
+        terminal.note("Step 2 of 6: reduce ZooKeeper to " + source.quorum() + " servers. It keeps serving");
+        List<SourceServer> followers = new ArrayList<>(zooKeeper.stopOrder(follower.leader()));
+        for (SourceServer observer : source.servers()) {
+            if (!observer.voter()) {
+                stopOne(List.of(observer));
+            }
+        }
+        while (followers.size() + 1 > source.quorum()) {
+            followers.remove(stopOne(followers));
+        }
+        return followers;
+    }
+
+    /** Asks for the first of these servers to be stopped, and returns the one that has stopped. */
+    private SourceServer stopOne(List<SourceServer> candidates) throws IOException, InterruptedException {
+        List<SourceServer> down = zooKeeper.inState(State.STOPPED, candidates);
+        if (down.isEmpty()) {
+            control.stop(candidates.getFirst());
+        }
+        long reportedNs = System.nanoTime();
+        while (down.isEmpty()) {
+            check();
+            if (System.nanoTime() - reportedNs > REPORT_INTERVAL.toNanos()) {
+                reportedNs = System.nanoTime();
+                terminal.note("Waiting for " + candidates.getFirst() + " to stop"
+                        + (control.state(candidates.getFirst()) == State.UNKNOWN ? "; its state is unknown" : "")
+                        + ". " + attempt.describeLag());
+            }
+            Waits.pause();
+            down = zooKeeper.inState(State.STOPPED, candidates);
+        }
+        stopped.add(down.getFirst());
+        terminal.note("Stopped: " + down.getFirst());
+        return down.getFirst();
+    }
+
+    /** The marker's commit needs every voter that still runs. So no later epoch exists, or can begin unnoticed. */
+    private StandIn pin() throws IOException, InterruptedException {
+        terminal.note("Step 3 of 6: confirm that " + follower.leader() + " still leads, and that Quorate is ready");
+        follower.pin();
+        if (!Waits.until(STEP_LIMIT, () -> check() && follower.isPinned())) {
+            throw new CliException(ExitCode.UNREACHABLE, "The remaining ZooKeeper servers commit nothing");
+        }
+        attempt.awaitReady(this::check);
+        attempt.requireRightDigest();
+        long voterId = stopped.stream()
+                .filter(SourceServer::voter)
+                .findFirst()
+                .orElseThrow()
+                .id();
+        LearnerLink link = zooKeeper.join(follower.leader(), LearnerLink.OBSERVERINFO, voterId);
+        return StandIn.start(link, follower.epoch(), follower.lastQueuedZxid());
+    }
+
+    private void breakQuorum(List<SourceServer> followers) throws IOException, InterruptedException {
+        terminal.note("Step 4 of 6: stop one more server. Writes then pause until clients reach Quorate");
+        stopOne(followers);
+        pauseStartNs = System.nanoTime();
+    }
+
+    /** A leader without a quorum still answers reads and pings, so it must be gone before Quorate expires sessions. */
+    private void fence() throws IOException, InterruptedException {
+        terminal.note("Step 5 of 6: ZooKeeper's history ends at zxid " + Zxid.text(follower.sealZxid())
+                + ". Waiting for its leader to step down");
+        if (follower.configuration() == null) {
+            follower.close(); // ZooKeeper 3.4 counts any follower as present
+        }
+        control.redirectAll();
+        List<SourceServer> rest = zooKeeper.source().servers().stream()
+                .filter(server -> !stopped.contains(server))
+                .toList();
+        for (SourceServer server : rest) {
+            control.stop(server);
+        }
+        duringPause("ZooKeeper's leader to step down", () -> follower.hasEnded() && noneMayLead(rest));
+    }
+
+    private boolean noneMayLead(List<SourceServer> servers) throws IOException {
+        for (SourceServer server : servers) {
+            if (zooKeeper.mayLead(server)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private void duringPause(String what, Waits.Condition condition) throws IOException, InterruptedException {
+        if (!Waits.until(maxPause.minus(pause()), () -> check() && condition.holds())) {
+            throw new CliException(ExitCode.UNREACHABLE, "--max-pause has passed while waiting for " + what);
+        }
+    }
+
+    /** Returns true, or fails. */
+    private boolean check() throws IOException, InterruptedException {
+        List<SourceServer> restarted = zooKeeper.inState(State.RUNNING, stopped);
+        if (!restarted.isEmpty()) {
+            throw new CliException(
+                    ExitCode.CONFLICT,
+                    "ZooKeeper " + restarted.getFirst() + " runs again. Switch off whatever restarts it");
+        }
+        return attempt.check();
+    }
+}

@@ -1,0 +1,101 @@
+package dev.quorate.cli.migrate.live;
+
+import dev.quorate.cli.command.CliCommand;
+import dev.quorate.cli.command.Connects;
+import dev.quorate.cli.command.Examples;
+import dev.quorate.cli.terminal.CliException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Moves a running ZooKeeper ensemble on plain hosts to Quorate. */
+@Command(
+        name = "migrate",
+        header = "Move a running ZooKeeper ensemble here, with its sessions.",
+        description = {
+            "It copies the tree into an empty ensemble while ZooKeeper serves, and then says which server to stop next."
+                    + " Writes pause for a few seconds. Until the commit, Ctrl-C aborts and leaves ZooKeeper whole.",
+            "After a crash, run it again, or with --abort. The commands get ZK_ID and ZK_HOST as variables."
+        })
+@Examples({
+    "quorate migrate --zookeeper-config zoo.cfg --endpoints new1:8080 --token-file token --dry-run",
+    "quorate migrate --zookeeper-config zoo.cfg --endpoints new1:8080 --token-file token"
+})
+@Connects(Connects.Port.ADMIN)
+public final class MigrateCommand extends CliCommand {
+    @Option(
+            names = "--zookeeper-config",
+            paramLabel = "FILE",
+            required = true,
+            description = "The zoo.cfg of a ZooKeeper server. It names the servers, and their quorum TLS and SASL.")
+    private Path zooKeeperConfig = Path.of("");
+
+    @Option(
+            names = "--quorum-jaas-config",
+            paramLabel = "FILE",
+            description = "The JAAS file with the section QuorumLearner, for ZooKeeper's quorum SASL.")
+    private @Nullable Path jaasFile;
+
+    @Option(
+            names = "--stop-command",
+            paramLabel = "COMMAND",
+            description = "A shell command that stops one server for good, and points its address to Quorate.")
+    private @Nullable String stopCommand;
+
+    @Option(
+            names = "--start-command",
+            paramLabel = "COMMAND",
+            description = "A shell command that undoes --stop-command after an abort.")
+    private @Nullable String startCommand;
+
+    @Option(
+            names = "--retire-command",
+            paramLabel = "COMMAND",
+            description = "A shell command that disables one stopped server after the commit.")
+    private @Nullable String retireCommand;
+
+    @Option(
+            names = "--name-wait",
+            paramLabel = "DURATION",
+            description = "With --stop-command: how long clients may remember an old address. Default: 1m.")
+    private Duration nameWait = Duration.ofMinutes(1);
+
+    @Option(
+            names = "--assume-stopped",
+            paramLabel = "ID",
+            split = ",",
+            description = "A server whose host is switched off. If it does run, writes can be lost.")
+    private Set<Long> assumedStopped = new HashSet<>();
+
+    @Mixin
+    private MigrationOptions options = new MigrationOptions();
+
+    @Override
+    protected void run() throws IOException, InterruptedException {
+        if ((stopCommand == null) != (startCommand == null)) {
+            throw CliException.usage("Give both --stop-command and --start-command, so that an abort can undo a stop");
+        }
+        Map<String, String> lines = Source.lines(zooKeeperConfig);
+        Source source = Source.of(lines, jaasFile);
+        for (long id : assumedStopped) {
+            if (source.servers().stream().noneMatch(server -> server.id() == id)) {
+                throw CliException.usage("--assume-stopped: " + zooKeeperConfig + " has no server." + id);
+            }
+        }
+        String dataDir = lines.get("dataDir");
+        var control = new HostControl(
+                source.servers(),
+                new HostControl.Hooks(stopCommand, startCommand, retireCommand, nameWait),
+                assumedStopped,
+                dataDir == null ? null : Path.of(dataDir),
+                terminal());
+        new LiveMigration(source, control, target().admin(), terminal(), options).run();
+    }
+}

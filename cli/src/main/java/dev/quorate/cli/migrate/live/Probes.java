@@ -1,0 +1,53 @@
+package dev.quorate.cli.migrate.live;
+
+import dev.quorate.cli.migrate.live.SourceControl.State;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+
+/** Finds out from the outside what a ZooKeeper server is doing. */
+final class Probes {
+    private static final int TIMEOUT_MS = 500;
+    private static final int MAX_REPLY_BYTES = 4096;
+
+    private Probes() {}
+
+    /** A refused connection means STOPPED. A host that does not answer proves nothing. */
+    static State port(InetAddress address, int port) {
+        try (var socket = new Socket()) {
+            socket.connect(new InetSocketAddress(address, port), TIMEOUT_MS);
+            return State.RUNNING;
+        } catch (ConnectException refused) {
+            return State.STOPPED;
+        } catch (IOException e) {
+            return State.UNKNOWN;
+        }
+    }
+
+    /** Returns the reply to the four-letter word {@code srvr}, which is empty if there is none. */
+    static String srvr(InetAddress address, int clientPort) {
+        if (clientPort == 0) {
+            return "";
+        }
+        try (var socket = new Socket()) {
+            socket.connect(new InetSocketAddress(address, clientPort), TIMEOUT_MS);
+            socket.setSoTimeout(TIMEOUT_MS);
+            socket.getOutputStream().write("srvr".getBytes(StandardCharsets.US_ASCII));
+            return new String(socket.getInputStream().readNBytes(MAX_REPLY_BYTES), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            return "";
+        }
+    }
+
+    /** A Quorate member may have taken over the port. */
+    static boolean isServingZooKeeper(String srvr) {
+        return srvr.startsWith("Zookeeper version:") && !srvr.contains("-quorate-");
+    }
+
+    static boolean isNotServing(String srvr) {
+        return srvr.contains("not currently serving");
+    }
+}

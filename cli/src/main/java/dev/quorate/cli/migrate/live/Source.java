@@ -1,0 +1,93 @@
+package dev.quorate.cli.migrate.live;
+
+import dev.quorate.cli.terminal.CliException;
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.ensemble.config.ConfigException;
+import dev.quorate.ensemble.config.ConfigReview;
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import org.jspecify.annotations.Nullable;
+
+/** The ZooKeeper ensemble that is moved. */
+public record Source(List<SourceServer> servers, QuorumSecurity security) {
+    private static final String SERVER_PREFIX = "server.";
+    private static final int MIN_VOTERS = 3;
+
+    public Source {
+        long voters = servers.stream().filter(SourceServer::voter).count();
+        if (voters < MIN_VOTERS) {
+            throw CliException.usage("A live migration needs a ZooKeeper ensemble of at least three voters, and this"
+                    + " one has " + Math.max(1, voters) + ". Use 'quorate import'");
+        }
+    }
+
+    /** Reads the zoo.cfg of one of the servers. */
+    public static Source read(Path zooCfg) {
+        return of(lines(zooCfg), null);
+    }
+
+    static Source of(Map<String, String> lines, @Nullable Path jaasFile) {
+        return new Source(servers(lines), QuorumSecurity.of(lines, jaasFile));
+    }
+
+    static Map<String, String> lines(Path zooCfg) {
+        try {
+            return ConfigReview.lines(zooCfg);
+        } catch (ConfigException e) {
+            throw new CliException(ExitCode.USAGE, String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private static List<SourceServer> servers(Map<String, String> lines) {
+        String portText = lines.getOrDefault("clientPort", "");
+        int clientPort =
+                portText.matches("[0-9]{1,5}") && Integer.parseInt(portText) <= 65_535 ? Integer.parseInt(portText) : 0;
+        var servers = new ArrayList<SourceServer>();
+        lines.forEach((key, value) -> {
+            if (key.matches("(group|weight)\\..*|oraclePath")) {
+                throw CliException.usage(
+                        "A live migration needs majority quorums, but ZooKeeper has " + key + ". Use 'quorate import'");
+            } else if (key.startsWith(SERVER_PREFIX)) {
+                servers.add(SourceServer.parse(key, value, clientPort));
+            }
+        });
+        servers.sort(Comparator.comparingLong(SourceServer::id));
+        return List.copyOf(servers);
+    }
+
+    List<SourceServer> voters() {
+        return servers.stream().filter(SourceServer::voter).toList();
+    }
+
+    int quorum() {
+        return voters().size() / 2 + 1;
+    }
+
+    /** Fails unless the leader's configuration has the same voters, because the cut-over counts on them. */
+    void requireSameVoters(String leadersConfiguration) throws IOException {
+        var properties = new Properties();
+        properties.load(new StringReader(leadersConfiguration));
+        var lines = new HashMap<String, String>();
+        properties.stringPropertyNames().forEach(key -> lines.put(key, properties.getProperty(key)));
+        List<Long> actual = voterIds(servers(lines));
+        if (!actual.equals(voterIds(servers))) {
+            throw CliException.usage("ZooKeeper's leader has the voters " + actual
+                    + ", but the given configuration has " + voterIds(servers));
+        }
+    }
+
+    private static List<Long> voterIds(List<SourceServer> servers) {
+        return servers.stream()
+                .filter(SourceServer::voter)
+                .map(SourceServer::id)
+                .sorted()
+                .toList();
+    }
+}

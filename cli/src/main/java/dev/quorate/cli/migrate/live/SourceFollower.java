@@ -1,0 +1,270 @@
+package dev.quorate.cli.migrate.live;
+
+import dev.quorate.cli.migrate.files.Transactions;
+import dev.quorate.cli.migrate.files.ZooKeeperState;
+import dev.quorate.cli.terminal.CliException;
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.Units;
+import dev.quorate.ensemble.zab.Zxid;
+import java.io.ByteArrayOutputStream;
+import java.io.Closeable;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.jute.BinaryOutputArchive;
+import org.apache.zookeeper.ZooDefs;
+import org.apache.zookeeper.proto.DeleteRequest;
+import org.apache.zookeeper.server.TxnLogEntry;
+import org.apache.zookeeper.server.quorum.QuorumPacket;
+import org.apache.zookeeper.txn.TxnHeader;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Follows ZooKeeper's leader under an id that no server has, and queues the committed transactions.
+ *
+ * <p>It acknowledges a proposal only after its commit. ZooKeeper 3.4 counts the ACK of any follower, so an earlier one
+ * could commit a write that no quorum of ZooKeeper's disks has.
+ *
+ * <p>A <i>marker</i> is a request of a session that does not exist. It changes nothing, and comes back as a proposal.
+ */
+final class SourceFollower implements Closeable {
+    /** The leader's queue for a learner has no bound, so this one must not block. It fails instead. */
+    private static final long MAX_QUEUED_BYTES = Runtime.getRuntime().maxMemory() / 8;
+    /** The heap use of a decoded transaction beyond its payload. */
+    private static final int OVERHEAD_BYTES = 300;
+
+    private static final int PIN_MARKER = 1;
+    private static final int SEAL_MARKER = 2;
+
+    private record Queued(TxnLogEntry entry, int bytes) {
+        long zxid() {
+            return entry.getHeader().getZxid();
+        }
+    }
+
+    private final LearnerLink link;
+    private final long markerSession = new SecureRandom().nextLong();
+    private final ArrayDeque<Queued> proposed = new ArrayDeque<>();
+    private final BlockingQueue<Queued> committed = new LinkedBlockingQueue<>();
+    private final AtomicLong queuedBytes = new AtomicLong();
+    private long snapshotZxid;
+    private long synchronizedZxid;
+    /** 0 before the first proposal. */
+    private long lastProposedZxid;
+
+    private @Nullable String configuration;
+    private volatile long lastQueuedZxid;
+    private volatile boolean pinned;
+    private volatile long sealZxid;
+    private volatile boolean committedAfterSeal;
+    private volatile @Nullable Exception end;
+
+    SourceFollower(LearnerLink link) {
+        this.link = link;
+    }
+
+    /** Returns ZooKeeper's exact state at one zxid, and goes on following in the background. */
+    ZooKeeperState synchronize() throws IOException {
+        try {
+            QuorumPacket first = link.synchronizeFrom(0);
+            if (first.getType() != LearnerLink.SNAP) {
+                throw new IOException("it sent no snapshot");
+            }
+            snapshotZxid = first.getZxid();
+            ZooKeeperState state = link.readSnapshot();
+            // Every transaction that has left a trace in the snapshot is committed before NEWLEADER.
+            QuorumPacket packet = link.read();
+            for (; packet.getType() != LearnerLink.NEWLEADER; packet = link.read()) {
+                track(packet);
+            }
+            link.acknowledge(packet.getZxid());
+            configuration = packet.getData() == null ? null : new String(packet.getData(), StandardCharsets.UTF_8);
+            lastQueuedZxid = Math.max(lastQueuedZxid, Math.max(snapshotZxid, packet.getZxid()));
+            synchronizedZxid = lastQueuedZxid;
+            var caughtUp = new ArrayList<Queued>();
+            committed.drainTo(caughtUp);
+            Thread.ofPlatform().name("zookeeper-follower").daemon().start(this::follow);
+            caughtUp.forEach(queued -> state.apply(release(queued)));
+            return state;
+        } catch (IOException e) {
+            throw lost(e);
+        }
+    }
+
+    private void follow() {
+        try {
+            while (true) {
+                QuorumPacket packet = link.read();
+                track(packet);
+                if (packet.getType() == LearnerLink.COMMIT) {
+                    link.acknowledge(packet.getZxid());
+                } else if (packet.getType() == LearnerLink.PING) {
+                    link.answerPing(packet);
+                }
+            }
+        } catch (IOException e) {
+            end = lost(e);
+        } catch (RuntimeException e) {
+            end = e;
+        } finally {
+            close(); // otherwise the leader would keep queueing for this learner
+        }
+    }
+
+    private SourceChangedException lost(IOException cause) {
+        return new SourceChangedException(
+                "Lost ZooKeeper's leader, " + link.leader() + ": " + LearnerLink.describe(cause));
+    }
+
+    private void track(QuorumPacket packet) throws IOException {
+        if (packet.getType() == LearnerLink.PROPOSAL && sealZxid == 0) {
+            onProposal(new Queued(Transactions.decode(packet.getData()), packet.getData().length + OVERHEAD_BYTES));
+        } else if (packet.getType() == LearnerLink.COMMIT && sealZxid == 0) {
+            onCommit(packet.getZxid());
+        } else if (packet.getType() == LearnerLink.COMMIT && packet.getZxid() >= sealZxid) {
+            committedAfterSeal = true;
+        }
+    }
+
+    private void onProposal(Queued proposal) throws IOException {
+        long zxid = proposal.zxid();
+        boolean follows = lastProposedZxid == 0
+                ? zxid <= snapshotZxid || Zxid.follows(snapshotZxid, zxid)
+                : Zxid.follows(lastProposedZxid, zxid);
+        if (!follows) {
+            throw new IOException("its proposals have a gap before " + Zxid.text(zxid));
+        }
+        if (proposal.entry().getHeader().getType() == ZooDefs.OpCode.reconfig) {
+            throw new IOException("it is changing its members");
+        }
+        if (queuedBytes.addAndGet(proposal.bytes()) > MAX_QUEUED_BYTES) {
+            throw new CliException(
+                    ExitCode.FAILED,
+                    "The copy is " + Units.bytes(MAX_QUEUED_BYTES) + " behind ZooKeeper. Try again with less write"
+                            + " load, or with a larger heap for this command");
+        }
+        lastProposedZxid = zxid;
+        proposed.add(proposal);
+        if (isMarker(proposal, SEAL_MARKER)) {
+            // A client may have been answered before the commit reaches this learner, so all proposals count.
+            sealZxid = zxid;
+            committed.addAll(proposed);
+            lastQueuedZxid = zxid;
+        }
+    }
+
+    private void onCommit(long zxid) throws IOException {
+        Queued proposal = proposed.poll();
+        if (proposal == null || proposal.zxid() != zxid) {
+            throw new IOException("it committed " + Zxid.text(zxid) + " out of order");
+        }
+        committed.add(proposal);
+        lastQueuedZxid = zxid;
+        if (isMarker(proposal, PIN_MARKER)) {
+            pinned = true;
+        }
+    }
+
+    private boolean isMarker(Queued proposal, int marker) {
+        TxnHeader header = proposal.entry().getHeader();
+        return header.getClientId() == markerSession && header.getCxid() == marker;
+    }
+
+    /** Returns the next transaction of the copy, or null if there is none within the time. */
+    @Nullable
+    TxnLogEntry poll(Duration wait) throws InterruptedException {
+        Queued next = committed.poll(wait.toNanos(), TimeUnit.NANOSECONDS);
+        return next == null ? null : release(next);
+    }
+
+    private TxnLogEntry release(Queued queued) {
+        queuedBytes.addAndGet(-queued.bytes());
+        return queued.entry();
+    }
+
+    /** Sends the marker whose commit proves that this leader still has a quorum. */
+    void pin() throws IOException {
+        sendMarker(PIN_MARKER);
+    }
+
+    /** Sends the marker whose proposal ends the copy. ZooKeeper must have lost its quorum. */
+    void seal() throws IOException {
+        sendMarker(SEAL_MARKER);
+    }
+
+    private void sendMarker(int marker) throws IOException {
+        var request = new ByteArrayOutputStream();
+        var fields = new DataOutputStream(request);
+        fields.writeLong(markerSession);
+        fields.writeInt(marker);
+        fields.writeInt(ZooDefs.OpCode.delete);
+        new DeleteRequest("/", -1).serialize(BinaryOutputArchive.getArchive(request), "request");
+        try {
+            link.send(LearnerLink.REQUEST, 0, request.toByteArray());
+        } catch (IOException e) {
+            throw lost(e);
+        }
+    }
+
+    SourceServer leader() {
+        return link.leader();
+    }
+
+    long epoch() {
+        return link.epoch();
+    }
+
+    /** Returns the leader's {@code server.N} lines; null for ZooKeeper 3.4, which sends none. */
+    @Nullable
+    String configuration() {
+        return configuration;
+    }
+
+    /** Returns the zxid of the state that {@link #synchronize} returned. */
+    long synchronizedZxid() {
+        return synchronizedZxid;
+    }
+
+    long lastQueuedZxid() {
+        return lastQueuedZxid;
+    }
+
+    boolean isPinned() {
+        return pinned;
+    }
+
+    /** Returns the zxid of the last marker, or 0 until its proposal arrives. */
+    long sealZxid() {
+        return sealZxid;
+    }
+
+    boolean hasEnded() {
+        return end != null;
+    }
+
+    /** Fails if the link broke before the seal, or if ZooKeeper has committed anything after it. */
+    void check() throws IOException {
+        Exception failure = end;
+        if (committedAfterSeal) {
+            throw new CliException(
+                    ExitCode.CONFLICT, "ZooKeeper still has a quorum, so a server that seemed stopped is running");
+        } else if (failure instanceof IOException lost && sealZxid == 0) {
+            throw lost;
+        } else if (failure instanceof RuntimeException other) {
+            throw other;
+        }
+    }
+
+    @Override
+    public void close() {
+        link.close();
+    }
+}

@@ -1,0 +1,202 @@
+package dev.quorate.e2e.migrate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.admin.MigrationStatus.Phase;
+import dev.quorate.e2e.process.EnsembleProcesses;
+import dev.quorate.e2e.process.MemberProcess;
+import dev.quorate.e2e.process.ServerKind;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.zookeeper.Watcher;
+import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.client.ConnectStringParser;
+import org.apache.zookeeper.client.HostProvider;
+import org.apache.zookeeper.client.StaticHostProvider;
+
+/** Real ZooKeeper servers, an empty Quorate ensemble, and an administrator who does what the tool asks for. */
+final class HostMigration implements AutoCloseable {
+    static final Duration LIMIT = Duration.ofMinutes(3);
+
+    private static final Pattern ACTION = Pattern.compile("ACTION: (stop|start) ZooKeeper server (\\d+)");
+
+    final EnsembleProcesses zooKeeper;
+    final EnsembleProcesses quorate;
+    private final Path token;
+
+    /** Reacts to a line of the tool before the administrator does. */
+    interface Observer {
+        Observer NONE = (line, tool) -> {};
+
+        void onLine(String line, Process tool) throws Exception;
+    }
+
+    record Run(int exitCode, String output) {
+        void assertSucceeded() {
+            assertThat(exitCode).as(output).isZero();
+            assertThat(output).contains("The migration is complete");
+        }
+    }
+
+    /** @param zooKeeper prepared, and not started */
+    HostMigration(Path folder, EnsembleProcesses zooKeeper) throws Exception {
+        this.zooKeeper = zooKeeper;
+        token = Files.writeString(folder.resolve("token"), "token-of-the-migration-test");
+        var options = new EnsembleProcesses.Options(
+                ServerKind.QUORATE,
+                folder.resolve("quorate"),
+                3,
+                Map.of("quorate.adminTokenFile", token.toString(), "extendedTypesEnabled", "true"),
+                zooKeeperOptions(folder, 3).jvmFlags(),
+                EnsembleProcesses.ownClassPath());
+        quorate = EnsembleProcesses.prepare(options);
+        try {
+            for (EnsembleProcesses ensemble : List.of(zooKeeper, quorate)) {
+                for (MemberProcess member : ensemble.members()) {
+                    member.start();
+                }
+            }
+            zooKeeper.awaitServing(LIMIT);
+            quorate.awaitServing(LIMIT);
+        } catch (Exception e) {
+            close();
+            throw e;
+        }
+    }
+
+    static EnsembleProcesses.Options zooKeeperOptions(Path folder, int servers) {
+        return new EnsembleProcesses.Options(
+                ServerKind.ZOOKEEPER,
+                folder.resolve("zookeeper"),
+                servers,
+                Map.of(),
+                List.of(
+                        "-XX:+UseSerialGC",
+                        "-XX:TieredStopAtLevel=1",
+                        "-Xmx2g",
+                        "-Dzookeeper.preAllocSize=1024",
+                        "-Dzookeeper.jmx.log4j.disable=true",
+                        "-Dzookeeper.extendedTypesEnabled=true",
+                        "-Dznode.container.checkIntervalMs=3600000"),
+                EnsembleProcesses.ownClassPath());
+    }
+
+    /** Like a DNS name that the administrator points to a member while its server is stopped. */
+    InetSocketAddress resolve(InetSocketAddress name) {
+        for (MemberProcess server : zooKeeper.members()) {
+            if (server.clientPort() == name.getPort() && !server.isAlive()) {
+                return address(quorate.member((server.id() - 1) % 3 + 1));
+            }
+        }
+        return name;
+    }
+
+    List<InetSocketAddress> addresses() {
+        return zooKeeper.members().stream()
+                .map(HostMigration::address)
+                .map(this::resolve)
+                .toList();
+    }
+
+    private static InetSocketAddress address(MemberProcess process) {
+        return new InetSocketAddress(InetAddress.getLoopbackAddress(), process.clientPort());
+    }
+
+    /** Returns an unmodified client that knows only ZooKeeper's names. */
+    ZooKeeper newClient(int timeoutMs, Watcher watcher) throws IOException {
+        var names = new StaticHostProvider(new ConnectStringParser(zooKeeper.connectString()).getServerAddresses());
+        return new ZooKeeper(zooKeeper.connectString(), timeoutMs, watcher, false, new HostProvider() {
+            @Override
+            public int size() {
+                return names.size();
+            }
+
+            @Override
+            public InetSocketAddress next(long spinDelayMs) {
+                return resolve(names.next(spinDelayMs));
+            }
+
+            @Override
+            public void onConnected() {
+                names.onConnected();
+            }
+
+            @Override
+            public boolean updateServerList(Collection<InetSocketAddress> servers, InetSocketAddress current) {
+                return names.updateServerList(servers, current);
+            }
+        });
+    }
+
+    /** Runs {@code quorate migrate --yes} as a process, to its end. */
+    Run migrate(Observer observer, String... arguments) throws Exception {
+        var command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=" + Integer.getInteger("quorate.test.toolJitLevel", 1),
+                "-cp",
+                System.getProperty("java.class.path"),
+                "dev.quorate.cli.Main",
+                "migrate",
+                "--yes",
+                "--zookeeper-config=" + zooKeeper.member(1).folder().resolve("zoo.cfg"),
+                "--token-file=" + token));
+        quorate.members().forEach(member -> command.add("--endpoints=" + member.adminAddress()));
+        command.addAll(List.of(arguments));
+        Process tool = new ProcessBuilder(command).redirectErrorStream(true).start();
+        CompletableFuture.delayedExecutor(LIMIT.toSeconds(), TimeUnit.SECONDS)
+                .execute(tool.toHandle()::destroyForcibly);
+        var output = new StringBuilder();
+        long startNs = System.nanoTime();
+        try (var lines = tool.inputReader(StandardCharsets.UTF_8)) {
+            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+                System.out.printf("%6.2f s  %s%n", (System.nanoTime() - startNs) / 1e9, line);
+                output.append(line).append('\n');
+                observer.onLine(line, tool);
+                administer(line);
+            }
+            return new Run(tool.waitFor(), output.toString());
+        } finally {
+            tool.destroyForcibly();
+        }
+    }
+
+    private void administer(String line) throws IOException {
+        Matcher action = ACTION.matcher(line);
+        if (action.lookingAt()) {
+            MemberProcess server = zooKeeper.member(Integer.parseInt(action.group(2)));
+            if (action.group(1).equals("stop")) {
+                server.kill();
+            } else if (!server.isAlive()) {
+                server.start();
+            }
+        }
+    }
+
+    /** Returns whether any member knows that the migration is committed. */
+    boolean isCommitted() {
+        return quorate.members().stream()
+                .map(member -> Objects.requireNonNull(member.assertStatus().migration()))
+                .anyMatch(migration -> migration.phase() == Phase.IMPORTED);
+    }
+
+    @Override
+    public void close() {
+        zooKeeper.close();
+        quorate.close();
+    }
+}

@@ -1,0 +1,120 @@
+package dev.quorate.e2e.migrate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.framework.recipes.locks.InterProcessMutex;
+import org.apache.curator.framework.state.ConnectionState;
+import org.apache.curator.retry.RetryForever;
+
+/**
+ * Curator clients that pass one lock around. Two more clients hold, and wait for, a second lock for the whole time, so
+ * that lock and its watch must move with their sessions.
+ */
+final class LockContenders implements AutoCloseable {
+    private static final int SESSION_TIMEOUT_MS = 40_000;
+    private static final int CONTENDERS = 3;
+
+    private final List<CuratorFramework> clients = new ArrayList<>();
+    private final List<Thread> threads = new ArrayList<>();
+    private final List<String> violations = new CopyOnWriteArrayList<>();
+    private final AtomicInteger holders = new AtomicInteger();
+    private final AtomicLong acquisitions = new AtomicLong();
+    private final InterProcessMutex longHeld;
+    private final CompletableFuture<Boolean> waiterAcquired = new CompletableFuture<>();
+    private volatile boolean stopped;
+
+    private interface Work {
+        void run() throws Exception;
+    }
+
+    LockContenders(HostMigration hosts) throws Exception {
+        longHeld = new InterProcessMutex(connect(hosts), "/locks/long");
+        longHeld.acquire();
+        var waiting = new InterProcessMutex(connect(hosts), "/locks/long");
+        start(() -> {
+            waiting.acquire();
+            waiterAcquired.complete(true);
+        });
+        await().atMost(HostMigration.LIMIT)
+                .until(() -> longHeld.getParticipantNodes().size() == 2);
+        for (int i = 0; i < CONTENDERS; i++) {
+            CuratorFramework client = connect(hosts);
+            start(() -> contend(client));
+        }
+    }
+
+    private CuratorFramework connect(HostMigration hosts) {
+        CuratorFramework client = CuratorFrameworkFactory.builder()
+                .connectString(hosts.zooKeeper.connectString())
+                .zookeeperFactory((servers, timeoutMs, watcher, readOnly) -> hosts.newClient(timeoutMs, watcher))
+                .sessionTimeoutMs(SESSION_TIMEOUT_MS)
+                .retryPolicy(new RetryForever(100))
+                .build();
+        client.getConnectionStateListenable().addListener((source, state) -> {
+            if (state == ConnectionState.LOST) {
+                violations.add("A Curator session was lost");
+            }
+        });
+        client.start();
+        clients.add(client);
+        return client;
+    }
+
+    private void start(Work work) {
+        threads.add(Thread.ofPlatform().daemon().start(() -> {
+            try {
+                work.run();
+            } catch (Exception e) {
+                violations.add(e.toString());
+            }
+        }));
+    }
+
+    private void contend(CuratorFramework client) throws Exception {
+        var lock = new InterProcessMutex(client, "/locks/busy");
+        while (!stopped) {
+            lock.acquire();
+            if (holders.incrementAndGet() != 1) {
+                violations.add("The lock was held twice");
+            }
+            Thread.sleep(20); // the work under the lock
+            client.checkExists().forPath("/locks");
+            acquisitions.incrementAndGet();
+            holders.decrementAndGet();
+            lock.release();
+        }
+    }
+
+    long acquisitions() {
+        assertThat(violations).isEmpty();
+        return acquisitions.get();
+    }
+
+    /** Releases the second lock, and checks that its waiter gets it then, and not before. */
+    void finish() throws Exception {
+        assertThat(waiterAcquired).isNotDone();
+        longHeld.release();
+        assertThat(waiterAcquired).succeedsWithin(HostMigration.LIMIT);
+        stopped = true;
+        for (Thread thread : threads) {
+            assertThat(thread.join(HostMigration.LIMIT)).isTrue();
+        }
+        assertThat(violations).isEmpty();
+    }
+
+    @Override
+    public void close() {
+        stopped = true;
+        threads.forEach(Thread::interrupt);
+        clients.forEach(CuratorFramework::close);
+    }
+}
