@@ -49,6 +49,20 @@ class LogTest {
     }
 
     @Test
+    void largeBatchesAreNotPreallocated() {
+        StorageSettings.Limits limits = new StorageSettings.Limits(16 << 20, 1 << 20, 512, 64 << 10, 2, 0, 0);
+        StorageSettings settings = StorageRig.settings("cluster", "", false, limits);
+        StorageRig rig = new StorageRig(new FakeDisk(), settings).append(StorageRig.entries(1, 1, 400));
+        String segment = "log/history-1/log-0000000000000001";
+        assertThat(rig.disk.bytes(segment).length).isLessThan(100 << 10);
+
+        rig.appendEach(StorageRig.entries(1, 401, 420));
+        assertThat(rig.disk.bytes(segment).length).as("small batches again").isEqualTo(1 << 20);
+        rig.close();
+        assertThat(new StorageRig(rig.disk, settings).load().loadedZxid).isEqualTo(Zxid.of(1, 420));
+    }
+
+    @Test
     void marksDoNotSplitQueuedAppends() {
         StorageRig rig = StorageRig.open(new FakeDisk());
         for (Entry each : StorageRig.entries(1, 1, 20)) {

@@ -30,6 +30,11 @@ public final class TxnLog implements Closeable {
 
     private static final int MAX_DELETIONS_PER_TASK = 8;
 
+    /** A batch counts as large from this fraction of the batch limit: 128 KiB by default. */
+    private static final int LARGE_BATCH_DIVISOR = 16;
+    /** The approximate number of batches in {@link #averageBatchBytes}. */
+    private static final int AVERAGED_BATCHES = 8;
+
     private final Disk disk;
     private final String dir;
     private final StorageSettings settings;
@@ -43,6 +48,7 @@ public final class TxnLog implements Closeable {
     private @Nullable DiskFile file;
     private LogPoint end;
     private long allocatedBytes;
+    private long averageBatchBytes;
 
     /**
      * Creates a log that continues after the recovered segments. Before the first append, call {@link #beginSegment}
@@ -129,6 +135,7 @@ public final class TxnLog implements Closeable {
         ByteBuffer bytes = encoder.finish();
         int length = bytes.remaining();
         DiskFile open = open(segment);
+        averageBatchBytes += (length - averageBatchBytes) / AVERAGED_BATCHES;
         allocate(open, position + length);
         open.write(bytes, position);
         open.force();
@@ -322,9 +329,16 @@ public final class TxnLog implements Closeable {
         return open;
     }
 
-    /** Preallocates the file in large steps, so that most batches change no file metadata. */
+    /**
+     * Preallocates the file in large steps, so that most batches change no file metadata. Large batches extend the file
+     * themselves, because writing their space twice costs more than the metadata does.
+     */
     private void allocate(DiskFile open, long needed) throws IOException {
         if (needed <= allocatedBytes) {
+            return;
+        }
+        if (averageBatchBytes >= settings.limits().batchBytes() / LARGE_BATCH_DIVISOR) {
+            allocatedBytes = needed;
             return;
         }
         long step = settings.limits().allocateBytes();
