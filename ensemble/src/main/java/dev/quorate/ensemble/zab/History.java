@@ -16,6 +16,14 @@ final class History {
     /** Marks a position before the start of the known history. */
     static final long BELOW_FLOOR = -1;
 
+    /**
+     * The limits of the tail while no learner is catching up. The garbage collector copies every log entry in the tail,
+     * so a long tail lengthens its pauses.
+     */
+    static final int SHORT_TAIL_ENTRIES = 2048;
+
+    private static final long SHORT_TAIL_BYTES = 1 << 20;
+
     private final int tailEntries;
     private final long tailBytes;
     private long floorZxid;
@@ -28,6 +36,7 @@ final class History {
     private long durableZxid;
     private long committedZxid;
     private boolean staged;
+    private boolean keepsLongTail;
     private final PeerSettings.Configurations finder;
     /** The last committed configuration, followed by the uncommitted ones in log order. */
     private final List<ConfigurationAt> configurations = new ArrayList<>();
@@ -291,10 +300,20 @@ final class History {
         return tail.slice(from, to);
     }
 
+    /**
+     * Chooses the limits of the tail. A learner that is served from disk can finish only if the tail keeps the log
+     * entries that are appended meanwhile.
+     */
+    void keepLongTail(boolean keep) {
+        keepsLongTail = keep;
+    }
+
     private void trim() {
+        int maxEntries = keepsLongTail ? tailEntries : Math.min(tailEntries, SHORT_TAIL_ENTRIES);
+        long maxBytes = keepsLongTail ? tailBytes : Math.min(tailBytes, SHORT_TAIL_BYTES);
         long droppable = staged ? durableZxid : Math.min(committedZxid, durableZxid);
         while (tail.size() > 0
-                && (tail.size() > tailEntries || tail.bytes() > tailBytes)
+                && (tail.size() > maxEntries || tail.bytes() > maxBytes)
                 && tail.get(0).zxid() <= droppable) {
             tail.dropFirst();
         }

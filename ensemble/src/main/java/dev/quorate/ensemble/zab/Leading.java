@@ -74,6 +74,7 @@ final class Leading implements Role {
     /** Resigns toward every learner that was not sent the hand-over. */
     @Override
     public void end() {
+        context.history().keepLongTail(false);
         learners.send(learner -> !successorAnnounced || !learner.receivesCommits(), new Message.Resigned());
     }
 
@@ -90,6 +91,7 @@ final class Leading implements Role {
     public Next onTick() {
         learners.silent()
                 .forEach(learner -> disconnect(learner, "learner " + MemberIds.number(learner.id()) + " timed out"));
+        context.history().keepLongTail(learners.isAnyCatchingUp());
         if (hasFailed()) {
             return new Next.Look(!isActivated());
         }

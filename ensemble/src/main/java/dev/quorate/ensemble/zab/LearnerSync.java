@@ -76,6 +76,7 @@ final class LearnerSync {
             Invariants.check(
                     history.durableZxid() > sent, "Log entries were evicted from memory before they were durable");
             learner.beginDiskRound();
+            history.keepLongTail(true);
             context.emit(new Effect.SendHistory(learner.id(), learner.link().id(), epoch, sent, history.durableZxid()));
             return;
         }

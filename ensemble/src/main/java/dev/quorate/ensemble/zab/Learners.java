@@ -29,6 +29,11 @@ final class Learners {
         return byId.get(id);
     }
 
+    /** Returns whether any learner is being sent the log from disk. */
+    boolean isAnyCatchingUp() {
+        return all().stream().anyMatch(learner -> learner.state() == Learner.State.CATCHING_UP);
+    }
+
     void add(Learner learner) {
         byId.put(learner.id(), learner);
     }

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param peerTimeoutMs how long a peer may be silent before it is considered failed
  * @param electionWaitMs how long a candidate with a quorum waits for the votes of the other voters that it hears
  * @param maxBackoffMs the longest backoff of a candidate that failed to lead
- * @param tailEntries how many committed log entries are kept in memory for learners
- * @param tailBytes how many bytes of committed log entries are kept in memory for learners
+ * @param tailEntries how many committed log entries are kept in memory while a learner catches up
+ * @param tailBytes how many bytes of committed log entries are kept in memory while a learner catches up
  * @param batchBytes the approximate message size when a learner catches up from memory
  * @param maxCounter the highest zxid counter within an epoch; lowered only by tests
  * @param configurations extracts configurations from log entries

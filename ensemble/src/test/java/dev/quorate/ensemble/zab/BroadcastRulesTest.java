@@ -108,6 +108,30 @@ class BroadcastRulesTest {
     }
 
     @Test
+    void leaderKeepsALongTailOnlyWhileALearnerCatchesUp() {
+        int count = 2 * History.SHORT_TAIL_ENTRIES;
+        Rig rig = Rig.bootstrapped(3, 1, 1, E1).activate(2);
+        long first = commit(rig, count, FIRST - 1);
+        rig.linkUp(3).receive(3, new Message.LearnerInfo(1)).receive(3, new Message.AckEpoch(2, true, 1, FIRST));
+        assertThat(rig.all(Effect.SendHistory.class)).hasSize(1);
+
+        long second = commit(rig.tickAfter(10), count, first);
+        rig.step(new Event.HistorySent(3, rig.link(3), first));
+        assertThat(rig.sentTo(3)).contains(new Message.NewLeader(2, second));
+
+        commit(rig.tickAfter(10), 1, second);
+        rig.linkUp(3).receive(3, new Message.LearnerInfo(1)).receive(3, new Message.AckEpoch(2, true, 1, first));
+        assertThat(rig.all(Effect.SendHistory.class)).hasSize(1);
+    }
+
+    /** Commits {@code count} log entries with member 2, and returns the last zxid. */
+    private static long commit(Rig rig, int count, long afterZxid) {
+        long last = afterZxid + count;
+        rig.submit(count).appended(last).receive(2, new Message.Ack(2, last));
+        return last;
+    }
+
+    @Test
     void evictedLogEntriesAreSentFromDisk() {
         Rig rig = Rig.bootstrapped(Rig.SETTINGS.withTail(2, 1000), 3, 1, 1, E1)
                 .activate(2)
