@@ -124,18 +124,18 @@ public final class FileStorage implements Storage {
         });
     }
 
-    /** Reads the next piece only after the loop has consumed the previous one, which bounds memory use. */
+    /** Reads one piece ahead of the loop, so that both threads work and at most two pieces are in memory. */
     private void loadNextPiece() throws IOException {
         switch (reader.nextPiece()) {
             case HistoryReader.Piece.OfSnapshot piece ->
                 notifyListener(to -> {
-                    to.onSnapshotChunkLoaded(piece.bytes());
                     submit("load", this::loadNextPiece);
+                    to.onSnapshotChunkLoaded(piece.bytes());
                 });
             case HistoryReader.Piece.OfLog piece ->
                 notifyListener(to -> {
-                    to.onEntriesLoaded(piece.entries());
                     submit("load", this::loadNextPiece);
+                    to.onEntriesLoaded(piece.entries());
                 });
             case HistoryReader.Piece.End end -> notifyListener(to -> to.onLoaded(end.lastZxid()));
             case null -> {}

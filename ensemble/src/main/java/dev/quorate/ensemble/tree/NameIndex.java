@@ -10,6 +10,9 @@ import java.util.Arrays;
  */
 final class NameIndex {
     private static final int SHARDS = 1024;
+    /** Larger groups lengthen the probe sequences by more than they save. */
+    private static final int GROUP_BITS = 2;
+
     private static final int INITIAL_CAPACITY = 8;
     /** Shared by all empty shards, because most trees are small. */
     private static final long[] EMPTY = new long[1];
@@ -21,9 +24,17 @@ final class NameIndex {
         Arrays.fill(tables, EMPTY);
     }
 
-    /** Returns the hash key for a parent id and a name. */
+    /**
+     * Returns the hash key for a parent id and a name. Names that differ only in their last two bits, such as
+     * consecutive sequence numbers, get neighboring slots. In a large tree they then share one cache miss.
+     */
     static long key(int parent, byte[] bytes, int from, int to) {
-        return Hash.strong(parent, bytes, from, to);
+        if (from == to) {
+            return Hash.strong(parent, bytes, from, to);
+        }
+        long last = bytes[to - 1] & 0xFF;
+        long group = Hash.strong(((1 + (last >>> GROUP_BITS)) << 32) | parent, bytes, from, to - 1);
+        return group ^ ((last & ((1 << GROUP_BITS) - 1)) << 32);
     }
 
     /** Returns the first slot to probe for a key. Continue with {@link #next}. */

@@ -105,13 +105,13 @@ public final class SnapshotLoader {
 
     private void place(SnapshotRecord.Znode row) {
         ZnodeTable znodes = state.znodes;
-        require(
-                row.id() >= 0 && row.id() <= MAX_ID && !znodes.exists(row.id()),
-                "znode " + row.id() + " is duplicated or has an invalid id");
+        if (row.id() < 0 || row.id() > MAX_ID || znodes.exists(row.id())) {
+            throw damaged("znode " + row.id() + " is duplicated or has an invalid id");
+        }
         boolean root = row.id() == ZnodeTable.ROOT;
-        require(
-                root == (row.parent() == ZnodeTable.NONE) && row.parent() <= MAX_ID && row.parent() >= ZnodeTable.NONE,
-                "znode " + row.id() + " has parent " + row.parent());
+        if (root != (row.parent() == ZnodeTable.NONE) || row.parent() > MAX_ID || row.parent() < ZnodeTable.NONE) {
+            throw damaged("znode " + row.id() + " has parent " + row.parent());
+        }
         int acl = state.acls.intern(row.acl());
         znodes.place(row.id(), row.parent(), Znode.load(row, acl));
     }
@@ -160,7 +160,6 @@ public final class SnapshotLoader {
         ZnodeTable znodes = state.znodes;
         int children = 0;
         for (int child = znodes.firstChild(id); child != ZnodeTable.NONE; child = znodes.nextSibling(child)) {
-            require(znodes.exists(child), "znode " + child + " is referenced but missing");
             children++;
         }
         byte[] node = znodes.node(id);
@@ -176,7 +175,11 @@ public final class SnapshotLoader {
 
     private static void require(boolean condition, String message) {
         if (!condition) {
-            throw new IllegalArgumentException("Damaged snapshot: " + message);
+            throw damaged(message);
         }
+    }
+
+    private static IllegalArgumentException damaged(String message) {
+        return new IllegalArgumentException("Damaged snapshot: " + message);
     }
 }

@@ -48,6 +48,13 @@ final class ByteWriter {
         return size == array.length ? array : Arrays.copyOf(array, size);
     }
 
+    /** Returns a copy of the written bytes, and empties the writer for reuse. */
+    byte[] drain() {
+        byte[] bytes = Arrays.copyOf(array, size);
+        size = 0;
+        return bytes;
+    }
+
     void writeByte(int value) {
         reserve(1);
         array[size++] = (byte) value;

@@ -64,7 +64,7 @@ public final class SnapshotCodec {
     /** Encodes snapshot records into a buffer, which the caller drains with {@link #take}. */
     public static final class Writer implements SnapshotSink {
         private final long maxBufferedBytes;
-        private ByteWriter out = new ByteWriter(INITIAL_CAPACITY);
+        private final ByteWriter out = new ByteWriter(INITIAL_CAPACITY);
         private boolean overflowed;
 
         public Writer() {
@@ -103,9 +103,7 @@ public final class SnapshotCodec {
             if (overflowed) {
                 throw new IllegalStateException("The snapshot is missing records because its buffer overflowed");
             }
-            byte[] bytes = out.toArray();
-            out = new ByteWriter(bytes.length);
-            return bytes;
+            return out.drain();
         }
     }
 
