@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class HistoryReader implements Closeable {
     private static final int LOAD_BYTES = 1 << 20;
+    private static final int LOAD_SNAPSHOT_BYTES = 256 << 10;
     private static final int LOAD_ENTRIES = 8192;
 
     private final Disk disk;
@@ -69,10 +70,14 @@ final class HistoryReader implements Closeable {
         this.window = window;
     }
 
-    /** Returns the entries after {@code afterZxid}, or none if the log no longer reaches back that far. */
+    /**
+     * Returns the entries after {@code afterZxid}, or none if the learner must be sent a snapshot: because the log no
+     * longer reaches back that far, or because the learner is empty and loads a snapshot faster than it replays a log.
+     */
     List<Entry> readHistory(StoredHistory history, long token, long afterZxid, long toZxid, int maxBytes)
             throws IOException {
-        if (afterZxid < history.log().floor().zxid()) {
+        if (afterZxid < history.log().floor().zxid()
+                || (afterZxid == Zxid.NONE && history.snapshots().highestZxid() > Zxid.NONE)) {
             return List.of();
         }
         reads.put(token, afterZxid);
@@ -184,7 +189,7 @@ final class HistoryReader implements Closeable {
         }
         SnapshotReader snapshot = loading.snapshot;
         if (snapshot != null && !snapshot.atEnd()) {
-            Payload bytes = snapshot.read(loading.offset, LOAD_BYTES);
+            Payload bytes = snapshot.read(loading.offset, LOAD_SNAPSHOT_BYTES);
             loading.offset += bytes.size();
             return new Piece.OfSnapshot(bytes);
         }

@@ -59,7 +59,7 @@ public sealed interface Event {
     /** {@link Effect.SendHistory} has sent everything up to {@code zxid} on this link. */
     record HistorySent(int peer, long link, long zxid) implements Event {}
 
-    /** {@link Effect.SendHistory} stopped after {@code zxid} because the next log entries were purged. */
+    /** {@link Effect.SendHistory} stopped after {@code zxid} because the next log entries were purged, or because a snapshot is faster. */
     record HistoryGone(int peer, long link, long zxid) implements Event {}
 
     /** {@link Effect.SendSnapshot} has sent a complete snapshot, taken at {@code zxid}, on this link. */

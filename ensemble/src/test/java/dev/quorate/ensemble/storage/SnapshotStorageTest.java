@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.ensemble.storage.io.StorageSettings;
 import dev.quorate.ensemble.zab.Payload;
 import dev.quorate.ensemble.zab.Zxid;
+import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -45,7 +46,26 @@ class SnapshotStorageTest {
         rig.run();
         String expected = new String(content, java.nio.charset.StandardCharsets.UTF_8);
         assertThat(rig.readSnapshot(9, 100_000)).isEqualTo(expected);
+        assertThat(rig.readSnapshot(10, 1_000_000)).isEqualTo(expected);
+        rig.snapshotsRead.put(11L, new ByteArrayOutputStream());
+        rig.storage.readSnapshot(11, 0, 1_000_000);
+        assertThat(rig.run().snapshotsRead.get(11L).size())
+                .as("one read spans chunks")
+                .isEqualTo(1_000_000);
         assertThat(reopen(rig).snapshot()).isEqualTo(expected);
+    }
+
+    @Test
+    void emptyLearnerGetsTheLogOnlyIfThereIsNoIntactSnapshot() {
+        StorageRig rig = StorageRig.open(new FakeDisk()).append(StorageRig.entries(1, 1, 5));
+        long end = Zxid.of(1, 5);
+        rig.takeSnapshot(Zxid.of(1, 4), "four");
+        assertThat(rig.readHistory(1, Zxid.NONE, end, 10_000)).isEmpty();
+        assertThat(rig.readHistory(2, Zxid.of(1, 1), end, 10_000)).isEqualTo(StorageRig.entries(1, 2, 5));
+
+        rig.disk.damage(files(rig.disk, "snapshot-").getFirst(), new byte[100]);
+        assertThat(rig.readSnapshot(3, 1000)).isEmpty();
+        assertThat(rig.readHistory(4, Zxid.NONE, end, 10_000)).isEqualTo(StorageRig.entries(1, 1, 5));
     }
 
     @Test

@@ -44,7 +44,7 @@ final class StorageRig implements Storage.Listener {
     long appendedZxid;
     long fencedZxid = -1;
     private final ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
-    private final Map<Long, ByteArrayOutputStream> snapshotsRead = new HashMap<>();
+    final Map<Long, ByteArrayOutputStream> snapshotsRead = new HashMap<>();
     private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
 
     @Nullable

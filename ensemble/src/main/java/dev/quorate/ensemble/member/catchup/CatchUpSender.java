@@ -21,7 +21,9 @@ import java.util.function.Consumer;
  * link's send queue is short, so heartbeats on the same link never wait behind more than a few chunks.
  */
 public final class CatchUpSender {
-    private static final int SNAPSHOT_CHUNK_BYTES = 256 << 10;
+    /** Under load each read waits for an fsync of the log, so the size of a chunk sets the speed of a transfer. */
+    private static final int SNAPSHOT_CHUNK_BYTES = 1_000_000;
+
     private static final int HISTORY_CHUNK_BYTES = 4 << 20;
     private static final long HIGH_WATER_BYTES = 1 << 20;
     /** The limit for adding new writes to a link's send queue, because heartbeats wait behind them. */

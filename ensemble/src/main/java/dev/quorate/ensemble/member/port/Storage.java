@@ -67,7 +67,8 @@ public interface Storage {
     /**
      * Reads log entries for a learner, then calls {@link Listener#onHistoryRead} with the same token. The read covers
      * ({@code afterZxid}, {@code toZxid}] and stops at about {@code maxBytes}, but not before the first log entry. The
-     * files being read are not purged until {@link #endRead} releases the token.
+     * files being read are not purged until {@link #endRead} releases the token. The result is empty if the learner
+     * must be sent a snapshot: the log was purged, or {@code afterZxid} is its start and a snapshot exists.
      */
     void readHistory(long token, long afterZxid, long toZxid, int maxBytes);
 

@@ -25,7 +25,7 @@ public final class Replica {
     private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
 
     /** The number of znodes to link into a staged tree in one call, chosen to keep the loop responsive. */
-    public static final int ZNODES_PER_SLICE = 20_000;
+    public static final int ZNODES_PER_SLICE = 50_000;
 
     private final WatchSink events;
     private final FeatureLevels levels;

@@ -8,6 +8,7 @@ import dev.quorate.ensemble.zab.Payload;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 
 /** Reads the content of a snapshot file sequentially and verifies the checksum of every chunk. */
 public final class SnapshotReader implements Closeable {
@@ -84,13 +85,18 @@ public final class SnapshotReader implements Closeable {
         int skip = (int) (from - offset);
         chunk.position(chunk.position() + skip);
         offset += skip;
-        byte[] bytes = new byte[Math.min(maxBytes, chunk.remaining())];
-        chunk.get(bytes);
-        offset += bytes.length;
-        if (!chunk.hasRemaining()) {
-            readChunk();
+        byte[] bytes = new byte[Math.clamp(chunk.remaining() + file.size() - position, 0, maxBytes)];
+        int filled = 0;
+        while (filled < bytes.length && !atEnd) {
+            int length = Math.min(bytes.length - filled, chunk.remaining());
+            chunk.get(bytes, filled, length);
+            filled += length;
+            offset += length;
+            if (!chunk.hasRemaining()) {
+                readChunk();
+            }
         }
-        return new Payload(bytes);
+        return new Payload(filled == bytes.length ? bytes : Arrays.copyOf(bytes, filled));
     }
 
     public boolean atEnd() {
