@@ -25,6 +25,10 @@
       <artifactId>zookeeper</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.apache.curator</groupId>
+      <artifactId>curator-recipes</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.dropwizard.metrics</groupId>
       <artifactId>metrics-core</artifactId>
       <scope>runtime</scope>
@@ -48,6 +52,7 @@
     <plugins>
       <plugin>
         <!-- bin/benchmark uses one class path for itself and one for each server, so neither server loads the other's libraries.
+             The files list libraries only. The script adds this project's classes.
              ZooKeeper uses Netty only for the TLS row, and otherwise its default NIO connection factory. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
@@ -58,6 +63,7 @@
             <goals><goal>build-classpath</goal></goals>
             <configuration>
               <includeScope>runtime</includeScope>
+              <excludeGroupIds>dev.quorate</excludeGroupIds>
               <!-- No logger, because the client library's logging would count toward its CPU time. -->
               <excludeArtifactIds>logback-classic,logback-core</excludeArtifactIds>
               <outputFile>${project.build.directory}/benchmark.classpath</outputFile>
@@ -69,7 +75,8 @@
             <goals><goal>build-classpath</goal></goals>
             <configuration>
               <includeScope>runtime</includeScope>
-              <excludeArtifactIds>zookeeper,zookeeper-jute,audience-annotations,metrics-core,snappy-java,commons-io,picocli,HdrHistogram,testca,bcpkix-jdk18on,bcprov-jdk18on,bcutil-jdk18on,netty-tcnative-boringssl-static,netty-tcnative-classes</excludeArtifactIds>
+              <excludeGroupIds>dev.quorate,org.apache.curator,com.google,org.checkerframework</excludeGroupIds>
+              <excludeArtifactIds>zookeeper,zookeeper-jute,audience-annotations,metrics-core,snappy-java,commons-io,picocli,HdrHistogram,bcpkix-jdk18on,bcprov-jdk18on,bcutil-jdk18on,netty-tcnative-boringssl-static,netty-tcnative-classes</excludeArtifactIds>
               <outputFile>${project.build.directory}/quorate.classpath</outputFile>
             </configuration>
           </execution>

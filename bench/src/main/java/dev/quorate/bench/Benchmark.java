@@ -1,67 +1,78 @@
 package dev.quorate.bench;
 
+import dev.quorate.bench.server.Build;
 import dev.quorate.bench.server.ProcessSettings;
-import dev.quorate.bench.server.Product;
+import dev.quorate.bench.server.Side;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The command line of {@code bin/benchmark}. */
 @Command(name = "benchmark", mixinStandardHelpOptions = true, sortOptions = false, description = Benchmark.DESCRIPTION)
 public final class Benchmark implements Callable<Integer> {
     static final String DESCRIPTION =
-            "Runs the same workloads against Quorate and Apache ZooKeeper and prints a table.";
+            "Runs the same workloads against Quorate, Apache ZooKeeper and etcd, and prints a table.";
 
-    private static final String TABLE_BEGIN = "<!-- results -->";
-    private static final String TABLE_END = "<!-- end of results -->";
+    private static final int MAX_ZNODES = 100_000_000;
 
     @Option(names = "--rows", split = ",", paramLabel = "NAME", description = "rows to run; a bad name lists all")
     private @Nullable List<String> names;
 
-    @Option(names = "--runs", paramLabel = "N", description = "runs to take the median of (default: 5)")
+    @Option(names = "--large", description = "add the rows with ten times the znodes (needs 20 GiB)")
+    private boolean large;
+
+    @Option(names = "--runs", paramLabel = "N", description = "runs to take the median of (default: 3)")
     private @Nullable Integer runs;
 
-    @Option(names = "--seconds", paramLabel = "S", description = "seconds measured per workload (default: 5)")
+    @Option(names = "--seconds", paramLabel = "S", description = "seconds measured per workload (default: 3)")
     private @Nullable Integer seconds;
 
-    @Option(names = "--warm-up", paramLabel = "S", description = "warm-up seconds per workload (default: 2)")
+    @Option(
+            names = "--warm-up",
+            paramLabel = "S",
+            description = "warm-up per workload, times 6 per ensemble (default: 2)")
     private @Nullable Integer warmUpSeconds;
 
-    @Option(names = "--znodes", paramLabel = "N", description = "znodes of the heap row (default: 1000000)")
+    @Option(names = "--znodes", paramLabel = "N", description = "znodes of the big tree (default: 1000000)")
     private @Nullable Integer znodes;
 
-    @Option(names = "--quick", description = "a short run: 1 run, 2 s after 1 s of warm-up, 100,000 znodes")
+    @Option(names = "--quick", description = "a short run: 1 run, 1 s after 1 s of warm-up, 100,000 znodes")
     private boolean quick;
 
-    @Option(names = "--only", paramLabel = "SIDE", description = "ours or zookeeper: one side, no ratios")
-    private @Nullable String only;
+    @Mixin
+    private SideOptions sideOptions = new SideOptions();
 
-    @Option(names = "--self-check", description = "ZooKeeper on both sides: ratios other than 1 are noise")
-    private boolean selfCheck;
-
-    @Option(names = "--heap", paramLabel = "SIZE", description = "heap of each member, both products (default: 1g)")
+    @Option(names = "--heap", paramLabel = "SIZE", description = "heap of each Java member (default: 1g)")
     private String heap = "1g";
 
-    @Option(names = "--jvm-flag", paramLabel = "FLAG", description = "an extra JVM flag for both servers")
+    @Option(names = "--jvm-flag", paramLabel = "FLAG", description = "an extra JVM flag for all Java members")
     private List<String> jvmFlags = List.of();
 
     @Option(names = "--jfr", paramLabel = "DIR", description = "save flight recordings here and print a profile")
     private @Nullable Path recordings;
 
     @Option(names = "--data", paramLabel = "DIR", description = "data directory (default: ${DEFAULT-VALUE})")
-    private Path data = Path.of(System.getProperty("quorate.bench.target", "bench/target"), "benchmark-data");
+    private Path data = Build.TARGET.resolve("benchmark-data");
 
-    @Option(names = "--out", paramLabel = "FILE", description = "write the table between the file's markers")
+    @Option(
+            names = "--out",
+            paramLabel = "FILE",
+            description = "write the tables between the file's markers, and a chart")
     private @Nullable Path out;
 
-    private Benchmark() {}
+    @Option(names = "--no-build", description = "use the compiled classes as they are, without running Maven")
+    @SuppressWarnings("unused") // bin/benchmark reads it
+    private boolean noBuild;
+
+    Benchmark() {}
 
     /** Exits with 0 if all rows were measured, 1 if a row failed, and 2 for invalid arguments. */
     public static void main(String[] args) {
@@ -70,30 +81,40 @@ public final class Benchmark implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        Plan plan = new Plan(
+                valueOrDefault(runs, 3, 1),
+                Duration.ofSeconds(valueOrDefault(warmUpSeconds, 2, 1)),
+                Duration.ofSeconds(valueOrDefault(seconds, 3, 1)),
+                quick ? 1 : 3);
+        List<Row> rows = rows(SideOptions.onPath("cc").isPresent());
+        ResultsPage page = out == null ? null : new ResultsPage(out);
+        if (page != null && !page.hasMarkers()) {
+            throw usage(out + " needs the lines '" + ResultsPage.BEGIN + "' and '" + ResultsPage.END + "'.");
+        }
+        List<Side> sides = sideOptions.sides(rows, this::usage);
+        Files.createDirectories(data);
         if (recordings != null) {
             Files.createDirectories(recordings);
         }
-        List<Row> rows = rows();
-        List<Side> sides = sides();
-        var results = new Results(sides);
-        BenchmarkSession.Plan plan = plan();
-        var session = new BenchmarkSession(
-                rows, sides, plan, new ProcessSettings(data, heap, jvmFlags, recordings, null), results);
-        boolean complete = session.run();
-        String table = results.table(rows) + "\n" + Machine.describe(plan, heap, jvmFlags, data);
-        System.out.println("\n" + table);
-        if (out != null) {
-            replaceTable(out, table);
+        var results = new Results(rows, sides);
+        var settings = new ProcessSettings(data, heap, jvmFlags, recordings, null, null);
+        var contenders = new Contenders(settings, plan, treeSize());
+        boolean complete = new BenchmarkSession(contenders, plan.runs(), recordings, results).run();
+        var tables = new Tables(results);
+        String conditions = Machine.describe(plan, heap, jvmFlags, data) + Machine.describeEtcd(sides);
+        System.out.println("\n" + tables.details() + "\n" + tables.summary() + "\n" + conditions);
+        if (page != null) {
+            page.write(results, conditions);
         }
         return complete ? CommandLine.ExitCode.OK : CommandLine.ExitCode.SOFTWARE;
     }
 
-    private BenchmarkSession.Plan plan() {
-        return new BenchmarkSession.Plan(
-                valueOrDefault(runs, 5, 1),
-                valueOrDefault(warmUpSeconds, 2, 1),
-                valueOrDefault(seconds, 5, 2),
-                valueOrDefault(znodes, 1_000_000, 100_000));
+    private int treeSize() {
+        int size = valueOrDefault(znodes, 1_000_000, 100_000);
+        if (size > MAX_ZNODES) {
+            throw usage("--znodes must be at most " + MAX_ZNODES + ", not " + size + ".");
+        }
+        return size;
     }
 
     private int valueOrDefault(@Nullable Integer value, int defaultValue, int whenQuick) {
@@ -106,44 +127,30 @@ public final class Benchmark implements Callable<Integer> {
         return value;
     }
 
-    private List<Row> rows() {
-        List<String> wanted = names;
-        if (wanted == null) {
-            return Row.all();
-        }
-        String known = Row.all().stream().map(Row::name).collect(Collectors.joining(", "));
+    /** Returns the selected rows. Those with slow fsync need a C compiler. */
+    List<Row> rows(boolean hasCompiler) {
+        List<Row> all = Row.all(treeSize());
+        List<String> known = all.stream().map(Row::name).toList();
+        List<String> wanted = names == null ? List.of() : names;
         for (String name : wanted) {
-            if (Row.all().stream().noneMatch(row -> row.name().equals(name))) {
-                throw usage("There is no row '" + name + "'. Rows: " + known + ".");
+            if (!known.contains(name)) {
+                throw usage("There is no row '" + name + "'. Rows: " + String.join(", ", known) + ".");
             }
         }
-        return Row.all().stream().filter(row -> wanted.contains(row.name())).toList();
-    }
-
-    private List<Side> sides() {
-        if (selfCheck) {
-            return List.of(new Side("ZooKeeper (1)", Product.ZOOKEEPER), new Side("ZooKeeper (2)", Product.ZOOKEEPER));
+        List<Row> rows = all.stream()
+                .filter(row -> wanted.contains(row.name()) || (row.stage() == Stage.LARGE_TREE ? large : names == null))
+                .toList();
+        if (hasCompiler || rows.stream().noneMatch(row -> row.stage() == Stage.SLOW_FSYNC)) {
+            return rows;
         }
-        return switch (only) {
-            case null -> List.of(Side.of(Product.QUORATE), Side.of(Product.ZOOKEEPER));
-            case "ours" -> List.of(Side.of(Product.QUORATE));
-            case "zookeeper" -> List.of(Side.of(Product.ZOOKEEPER));
-            default -> throw usage("--only takes 'ours' or 'zookeeper', not '" + only + "'.");
-        };
+        if (names != null) {
+            throw usage("The rows with slow fsync need a C compiler, but cc is not on the PATH.");
+        }
+        System.err.println("Skipping the rows with slow fsync, because the C compiler cc is not on the PATH.");
+        return rows.stream().filter(row -> row.stage() != Stage.SLOW_FSYNC).toList();
     }
 
     private CommandLine.ParameterException usage(String message) {
         return new CommandLine.ParameterException(new CommandLine(this), message);
-    }
-
-    private static void replaceTable(Path file, String table) throws IOException {
-        String text = Files.readString(file);
-        int begin = text.indexOf(TABLE_BEGIN);
-        int end = text.indexOf(TABLE_END);
-        if (begin < 0 || end < begin) {
-            throw new IOException(file + " has no lines '" + TABLE_BEGIN + "' and '" + TABLE_END + "'.");
-        }
-        Files.writeString(
-                file, text.substring(0, begin + TABLE_BEGIN.length()) + "\n" + table + "\n" + text.substring(end));
     }
 }

@@ -1,170 +1,173 @@
 package dev.quorate.bench;
 
-import dev.quorate.bench.server.ProcessSettings;
+import dev.quorate.bench.server.MemberProcess;
+import dev.quorate.bench.server.Members;
 import dev.quorate.bench.server.Product;
+import dev.quorate.bench.server.Profile;
+import dev.quorate.bench.server.Side;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
- * One execution of the benchmark. In each run, both sides have an ensemble at the same time and alternate row by row,
- * so background noise affects both equally. The idle ensemble has no clients and only sends heartbeats.
+ * One execution of the benchmark. During a stage, all sides have an ensemble at the same time and take turns workload
+ * by workload, so background noise affects all equally. An ensemble that waits has no clients.
  */
 final class BenchmarkSession {
+    /** The delay that {@code slow-fsync.c} adds. */
+    private static final double SLOW_FSYNC_MS = 2;
 
-    /** The generator's share of the CPU time above which a warning is printed. */
-    private static final double GENERATOR_SHARE_LIMIT = 0.25;
-
-    private static final double PERCENT = 100;
-    /**
-     * Without this flag, the first row to fill the heap pays for page faults that a long-running server does not have.
-     */
-    private static final String TOUCHED_HEAP = "-XX:+AlwaysPreTouch";
-
-    /**
-     * How much to measure.
-     *
-     * @param runs the number of interleaved runs of every row
-     * @param warmUpSeconds the time under load before each measurement window
-     * @param seconds the length of each window
-     * @param znodes the number of znodes for the heap row
-     */
-    record Plan(int runs, int warmUpSeconds, int seconds, int znodes) {}
-
-    /** A measurement whose failure does not stop the other rows. */
-    private interface Sampler {
-        Sample take() throws IOException, InterruptedException;
+    /** A step whose failure does not stop the other rows. */
+    private interface Step {
+        void run() throws IOException, InterruptedException;
     }
 
-    private final List<Row> rows;
-    private final List<Side> sides;
-    private final Plan plan;
-    private final ProcessSettings settings;
+    private final Contenders contenders;
+    private final int runs;
+    private final @Nullable Path recordings;
     private final Results results;
-    private final SingleMember singleMember;
+    private final Instant start = Instant.now();
     private boolean complete = true;
 
-    BenchmarkSession(List<Row> rows, List<Side> sides, Plan plan, ProcessSettings settings, Results results) {
-        this.rows = rows;
-        this.sides = sides;
-        this.plan = plan;
-        this.settings = settings;
+    BenchmarkSession(Contenders contenders, int runs, @Nullable Path recordings, Results results) {
+        this.contenders = contenders;
+        this.runs = runs;
+        this.recordings = recordings;
         this.results = results;
-        this.singleMember = new SingleMember(settings.withoutRecordings());
     }
 
     /** Measures all rows. Returns false if a row failed, which is reported on standard error. */
     boolean run() throws InterruptedException {
-        for (int run = 1; run <= plan.runs(); run++) {
-            System.err.printf("run %d of %d%n", run, plan.runs());
-            List<Side> order = run % 2 == 1 ? sides : sides.reversed();
-            compare(only(Row.Throughput.class), order, settings.withFlag(TOUCHED_HEAP));
-            compare(
-                    only(Row.TlsThroughput.class),
-                    order,
-                    settings.withFlag(TOUCHED_HEAP).withTls());
-            compare(only(Row.LeaderGap.class), order, settings.withoutRecordings());
-            measureAlone(only(Row.StartToServing.class), order);
+        for (Stage stage : Stage.values()) {
+            List<Row> rows =
+                    results.rows().stream().filter(row -> row.stage() == stage).toList();
+            List<Side> sides = results.sides().stream()
+                    .filter(side -> rows.stream().anyMatch(row -> row.appliesTo(side.product())))
+                    .toList();
+            if (stage == Stage.LARGE_TREE) {
+                for (Side side : sides) {
+                    runStage(stage, rows, List.of(side));
+                }
+            } else if (!sides.isEmpty()) {
+                runStage(stage, rows, sides);
+            }
         }
-        measureAlone(only(Row.HeapPerZnode.class), sides);
         return complete;
     }
 
-    private <T extends Row> List<T> only(Class<T> kind) {
-        return rows.stream().filter(kind::isInstance).map(kind::cast).toList();
-    }
-
-    private void compare(List<? extends Row.OfEnsemble> comparedRows, List<Side> order, ProcessSettings chosen)
-            throws InterruptedException {
-        if (comparedRows.isEmpty()) {
-            return;
-        }
-        var contenders = new ArrayList<Contender>();
+    private void runStage(Stage stage, List<Row> rows, List<Side> sides) throws InterruptedException {
+        var running = new LinkedHashMap<Side, Contender>();
         try {
-            for (Side side : order) {
-                start(side, chosen, contenders);
+            for (Side side : sides) {
+                progress(name(stage) + ": preparing " + side.title());
+                attempt("preparation", side, running, () -> {
+                    Contender contender = contenders.start(stage, side);
+                    running.put(side, contender);
+                    contender.prepare();
+                });
             }
-            for (Row.OfEnsemble row : comparedRows) {
-                for (Contender contender : contenders) {
-                    if (!take(row, contender.side(), () -> contender.measure(row))) {
-                        System.err.println(contender.logs());
-                    }
-                }
+            Instant prepared = Instant.now();
+            var order = new ArrayList<>(sides);
+            for (int run = 1; run <= runs; run++) {
+                progress(name(stage) + ": run " + run + " of " + runs);
+                runOnce(rows, order, running);
+                Collections.rotate(order, -1);
             }
-            for (Contender contender : contenders) {
-                printProfiles(contender);
+            for (Side side : sides) {
+                attempt("profile", side, running, () -> printProfiles(stage, side, running.get(side), prepared));
             }
         } finally {
-            contenders.forEach(Contender::close);
+            running.values().forEach(contender -> contender.members().ifPresent(Members::close));
         }
     }
 
-    private void printProfiles(Contender contender) throws InterruptedException {
-        try {
-            contender.printProfiles();
-        } catch (IOException e) {
-            failed(contender.side(), "profile", e);
-        }
-    }
-
-    private void start(Side side, ProcessSettings chosen, List<Contender> contenders) throws InterruptedException {
-        try {
-            contenders.add(Contender.start(side, chosen, plan));
-        } catch (IOException e) {
-            failed(side, "start", e);
-        }
-    }
-
-    private void measureAlone(List<? extends Row.OfOneMember> measured, List<Side> order) throws InterruptedException {
-        for (Row.OfOneMember row : measured) {
+    private void runOnce(List<Row> rows, List<Side> order, Map<Side, Contender> running) throws InterruptedException {
+        for (Workload workload : rows.stream().map(Row::workload).distinct().toList()) {
+            List<Row> sharing =
+                    rows.stream().filter(row -> row.workload().equals(workload)).toList();
             for (Side side : order) {
-                take(row, side, () -> Sample.of(alone(row, side.product())));
+                Contender contender = running.get(side);
+                if (contender != null && workload.appliesTo(side.product())) {
+                    attempt(sharing.getFirst().name(), side, running, () -> {
+                        Sample sample = contender.measure(workload);
+                        for (Row row : sharing) {
+                            add(row, side, sample);
+                        }
+                    });
+                }
             }
         }
     }
 
-    private double alone(Row.OfOneMember row, Product product) throws IOException, InterruptedException {
-        return switch (row) {
-            case Row.StartToServing start -> singleMember.startToServingMs(product);
-            case Row.HeapPerZnode heap -> singleMember.heapPerZnode(product, plan.znodes());
-        };
+    private void add(Row row, Side side, Sample sample) throws IOException {
+        double figure = row.figure().of(sample);
+        if (row.stage() == Stage.SLOW_FSYNC && row.figure() == Figure.P50 && figure < SLOW_FSYNC_MS) {
+            throw new IOException("A write took only " + Results.number(figure) + " ms, so it waited for no fsync.");
+        }
+        results.add(row, side, sample);
+        System.err.printf(
+                "  %-17s %-14s %10s %s%n",
+                row.name(), side.title(), Results.number(figure), row.figure().unit());
     }
 
-    private boolean take(Row row, Side side, Sampler sampler) throws InterruptedException {
+    /** Runs a step and waits for the side's members to become idle. A side whose members broke leaves the stage. */
+    private void attempt(String what, Side side, Map<Side, Contender> running, Step step) throws InterruptedException {
+        boolean failed = false;
         try {
-            Sample sample = sampler.take();
-            results.add(row, side, sample);
-            String cpu = Double.isNaN(sample.memberCpuMicros())
-                    ? ""
-                    : ", CPU " + Results.number(sample.memberCpuMicros()) + " µs each";
-            System.err.printf(
-                    "  %-14s %-14s %10s %s%s%n",
-                    row.name(),
-                    side.title(),
-                    Results.number(sample.value()),
-                    row.unit().symbol(),
-                    cpu);
-            warnIfGeneratorIsExpensive(row, sample);
-            return true;
+            step.run();
         } catch (IOException e) {
-            failed(side, row.name(), e);
-            return false;
+            failed = true;
+            complete = false;
+            System.err.printf("  %s FAILED on %s: %s%n", what, side.title(), e);
+        }
+        Contender contender = running.get(side);
+        Members members = contender == null ? null : contender.members().orElse(null);
+        if (members == null) {
+            return;
+        }
+        if (failed) {
+            System.err.println(members.logTails());
+        }
+        if (failed && (what.equals("preparation") || !members.areServing())) {
+            running.remove(side);
+            members.close();
+        } else {
+            members.awaitIdle();
         }
     }
 
-    /** An expensive generator limits the result. The Java client is known to be expensive, so it gets no warning. */
-    private static void warnIfGeneratorIsExpensive(Row row, Sample sample) {
-        boolean own =
-                row instanceof Row.TlsThroughput || (row instanceof Row.Throughput throughput && !throughput.library());
-        if (own && sample.generatorShare() > GENERATOR_SHARE_LIMIT) {
-            System.err.printf(
-                    "  %s: the generator took %.0f %% of the CPU time, so members could do more.%n",
-                    row.name(), PERCENT * sample.generatorShare());
+    /** Writes the members' flight recordings, if enabled, and prints a summary of each. */
+    private void printProfiles(Stage stage, Side side, @Nullable Contender contender, Instant since)
+            throws IOException, InterruptedException {
+        if (recordings == null
+                || contender == null
+                || side.product() == Product.ETCD
+                || stage == Stage.LEADER_CHANGES) {
+            return;
+        }
+        for (MemberProcess member : contender.members().map(Members::processes).orElse(List.of())) {
+            String prefix = side.title().replaceAll("\\W", "") + (stage == Stage.PLAIN ? "" : "-" + name(stage));
+            Path file = recordings.resolve(prefix + "-" + member.id() + ".jfr");
+            Profile.dump(member.pid(), file);
+            String title = side.title() + " member " + member.id() + ", "
+                    + member.mode().orElse("not serving");
+            Profile.print(title, file, since, System.out);
         }
     }
 
-    private void failed(Side side, String what, IOException e) {
-        complete = false;
-        System.err.printf("  %s FAILED on %s: %s%n", what, side.title(), e);
+    private static String name(Stage stage) {
+        return stage.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    private void progress(String text) {
+        System.err.printf("[%4d s] %s%n", Duration.between(start, Instant.now()).toSeconds(), text);
     }
 }

@@ -18,8 +18,6 @@ import java.util.stream.IntStream;
  * in turn and resumes its session, which is faster than client libraries do it.
  */
 final class LeaderGaps {
-    /** The number of measured leader changes in a run. */
-    private static final int ROUNDS = 10;
     /** Warm-up rounds, so that each member has been leader and its JVM has compiled the leader's code. */
     private static final int UNCOUNTED_ROUNDS = 3;
     /** Hand-overs restart no process, so a longer warm-up lets JIT compilation finish. */
@@ -31,7 +29,6 @@ final class LeaderGaps {
 
     private static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(60);
     private static final int REDIAL_MS = 2;
-    private static final double NANOS_PER_MS = 1e6;
 
     private LeaderGaps() {}
 
@@ -39,11 +36,12 @@ final class LeaderGaps {
      * Returns the median gap in ms and the number of established connections to followers that broke. All members are
      * serving afterward.
      */
-    static Sample measure(Members members, Row.Removal removal) throws IOException, InterruptedException {
-        double[] gapsMs = new double[ROUNDS];
+    static Sample measure(Members members, Workload.LeaderChange removal, boolean warmUp, int rounds)
+            throws IOException, InterruptedException {
+        double[] gapsMs = new double[rounds];
         int disconnects = 0;
-        int uncounted = removal == Row.Removal.COMMAND ? UNCOUNTED_HAND_OVERS : UNCOUNTED_ROUNDS;
-        for (int round = -uncounted; round < ROUNDS; round++) {
+        int uncounted = removal == Workload.LeaderChange.COMMAND ? UNCOUNTED_HAND_OVERS : UNCOUNTED_ROUNDS;
+        for (int round = warmUp ? -uncounted : 0; round < rounds; round++) {
             MemberProcess leader = members.leader();
             List<Writer> writers = changeLeader(members, leader, removal);
             if (round >= 0) {
@@ -51,10 +49,10 @@ final class LeaderGaps {
                                 .mapToLong(Writer::longestGapNanos)
                                 .max()
                                 .orElseThrow()
-                        / NANOS_PER_MS;
+                        / Latencies.NANOS_PER_MS;
                 disconnects += writers.stream().mapToInt(Writer::disconnects).sum();
             }
-            if (removal != Row.Removal.COMMAND) {
+            if (removal != Workload.LeaderChange.COMMAND) {
                 leader.restart();
             }
             members.awaitServing();
@@ -63,7 +61,7 @@ final class LeaderGaps {
     }
 
     /** Removes the leader while clients of the followers write, and returns those clients, stopped. */
-    private static List<Writer> changeLeader(Members members, MemberProcess leader, Row.Removal removal)
+    private static List<Writer> changeLeader(Members members, MemberProcess leader, Workload.LeaderChange removal)
             throws IOException, InterruptedException {
         List<InetSocketAddress> others = members.clients().stream()
                 .filter(client -> !client.equals(leader.client()))
@@ -80,13 +78,13 @@ final class LeaderGaps {
                 case TERMINATE -> leader.terminate();
                 case COMMAND -> leader.handOver();
             }
-            if (removal != Row.Removal.COMMAND) {
+            if (removal != Workload.LeaderChange.COMMAND) {
                 leader.awaitExit();
             }
             awaitWrites(writers);
         } finally {
             for (Writer writer : writers) {
-                writer.removal();
+                writer.stop();
             }
         }
         return writers;
@@ -121,7 +119,7 @@ final class LeaderGaps {
         Writer(List<InetSocketAddress> members, int number) {
             this.members = members;
             this.attempts = number;
-            this.path = Znodes.path(Row.SMALL, number);
+            this.path = Znodes.path(Workload.SMALL, number);
             this.thread = Thread.ofPlatform().name("writer-" + number).start(this);
         }
 
@@ -145,14 +143,14 @@ final class LeaderGaps {
             return disconnects;
         }
 
-        void removal() throws InterruptedException {
+        void stop() throws InterruptedException {
             stopped = true;
             thread.join();
         }
 
         @Override
         public void run() {
-            byte[] data = Znodes.data(Row.SMALL);
+            byte[] data = Znodes.data(Workload.SMALL);
             while (!stopped) {
                 boolean established = false;
                 try (var client = BlockingClient.open(members.get(attempts++ % members.size()), session)) {

@@ -1,8 +1,11 @@
 package dev.quorate.bench;
 
 import com.sun.management.OperatingSystemMXBean;
+import dev.quorate.bench.server.Product;
+import dev.quorate.bench.server.Side;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.LocalDate;
@@ -17,12 +20,11 @@ final class Machine {
 
     private Machine() {}
 
-    static String describe(BenchmarkSession.Plan plan, String heap, List<String> jvmFlags, Path data)
-            throws IOException {
+    static String describe(Plan plan, String heap, List<String> jvmFlags, Path data) throws IOException {
         var system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
         return """
                 Measured on %s: %d × %s, %d GiB memory, %s %s, data on %s, TCP with %s, Java %s.
-                %d interleaved run(s), windows of %d s after %d s of warm-up, heap %s for every member%s.
+                %d interleaved run(s), windows of %d s, %d s of warm-up for each ensemble and %d s for each workload, heap %s for every member%s.
                 """.formatted(
                         LocalDate.now(ZoneOffset.UTC),
                         system.getAvailableProcessors(),
@@ -34,10 +36,23 @@ final class Machine {
                         congestionControl(),
                         Runtime.version(),
                         plan.runs(),
-                        plan.seconds(),
-                        plan.warmUpSeconds(),
+                        plan.window().toSeconds(),
+                        plan.ensembleWarmUp().toSeconds(),
+                        plan.warmUp().toSeconds(),
                         heap,
                         jvmFlags.isEmpty() ? "" : ", " + String.join(" ", jvmFlags));
+    }
+
+    /** Returns a line with etcd's version, or nothing if etcd is not a side. */
+    static String describeEtcd(List<Side> sides) throws IOException {
+        for (Side side : sides) {
+            if (side.product() == Product.ETCD) {
+                Process etcd = new ProcessBuilder(side.code(), "--version").start();
+                String output = new String(etcd.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+                return output.lines().findFirst().orElse("etcd").replace(" Version:", "") + ".\n";
+            }
+        }
+        return "";
     }
 
     /** Some algorithms pace packets with timers, which costs CPU time even on loopback. */

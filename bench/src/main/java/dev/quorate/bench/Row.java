@@ -1,134 +1,101 @@
 package dev.quorate.bench;
 
+import static dev.quorate.bench.Workload.LARGE;
+import static dev.quorate.bench.Workload.SMALL;
+
+import dev.quorate.bench.Workload.LeaderChange;
+import dev.quorate.bench.Workload.OnMember;
 import dev.quorate.bench.client.Load;
 import dev.quorate.bench.client.Load.Mix;
+import dev.quorate.bench.server.Product;
 import java.util.List;
+import java.util.Locale;
 
-/** One row of the table, with its name on the command line, its title and what it measures. */
-sealed interface Row {
-    /** The data size of most rows, in bytes. */
-    int SMALL = 100;
-    /** The data size of the row with larger writes, in bytes. */
-    int LARGE = 1024;
+/**
+ * One row of the table.
+ *
+ * @param name its name on the command line
+ * @param figure the part of the workload's result that the row shows
+ */
+record Row(String name, String title, Stage stage, Workload workload, Figure figure) {
+    /** How many times more znodes the large tree has. */
+    static final int LARGE_TREE_FACTOR = 10;
 
-    String name();
+    /** More than {@code snapCount}, so that every member takes a snapshot. */
+    private static final int CREATES_WITH_SNAPSHOT = 120_000;
 
-    String title();
-
-    /** Returns the unit of the main result, which also determines whether higher or lower is better. */
-    Unit unit();
-
-    /** A row that is measured on a running three-member ensemble. */
-    sealed interface OfEnsemble extends Row {}
-
-    /** A row that is measured on a standalone member started for it. */
-    sealed interface OfOneMember extends Row {}
-
-    /**
-     * The throughput of a workload on three members.
-     *
-     * @param library whether the workload uses ZooKeeper's Java client library
-     */
-    record Throughput(String name, String title, Load load, boolean library) implements OfEnsemble {
-        @Override
-        public Unit unit() {
-            return Unit.OPERATIONS_PER_SECOND;
-        }
+    boolean appliesTo(Product product) {
+        return workload.appliesTo(product) && !(stage == Stage.TLS && product == Product.ETCD);
     }
 
-    /** The throughput of a workload on three members, with mutual TLS to the clients and between the members. */
-    record TlsThroughput(String name, String title, Load load) implements OfEnsemble {
-        @Override
-        public Unit unit() {
-            return Unit.OPERATIONS_PER_SECOND;
-        }
-    }
-
-    /** How long writes through the followers pause during a leader change. */
-    record LeaderGap(String name, String title, Removal removal) implements OfEnsemble {
-        @Override
-        public Unit unit() {
-            return Unit.MILLISECONDS;
-        }
-    }
-
-    /** How the leader is removed. */
-    enum Removal {
-        /** {@code kill -9}. */
-        KILL,
-        /** SIGTERM. */
-        TERMINATE,
-        /** The admin command to hand over. The process keeps running. */
-        COMMAND
-    }
-
-    /** Live heap for each znode of {@value #SMALL} bytes, on a single member. */
-    record HeapPerZnode(String name, String title) implements OfOneMember {
-        @Override
-        public Unit unit() {
-            return Unit.BYTES;
-        }
-    }
-
-    /** The time from process start to the first successful read. */
-    record StartToServing(String name, String title) implements OfOneMember {
-        @Override
-        public Unit unit() {
-            return Unit.MILLISECONDS;
-        }
-    }
-
-    /** The unit of a row's main result. */
-    enum Unit {
-        OPERATIONS_PER_SECOND("ops/s", true),
-        MILLISECONDS("ms", false),
-        BYTES("B", false);
-
-        private final String symbol;
-        private final boolean moreIsBetter;
-
-        Unit(String symbol, boolean moreIsBetter) {
-            this.symbol = symbol;
-            this.moreIsBetter = moreIsBetter;
-        }
-
-        String symbol() {
-            return symbol;
-        }
-
-        /** How many times better {@code ours} is than {@code theirs}. */
-        double ratio(double ours, double theirs) {
-            return moreIsBetter ? ours / theirs : theirs / ours;
-        }
-    }
-
-    /** Returns all rows in the order of the table. */
-    static List<Row> all() {
+    /** Returns all rows in the order of the table, for a tree of this many znodes. */
+    static List<Row> all(int znodes) {
+        Load oneInFlight = Load.oneInFlight(Mix.WRITES, SMALL);
+        Workload oneWrite = requests(oneInFlight);
+        Workload connections = requests(Load.manyConnections(Mix.TWO_READS_ONE_WRITE, SMALL));
+        Workload creates =
+                requests(Load.pipelined(Mix.CREATES, SMALL).withMinRequests(Math.min(znodes, CREATES_WITH_SNAPSHOT)));
+        Workload mixed = requests(Load.pipelined(Mix.MIXED, SMALL));
+        Workload storm = new Workload.Storm(10_000);
+        String tree = String.format(Locale.ROOT, "%,d znodes", znodes);
+        String largeTree = String.format(Locale.ROOT, "%,d znodes", (long) znodes * LARGE_TREE_FACTOR);
         return List.of(
-                throughput("creates", "creates, 100 B", Load.pipelined(Mix.CREATES, SMALL)),
-                throughput("writes", "writes, 100 B", Load.pipelined(Mix.WRITES, SMALL)),
-                throughput("writes-1k", "writes, 1 KiB", Load.pipelined(Mix.WRITES, LARGE)),
-                throughput("reads", "reads, 100 B", Load.pipelined(Mix.READS, SMALL)),
-                throughput("mixed", "70 % reads, 30 % writes, 100 B", Load.pipelined(Mix.MIXED, SMALL)),
-                throughput("one-write", "one write in flight, 100 B", Load.oneInFlight(Mix.WRITES, SMALL)),
-                new TlsThroughput("tls", "TLS: 70 % reads, 30 % writes, 100 B", Load.pipelined(Mix.MIXED, SMALL)),
-                library("java-creates", "Java client: creates, 100 B", Load.pipelined(Mix.CREATES, SMALL)),
-                library("java-writes", "Java client: writes, 100 B", Load.pipelined(Mix.WRITES, SMALL)),
-                library("java-writes-1k", "Java client: writes, 1 KiB", Load.pipelined(Mix.WRITES, LARGE)),
-                library("java-reads", "Java client: reads, 100 B", Load.pipelined(Mix.READS, SMALL)),
-                library("java-mixed", "Java client: 70 % reads, 30 % writes", Load.pipelined(Mix.MIXED, SMALL)),
-                new LeaderGap("leader-kill", "leader killed: write gap", Removal.KILL),
-                new LeaderGap("leader-end", "leader gets SIGTERM: write gap", Removal.TERMINATE),
-                new LeaderGap("hand-over", "leader hands over by command: write gap", Removal.COMMAND),
-                new HeapPerZnode("heap", "heap per znode of 100 B"),
-                new StartToServing("start", "process start to first read"));
+                plain("one-write", "one write in flight, p50", oneWrite, Figure.P50),
+                plain(
+                        "leader-write",
+                        "one write in flight to the leader, p50",
+                        new Workload.Requests(oneInFlight, true),
+                        Figure.P50),
+                new Row(
+                        "slow-one-write",
+                        "slow fsync: one write in flight, p50",
+                        Stage.SLOW_FSYNC,
+                        oneWrite,
+                        Figure.P50),
+                plain("connections", "600 connections", connections, Figure.RATE),
+                new Row("slow-connections", "slow fsync: 600 connections", Stage.SLOW_FSYNC, connections, Figure.RATE),
+                plain("watchers", "1,000 watchers notified, p50", new Workload.Watchers(1_000), Figure.P50),
+                plain("watchers-10k", "10,000 watchers notified, p50", new Workload.Watchers(10_000), Figure.P50),
+                plain("lock", "Curator lock, 50 contenders", new Workload.Lock(50), Figure.RATE),
+                plain("sessions-connect", "10,000 sessions connect", storm, Figure.TIME),
+                plain("sessions", "10,000 sessions connect and expire: longest write", storm, Figure.MAX),
+                plain("writes", "writes, 100 B", requests(Load.pipelined(Mix.WRITES, SMALL)), Figure.RATE),
+                plain("writes-1k", "writes, 1 KiB", requests(Load.pipelined(Mix.WRITES, LARGE)), Figure.RATE),
+                plain("reads", "reads", requests(Load.pipelined(Mix.READS, SMALL)), Figure.RATE),
+                plain("mixed", "70 % reads, 30 % writes", mixed, Figure.RATE),
+                new Row("tls", "TLS: 70 % reads, 30 % writes", Stage.TLS, mixed, Figure.RATE),
+                plain("creates", "creates", creates, Figure.RATE),
+                plain("snapshot-tail", "creates during snapshots, p99.9", creates, Figure.P999),
+                library("java-creates", "creates", Mix.CREATES, SMALL),
+                library("java-writes", "writes, 100 B", Mix.WRITES, SMALL),
+                library("java-writes-1k", "writes, 1 KiB", Mix.WRITES, LARGE),
+                library("java-reads", "reads", Mix.READS, SMALL),
+                library("java-mixed", "70 % reads, 30 % writes", Mix.MIXED, SMALL),
+                gap("hand-over", "leader hands over by command", LeaderChange.COMMAND),
+                gap("leader-kill", "leader killed", LeaderChange.KILL),
+                gap("leader-end", "leader gets SIGTERM", LeaderChange.TERMINATE),
+                new Row("start", "process start to first read", Stage.START, OnMember.START, Figure.TIME),
+                new Row("restart", "restart, " + tree, Stage.TREE, OnMember.RESTART, Figure.TIME),
+                new Row("restart-large", "restart, " + largeTree, Stage.LARGE_TREE, OnMember.RESTART, Figure.TIME),
+                new Row("heap", "heap per znode, " + tree, Stage.TREE, OnMember.HEAP, Figure.SIZE),
+                new Row("heap-large", "heap per znode, " + largeTree, Stage.LARGE_TREE, OnMember.HEAP, Figure.SIZE),
+                new Row("catch-up", "empty member catches up, " + tree, Stage.TREE, OnMember.CATCH_UP, Figure.TIME));
     }
 
-    private static Row throughput(String name, String title, Load load) {
-        return new Throughput(name, title, load, false);
+    private static Workload requests(Load load) {
+        return new Workload.Requests(load, false);
     }
 
-    private static Row library(String name, String title, Load load) {
-        return new Throughput(name, title, load, true);
+    private static Row plain(String name, String title, Workload workload, Figure figure) {
+        return new Row(name, title, Stage.PLAIN, workload, figure);
+    }
+
+    private static Row library(String name, String title, Mix mix, int dataBytes) {
+        var workload = new Workload.LibraryRequests(Load.pipelined(mix, dataBytes));
+        return plain(name, "Java client: " + title, workload, Figure.RATE);
+    }
+
+    private static Row gap(String name, String title, LeaderChange change) {
+        return new Row(name, title + ": write gap", Stage.LEADER_CHANGES, change, Figure.TIME);
     }
 }

@@ -6,7 +6,10 @@ import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
+import java.util.Iterator;
 import java.util.List;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 
 /**
  * A minimal blocking client with one session. It creates the test znodes, probes members and writes during failovers.
@@ -19,6 +22,10 @@ public final class BlockingClient implements AutoCloseable {
     private static final int PROBE_TIMEOUT_MS = 250;
     /** The number of requests sent before their replies are read, small enough that no socket buffer fills up. */
     private static final int CHUNK = 2_000;
+
+    private static final int WRITES_PER_MULTI = 100;
+    /** The distance of {@code numChildren} from the end of a stat. Only {@code pzxid} follows it. */
+    private static final int CHILD_COUNT_FROM_END = Integer.BYTES + Long.BYTES;
 
     /** The credentials that resume a session on another connection. */
     public static final class Session {
@@ -127,6 +134,23 @@ public final class BlockingClient implements AutoCloseable {
                     .map(path -> RequestBytes.create(path, data))
                     .toList());
         }
+    }
+
+    /** Sends the writes in multis of a hundred, which is several times faster. A failed multi is not detected. */
+    void writeInMultis(Stream<byte[]> writes) throws IOException {
+        Iterator<List<byte[]>> chunks = writes.gather(Gatherers.windowFixed(WRITES_PER_MULTI))
+                .map(RequestBytes::multi)
+                .gather(Gatherers.windowFixed(CHUNK / WRITES_PER_MULTI))
+                .iterator();
+        while (chunks.hasNext()) {
+            callAll(chunks.next());
+        }
+    }
+
+    /** Returns the number of a znode's children. */
+    int countChildren(String path) throws IOException {
+        callAll(List.of(RequestBytes.exists(path)));
+        return in.getInt(in.position() - CHILD_COUNT_FROM_END);
     }
 
     /** Sets a znode's data. */

@@ -9,7 +9,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException.Code;
@@ -29,7 +28,7 @@ public final class LibraryLoad {
     private final Load load;
     private final byte[] data;
     private final List<String> paths;
-    private final Recorder latencies = new Recorder(Generator.LATENCY_DIGITS);
+    private final Recorder latencies = new Recorder(Measurement.LATENCY_DIGITS);
     private final AtomicReference<@Nullable String> failure = new AtomicReference<>();
     private volatile boolean stopped;
 
@@ -58,19 +57,18 @@ public final class LibraryLoad {
             }
             users.forEach(User::begin);
             TimeUnit.NANOSECONDS.sleep(target.warmUp().toNanos());
-            CpuTimes cpuAtStart = CpuTimes.read(target.cpuNanos());
-            long startNanos = System.nanoTime();
+            Window window = Window.open(target);
             latencies.reset();
             TimeUnit.NANOSECONDS.sleep(target.window().toNanos());
-            Histogram measured = latencies.getIntervalHistogram();
-            long windowNanos = System.nanoTime() - startNanos;
-            CpuTimes cpu = CpuTimes.read(target.cpuNanos()).minus(cpuAtStart);
+            Measurement measurement = window.close(latencies.getIntervalHistogram());
             stopped = true;
             for (User user : users) {
                 user.awaitAnswers();
             }
-            return new Measurement(
-                    measured.getTotalCount(), windowNanos, measured, cpu.generatorNanos(), cpu.membersNanos());
+            for (User user : users) {
+                user.deleteCreated();
+            }
+            return measurement;
         } finally {
             stopped = true;
             closeAll(users);
@@ -91,12 +89,14 @@ public final class LibraryLoad {
     /** One client. Its event thread sends a new request for each reply. */
     private final class User {
         private final ZooKeeper client;
+        private final InetSocketAddress member;
         private final int[] order;
         private final String parent;
         private final Semaphore permits = new Semaphore(load.inFlight());
         private int sent;
 
         User(int number, InetSocketAddress member) throws IOException, InterruptedException {
+            this.member = member;
             this.order =
                     new SplittableRandom(number).ints(1 << 12, 0, Znodes.COUNT).toArray();
             this.parent = load.mix() == Load.Mix.CREATES ? Znodes.newParent(member) : "";
@@ -129,6 +129,12 @@ public final class LibraryLoad {
             }
         }
 
+        synchronized void deleteCreated() throws IOException {
+            if (load.mix() == Load.Mix.CREATES) {
+                Znodes.deleteChildren(member, parent, sent);
+            }
+        }
+
         void close() {
             try {
                 client.close();
@@ -146,7 +152,7 @@ public final class LibraryLoad {
             long sentNanos = System.nanoTime();
             if (load.mix() == Load.Mix.CREATES) {
                 client.create(
-                        parent + "/" + number,
+                        Znodes.child(parent, number),
                         data,
                         Ids.OPEN_ACL_UNSAFE,
                         CreateMode.PERSISTENT,

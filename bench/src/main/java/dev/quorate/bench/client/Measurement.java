@@ -12,17 +12,14 @@ import org.HdrHistogram.Histogram;
  */
 public record Measurement(
         long operations, long windowNanos, Histogram latencies, long generatorCpuNanos, long memberCpuNanos) {
+    /** The number of significant digits of recorded latencies. */
+    public static final int LATENCY_DIGITS = 3;
+
     private static final double NANOS_PER_SECOND = 1e9;
-    private static final double NANOS_PER_MS = 1e6;
     private static final double NANOS_PER_MICRO = 1e3;
 
     public double operationsPerSecond() {
         return operations * NANOS_PER_SECOND / windowNanos;
-    }
-
-    /** @param percentile from 0 to 100 */
-    public double latencyMs(double percentile) {
-        return latencies.getValueAtPercentile(percentile) / NANOS_PER_MS;
     }
 
     /** Returns the CPU time of all members per request. */

@@ -12,45 +12,51 @@ import java.util.stream.IntStream;
  * the path. A single template for all znodes stays in the CPU cache.
  */
 final class RequestSource {
-    /** The number of digits in the name of a created znode. */
-    private static final int NAME_DIGITS = 8;
-
     /** The last four characters of each znode's name. */
     private static final int[] DIGITS = IntStream.range(0, Znodes.COUNT)
             .map(number ->
                     ByteBuffer.wrap("%04d".formatted(number).getBytes(US_ASCII)).getInt())
             .toArray();
 
+    private final Load load;
     private final Load.Mix mix;
+    private final InetSocketAddress member;
+    /** The parent of the created znodes. It is empty for other loads. */
+    private final String parent;
+
     private final byte[] read;
     private final byte[] write;
     /** The offset of the end of the path in both templates. */
     private final int pathEnd;
 
-    private final int seed;
+    private final int connection;
     /** The number of bytes in the output buffer that already hold copies of the template. */
     private int preparedBytes;
 
-    private RequestSource(Load.Mix mix, byte[] read, byte[] write, int pathEnd, int seed) {
-        this.mix = mix;
-        this.read = read;
-        this.write = write;
-        this.pathEnd = pathEnd;
-        this.seed = seed;
-    }
-
     /** Creates the source for the connection with this number. */
-    static RequestSource of(Load load, int connection, InetSocketAddress member) throws IOException {
+    RequestSource(Load load, int connection, InetSocketAddress member) throws IOException {
         byte[] data = Znodes.data(load.dataBytes());
         boolean creates = load.mix() == Load.Mix.CREATES;
-        String path =
-                creates ? Znodes.newParent(member) + "/" + "0".repeat(NAME_DIGITS) : Znodes.path(load.dataBytes(), 0);
-        return new RequestSource(
-                load.mix(),
-                RequestBytes.getData(path),
-                creates ? RequestBytes.create(path, data) : RequestBytes.setData(path, data),
-                RequestBytes.PATH_AT + path.length(),
-                connection << 24);
+        this.load = load;
+        this.mix = load.mix();
+        this.member = member;
+        this.connection = connection;
+        this.parent = creates ? Znodes.newParent(member) : "";
+        String path = creates ? Znodes.child(parent, 0) : Znodes.path(load.dataBytes(), 0);
+        this.read = RequestBytes.getData(path);
+        this.write = creates ? RequestBytes.create(path, data) : RequestBytes.setData(path, data);
+        this.pathEnd = RequestBytes.PATH_AT + path.length();
+    }
+
+    Load load() {
+        return load;
+    }
+
+    /** Deletes the znodes that the requests up to this xid have created, if any. */
+    void deleteCreated(int lastXid) throws IOException {
+        if (mix == Load.Mix.CREATES) {
+            Znodes.deleteChildren(member, parent, lastXid);
+        }
     }
 
     /**
@@ -61,16 +67,16 @@ final class RequestSource {
         out.clear();
         int at = 0;
         for (int xid = firstXid; xid < firstXid + count; xid++) {
-            byte[] request = mix.isRead(xid) ? read : write;
+            byte[] request = mix.isRead(xid + connection) ? read : write;
             if (at >= preparedBytes) {
                 out.put(at, request);
-                preparedBytes = mix == Load.Mix.MIXED ? 0 : at + request.length;
+                preparedBytes = mix.isUniform() ? at + request.length : 0;
             }
             RequestBytes.putXid(out, at, xid);
             if (mix == Load.Mix.CREATES) {
                 putNumber(out, at + pathEnd, xid);
             } else {
-                out.putInt(at + pathEnd - Integer.BYTES, DIGITS[anyZnode(xid ^ seed)]);
+                out.putInt(at + pathEnd - Integer.BYTES, DIGITS[anyZnode(xid ^ (connection << 22))]);
             }
             at += request.length;
         }

@@ -3,16 +3,22 @@ package dev.quorate.bench.client;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /** Creates and names the znodes of the workloads: a thousand per data size, and a parent per creating connection. */
 public final class Znodes {
     static final int COUNT = 1_000;
 
     private static final String ROOT = "/bench";
+    private static final String FILL = "/fill";
+    /** Gives all children of a parent names of the same length. */
+    private static final int FIRST_CHILD = 10_000_000;
+
     private static final AtomicInteger PARENTS = new AtomicInteger();
+    private static final Map<Integer, List<String>> PATHS_BY_SIZE = new ConcurrentHashMap<>();
 
     private Znodes() {}
 
@@ -34,7 +40,9 @@ public final class Znodes {
 
     /** The znodes with data of this size. */
     static List<String> paths(int dataBytes) {
-        return IntStream.range(0, COUNT).mapToObj(i -> path(dataBytes, i)).toList();
+        return PATHS_BY_SIZE.computeIfAbsent(
+                dataBytes,
+                size -> IntStream.range(0, COUNT).mapToObj(i -> path(size, i)).toList());
     }
 
     /** Returns the path of one znode with data of this size. */
@@ -49,19 +57,44 @@ public final class Znodes {
      */
     public static int fill(InetSocketAddress member, int count, byte[] data) throws IOException {
         try (var client = BlockingClient.open(member)) {
-            client.createAll(List.of("/fill"), data);
-            int parents = Math.ceilDiv(count, COUNT);
-            for (int i = 0; i < parents; i++) {
-                String parent = "/fill/p%04d".formatted(i);
-                client.createAll(
-                        Stream.concat(
-                                        Stream.of(parent),
-                                        IntStream.range(0, COUNT)
-                                                .mapToObj(child -> "%s/n%04d".formatted(parent, child)))
-                                .toList(),
-                        data);
+            List<String> parents = IntStream.range(0, Math.ceilDiv(count, COUNT))
+                    .mapToObj(Znodes::fillParent)
+                    .toList();
+            client.createAll(List.of(FILL), data);
+            client.createAll(parents, data);
+            client.writeInMultis(IntStream.range(0, count).mapToObj(i -> RequestBytes.create(filled(i), data)));
+            int created = 0;
+            for (String parent : parents) {
+                created += client.countChildren(parent);
             }
-            return 1 + parents + parents * COUNT;
+            if (created != count) {
+                throw new IOException("Only " + created + " of " + count + " znodes were created.");
+            }
+            return 1 + parents.size() + count;
+        }
+    }
+
+    /** Returns the path of the znode with this number, from 0, that {@link #fill} creates. */
+    public static String filled(int number) {
+        return fillParent(number / COUNT) + "/n" + (COUNT + number % COUNT);
+    }
+
+    private static String fillParent(int number) {
+        return FILL + "/p" + (COUNT + number);
+    }
+
+    /** Returns the path that a connection's create with this number, from 1, has. */
+    static String child(String parent, int number) {
+        return parent + "/" + (FIRST_CHILD + number);
+    }
+
+    /** Deletes the children of a {@link #newParent}, so that each workload finds a tree of the same size. */
+    static void deleteChildren(InetSocketAddress member, String parent, int count) throws IOException {
+        try (var client = BlockingClient.open(member)) {
+            client.writeInMultis(IntStream.rangeClosed(1, count).mapToObj(i -> RequestBytes.delete(child(parent, i))));
+            if (client.countChildren(parent) != 0) {
+                throw new IOException("Cannot delete the children of " + parent + ".");
+            }
         }
     }
 

@@ -9,7 +9,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -18,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 public final class MemberProcess {
     private static final long STOP_LIMIT_SECONDS = 20;
 
-    private final Product product;
+    private final Side side;
     private final Path folder;
     private final int id;
     private final InetSocketAddress client;
@@ -26,42 +25,15 @@ public final class MemberProcess {
     private final List<String> command;
     private Process process;
 
-    private MemberProcess(
-            Product product, Path folder, int id, InetSocketAddress client, int adminPort, List<String> command)
-            throws IOException {
-        this.product = product;
+    /** Starts the process. */
+    MemberProcess(Side side, Path folder, int id, Ports ports, List<String> command) throws IOException {
+        this.side = side;
         this.folder = folder;
         this.id = id;
-        this.client = client;
-        this.adminPort = adminPort;
+        this.client = new InetSocketAddress(InetAddress.getLoopbackAddress(), ports.client());
+        this.adminPort = ports.admin();
         this.command = command;
         this.process = launch();
-    }
-
-    /** Starts the member whose {@code zoo.cfg} is in {@code folder}. */
-    static MemberProcess start(
-            Product product, ProcessSettings settings, Path folder, int id, int clientPort, int adminPort)
-            throws IOException {
-        var command = new ArrayList<String>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(List.of("-Xms" + settings.heap(), "-Xmx" + settings.heap()));
-        command.addAll(product.ownFlags());
-        command.addAll(settings.jvmFlags()); // the later flag wins
-        if (settings.recordings() != null) {
-            command.addAll(Profile.flags());
-        }
-        command.addAll(List.of(
-                "-cp",
-                product.classPath(),
-                product.mainClass(),
-                folder.resolve("zoo.cfg").toString()));
-        return new MemberProcess(
-                product,
-                folder,
-                id,
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), clientPort),
-                adminPort,
-                command);
     }
 
     private Process launch() throws IOException {
@@ -87,12 +59,11 @@ public final class MemberProcess {
 
     /** Returns leader, follower or standalone, or empty if the member is not serving. */
     public Optional<String> mode() {
-        return FourLetterWord.mode(client);
+        return side.product() == Product.ETCD ? ModeProbe.ofEtcd(client) : ModeProbe.bySrvr(client);
     }
 
-    /** Writes its flight recording to a file in {@code recordings}. */
-    public void dumpRecording(Path recordings) throws IOException, InterruptedException {
-        Profile.dump(pid(), Profile.file(recordings, product, id));
+    public DataDirectory data() {
+        return new DataDirectory(folder.resolve("data"));
     }
 
     /** CPU time used so far, ns. */
@@ -113,7 +84,7 @@ public final class MemberProcess {
     /** Asks a Quorate leader to hand over. */
     public void handOver() throws IOException, InterruptedException {
         var request = HttpRequest.newBuilder(URI.create("http://" + Members.HOST + ":" + adminPort + "/v1/handover"))
-                .header("Authorization", "Bearer " + Product.ADMIN_TOKEN)
+                .header("Authorization", "Bearer " + JavaCommand.ADMIN_TOKEN)
                 .POST(HttpRequest.BodyPublishers.noBody());
         try (var http = HttpClient.newHttpClient()) {
             var answer = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
@@ -137,10 +108,10 @@ public final class MemberProcess {
     }
 
     /** Throws an exception with the last log lines if the process has exited. */
-    void checkAlive() throws IOException {
+    public void checkAlive() throws IOException {
         if (!process.isAlive()) {
             throw new IOException("%s member %d exited with code %d; its log ends with:%n%s"
-                    .formatted(product.title(), id, process.exitValue(), LogTail.of(folder.resolve("server.log"))));
+                    .formatted(side.title(), id, process.exitValue(), LogTail.of(folder.resolve("server.log"))));
         }
     }
 }

@@ -1,22 +1,16 @@
 package dev.quorate.bench.server;
 
-import dev.quorate.testca.Credential;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /**
  * An ensemble of processes on the loopback address, each with a new directory. Closing it stops the processes and
@@ -27,6 +21,10 @@ public final class Members implements AutoCloseable {
 
     private static final long SERVING_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(60);
     private static final int POLL_MS = 20;
+    private static final int IDLE_CHECKS = 50;
+    private static final int IDLE_CHECK_MS = 100;
+    /** The CPU time that idle members use at most during one check. */
+    private static final long IDLE_CPU_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     /** The open ensembles, which the shutdown hook must stop. */
     private static final Set<Members> LIVE = ConcurrentHashMap.newKeySet();
@@ -44,9 +42,9 @@ public final class Members implements AutoCloseable {
     }
 
     /** Starts an ensemble of {@code count} members and returns when all of them serve. */
-    public static Members start(Product product, int count, ProcessSettings settings)
+    public static Members start(Side side, int count, ProcessSettings settings)
             throws IOException, InterruptedException {
-        Members members = launch(product, count, settings);
+        Members members = launch(side, count, settings);
         try {
             members.awaitServing();
             return members;
@@ -57,12 +55,12 @@ public final class Members implements AutoCloseable {
     }
 
     /** Starts the processes and does not wait for them. */
-    public static Members launch(Product product, int count, ProcessSettings settings) throws IOException {
+    public static Members launch(Side side, int count, ProcessSettings settings) throws IOException {
         Files.createDirectories(settings.dataRoot());
-        var members = new Members(
-                Files.createTempDirectory(settings.dataRoot(), product.name().toLowerCase(Locale.ROOT)));
+        var members = new Members(Files.createTempDirectory(
+                settings.dataRoot(), side.product().name().toLowerCase(Locale.ROOT)));
         try {
-            members.startAll(product, count, settings);
+            members.startAll(side, count, settings);
             return members;
         } catch (IOException | RuntimeException e) {
             members.close();
@@ -70,81 +68,14 @@ public final class Members implements AutoCloseable {
         }
     }
 
-    private void startAll(Product product, int count, ProcessSettings settings) throws IOException {
-        List<Integer> ports = freePorts(4 * count);
+    private void startAll(Side side, int count, ProcessSettings settings) throws IOException {
+        List<Ports> ports = Ports.free(count);
         for (int id = 1; id <= count; id++) {
             Path folder = Files.createDirectories(root.resolve("member-" + id));
-            Path data = Files.createDirectories(folder.resolve("data"));
-            List<Integer> own = ports.subList(4 * (id - 1), 4 * id);
-            var config = new ArrayList<>(List.of(
-                    "tickTime=2000",
-                    "initLimit=10",
-                    "syncLimit=5",
-                    "dataDir=" + data,
-                    "clientPort=" + own.get(0),
-                    "clientPortAddress=" + HOST,
-                    "maxClientCnxns=0",
-                    "autopurge.snapRetainCount=3",
-                    "autopurge.purgeInterval=1",
-                    "4lw.commands.whitelist=srvr,ruok"));
-            config.addAll(product.ownConfig(own.get(1)));
-            if (product == Product.QUORATE) {
-                Path token = Files.writeString(folder.resolve("admin.token"), Product.ADMIN_TOKEN);
-                config.add("quorate.adminTokenFile=" + token);
-            }
-            if (settings.certificate() != null) {
-                config.addAll(tlsConfig(settings.certificate(), folder));
-            }
-            if (count > 1) {
-                Files.writeString(data.resolve("myid"), id + "\n");
-                for (int other = 1; other <= count; other++) {
-                    config.add("server.%d=%s:%d:%d;%s:%d"
-                            .formatted(
-                                    other,
-                                    HOST,
-                                    ports.get(4 * other - 2),
-                                    ports.get(4 * other - 1),
-                                    HOST,
-                                    ports.get(4 * other - 4)));
-                }
-            }
-            Files.write(folder.resolve("zoo.cfg"), config);
-            processes.add(MemberProcess.start(product, settings, folder, id, own.get(0), own.get(1)));
-        }
-    }
-
-    /** Both products get the same lines. The client port also accepts plain text, for the set-up and for probes. */
-    private static List<String> tlsConfig(Credential certificate, Path folder) throws IOException {
-        Path keys = Files.writeString(folder.resolve("keys.pem"), certificate.keyPem() + certificate.certificatePem());
-        Path trust =
-                Files.writeString(folder.resolve("ca.pem"), certificate.issuer().pem());
-        var config = new ArrayList<>(List.of(
-                "serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory",
-                "client.portUnification=true",
-                // Without a secureClientPort, ZooKeeper lacks this provider and closes every TLS connection.
-                "authProvider.x509=org.apache.zookeeper.server.auth.X509AuthenticationProvider",
-                "sslQuorum=true"));
-        for (String prefix : List.of("ssl.", "ssl.quorum.")) {
-            config.add(prefix + "keyStore.location=" + keys);
-            config.add(prefix + "trustStore.location=" + trust);
-            config.add(prefix + "enabledProtocols=TLSv1.3");
-            config.add(prefix + "ciphersuites=TLS_AES_128_GCM_SHA256");
-        }
-        return config;
-    }
-
-    /** Returns free ports. It holds each until all are chosen, so that they are distinct. */
-    private static List<Integer> freePorts(int count) throws IOException {
-        var sockets = new ArrayList<ServerSocket>();
-        try {
-            for (int i = 0; i < count; i++) {
-                sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-            }
-            return sockets.stream().map(ServerSocket::getLocalPort).toList();
-        } finally {
-            for (ServerSocket socket : sockets) {
-                socket.close();
-            }
+            List<String> command = side.product() == Product.ETCD
+                    ? EtcdCommand.of(side, folder, id, ports)
+                    : JavaCommand.prepare(side, settings, folder, id, ports);
+            processes.add(new MemberProcess(side, folder, id, ports.get(id - 1), settings.launched(command)));
         }
     }
 
@@ -165,6 +96,10 @@ public final class Members implements AutoCloseable {
                 Thread.sleep(POLL_MS);
             }
         }
+    }
+
+    public boolean areServing() {
+        return processes.stream().allMatch(member -> member.mode().isPresent());
     }
 
     /** The last lines of every member's log. */
@@ -202,7 +137,18 @@ public final class Members implements AutoCloseable {
         return processes.stream().mapToLong(MemberProcess::cpuNanos).sum();
     }
 
-    /** Stops the members with SIGTERM, so that flight recordings are complete, and deletes their directories. */
+    /** Waits at most 5 s for snapshots and compilations to finish, which would slow down the next measurement. */
+    public void awaitIdle() throws InterruptedException {
+        for (int i = 0; i < IDLE_CHECKS; i++) {
+            long beforeNanos = cpuNanos();
+            Thread.sleep(IDLE_CHECK_MS);
+            if (cpuNanos() - beforeNanos <= IDLE_CPU_NANOS) {
+                return;
+            }
+        }
+    }
+
+    /** Stops the members with SIGTERM, so that class archives are written, and deletes their directories. */
     @Override
     public void close() {
         processes.forEach(MemberProcess::terminate);
@@ -230,10 +176,8 @@ public final class Members implements AutoCloseable {
     }
 
     private void removeFolders() {
-        try (Stream<Path> all = Files.walk(root)) {
-            for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
-                Files.deleteIfExists(path);
-            }
+        try {
+            DataDirectory.deleteRecursively(root);
         } catch (IOException e) {
             throw new UncheckedIOException("Cannot remove " + root + ".", e);
         }

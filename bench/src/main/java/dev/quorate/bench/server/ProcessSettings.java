@@ -8,45 +8,49 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The process settings that both products share.
+ * The process settings that all products share.
  *
- * @param dataRoot the directory for the members' data and logs, so both products use the same disk
+ * @param dataRoot the directory for the members' data and logs, so all products use the same disk
  * @param heap the size for {@code -Xms} and {@code -Xmx}
  * @param jvmFlags additional JVM flags
  * @param recordings the directory for flight recordings, or null for none
  * @param certificate what members and clients present for mutual TLS, or null for no TLS
+ * @param launcher a program that runs each member's command, or null for none
  */
 public record ProcessSettings(
         Path dataRoot,
         String heap,
         List<String> jvmFlags,
         @Nullable Path recordings,
-        @Nullable Credential certificate) {
+        @Nullable Credential certificate,
+        @Nullable Path launcher) {
     public ProcessSettings withHeap(String otherHeap) {
-        return new ProcessSettings(dataRoot, otherHeap, jvmFlags, recordings, certificate);
+        return new ProcessSettings(dataRoot, otherHeap, jvmFlags, recordings, certificate, launcher);
     }
 
     /** Returns a copy with one more JVM flag. */
     public ProcessSettings withFlag(String flag) {
-        return new ProcessSettings(
-                dataRoot,
-                heap,
-                Stream.concat(jvmFlags.stream(), Stream.of(flag)).toList(),
-                recordings,
-                certificate);
+        List<String> flags = Stream.concat(jvmFlags.stream(), Stream.of(flag)).toList();
+        return new ProcessSettings(dataRoot, heap, flags, recordings, certificate, launcher);
     }
 
     /** Returns a copy with a new certificate. */
     public ProcessSettings withTls() {
-        return new ProcessSettings(
-                dataRoot,
-                heap,
-                jvmFlags,
-                recordings,
-                new TestCa("benchmark").issue("CN=member", Members.HOST, "localhost"));
+        Credential issued = new TestCa("benchmark").issue("CN=member", Members.HOST, "localhost");
+        return new ProcessSettings(dataRoot, heap, jvmFlags, recordings, issued, launcher);
+    }
+
+    public ProcessSettings withLauncher(Path program) {
+        return new ProcessSettings(dataRoot, heap, jvmFlags, recordings, certificate, program);
     }
 
     public ProcessSettings withoutRecordings() {
-        return new ProcessSettings(dataRoot, heap, jvmFlags, null, certificate);
+        return new ProcessSettings(dataRoot, heap, jvmFlags, null, certificate, launcher);
+    }
+
+    /** Returns the command with the launcher in front, if there is one. */
+    public List<String> launched(List<String> command) {
+        return Stream.concat(Stream.ofNullable(launcher).map(Path::toString), command.stream())
+                .toList();
     }
 }

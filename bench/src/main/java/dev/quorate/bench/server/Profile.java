@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -30,11 +31,6 @@ public final class Profile {
 
     private Profile() {}
 
-    /** Returns the path of a member's recording. */
-    public static Path file(Path recordings, Product product, int member) {
-        return recordings.resolve(product.title() + "-" + member + ".jfr");
-    }
-
     /** Returns the JVM flags that start a recording. */
     static List<String> flags() {
         return List.of(
@@ -47,19 +43,22 @@ public final class Profile {
     }
 
     /** Dumps the recording of a running JVM. A member exits by halting, which would lose it. */
-    static void dump(long pid, Path file) throws IOException, InterruptedException {
+    public static void dump(long pid, Path file) throws IOException, InterruptedException {
         String answer = Jcmd.run(pid, "JFR.dump", "filename=" + file.toAbsolutePath());
         if (!Files.isRegularFile(file)) {
             throw new IOException("jcmd left no recording of process " + pid + ":\n" + answer);
         }
     }
 
-    /** Prints the summary of one recording. */
-    public static void print(String title, Path recording, PrintStream out) throws IOException {
+    /** Prints the summary of the events after {@code since}, which leaves out the warm-up. */
+    public static void print(String title, Path recording, Instant since, PrintStream out) throws IOException {
         var profile = new Profile();
         try (var file = new RecordingFile(recording)) {
             while (file.hasMoreEvents()) {
-                profile.add(file.readEvent());
+                RecordedEvent event = file.readEvent();
+                if (event.getStartTime().isAfter(since)) {
+                    profile.add(event);
+                }
             }
         }
         out.printf("%n#### %s (%s)%n", title, recording);

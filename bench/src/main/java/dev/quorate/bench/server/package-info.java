@@ -1,4 +1,4 @@
-/** Runs members of either product as processes with equal settings, and inspects them. */
+/** Runs members of each product as processes with equal settings, and inspects them. */
 @NullMarked
 package dev.quorate.bench.server;
 

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.apache.zookeeper.server.DataNode;
 import org.apache.zookeeper.server.NIOServerCnxnFactory;
 import org.apache.zookeeper.server.ZooKeeperServer;
 import org.junit.jupiter.api.AfterAll;
@@ -28,12 +29,19 @@ class LoadTest {
 
     @BeforeAll
     static void start() throws IOException, InterruptedException {
-        server = new ZooKeeperServer(folder.toFile(), folder.toFile(), 2_000);
+        server = new ZooKeeperServer(folder.toFile(), folder.toFile(), 200);
+        server.setMaxSessionTimeout(60_000);
         factory = new NIOServerCnxnFactory();
         factory.configure(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         factory.startup(server);
         var member = new InetSocketAddress(InetAddress.getLoopbackAddress(), factory.getLocalPort());
-        target = new Target(List.of(member), () -> 0, Duration.ofMillis(50), Duration.ofMillis(200));
+        target = new Target(
+                List.of(member),
+                Target.Protocol.ZOOKEEPER,
+                null,
+                () -> 0,
+                Duration.ofMillis(50),
+                Duration.ofMillis(200));
         Znodes.prepare(target.members(), 100);
     }
 
@@ -43,11 +51,49 @@ class LoadTest {
     }
 
     @Test
-    void createWorkloadCreatesZnodes() throws IOException {
+    void createWorkloadReachesItsMinimumAndDeletesItsZnodes() throws IOException {
         int before = server.getZKDatabase().getNodeCount();
-        Measurement measured = Generator.run(Load.pipelined(Mix.CREATES, 100), target);
-        assertPlausible(measured);
-        assertThat(server.getZKDatabase().getNodeCount() - before).isGreaterThan((int) measured.operations());
+        Load load = Load.pipelined(Mix.CREATES, 100).withMinRequests(3_000);
+        Measurement measured = Generator.run(load, target.lasting(Duration.ZERO, Duration.ZERO));
+        assertThat(measured.operations()).isGreaterThanOrEqualTo(3_000);
+        int parents = load.connectionsPerMember();
+        assertThat(server.getZKDatabase().getNodeCount()).isEqualTo(before + parents);
+    }
+
+    @Test
+    void fillCreatesExactlyTheRequestedZnodes() throws IOException {
+        int before = server.getZKDatabase().getNodeCount();
+        int added = Znodes.fill(target.member(0), 2_050, Znodes.data(100));
+        assertThat(added)
+                .isEqualTo(2_050 + 3 + 1)
+                .isEqualTo(server.getZKDatabase().getNodeCount() - before);
+        assertThat(server.getZKDatabase().getNode(Znodes.filled(2_049)).getData())
+                .hasSize(100);
+    }
+
+    @Test
+    void everyWatchRoundWritesOnceAndFiresAllWatches() throws IOException {
+        DataNode watched = server.getZKDatabase().getNode(Znodes.path(100, 0));
+        int before = watched.stat.getVersion();
+        Measurement measured = WatchFanOut.run(20, 100, target.lasting(Duration.ZERO, Duration.ZERO));
+        int warmUpRounds = 1;
+        assertThat(watched.stat.getVersion() - before).isEqualTo((int) measured.operations() + warmUpRounds);
+        assertThat(server.getZKDatabase().getDataTree().getWatchCount()).isZero();
+    }
+
+    @Test
+    void lockIsHandedOver() throws IOException, InterruptedException {
+        assertPlausible(LockContention.run(3, target.lasting(Duration.ZERO, Duration.ofSeconds(2))));
+    }
+
+    @Test
+    void sessionStormEndsWhenTheSessionsHaveExpired() throws IOException, InterruptedException {
+        long startNanos = System.nanoTime();
+        SessionStorm storm = SessionStorm.run(50, 100, target);
+        assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isGreaterThan(Duration.ofSeconds(8));
+        assertThat(server.getZKDatabase().getDataTree().getEphemeralsCount()).isZero();
+        assertThat(storm.connectNanos()).isPositive();
+        assertThat(storm.writeLatencies().getTotalCount()).isPositive();
     }
 
     @Test
@@ -83,16 +129,17 @@ class LoadTest {
     }
 
     @Test
-    void threeOfTenMixedRequestsAreWrites() {
-        long reads = IntStream.range(0, 1_000).filter(Mix.MIXED::isRead).count();
-        assertThat(reads).isEqualTo(700);
+    void mixesHaveTheirShareOfReads() {
+        assertThat(Mix.values())
+                .extracting(mix -> IntStream.range(0, 300).filter(mix::isRead).count())
+                .containsExactly(0L, 0L, 300L, 210L, 200L);
     }
 
     private void assertPlausible(Measurement measured) {
         assertThat(measured.operations()).isPositive();
         assertThat(measured.windowNanos())
                 .isGreaterThanOrEqualTo(target.window().toNanos());
-        assertThat(measured.latencyMs(50)).isPositive().isLessThanOrEqualTo(measured.latencyMs(99));
+        assertThat(measured.latencies().getValueAtPercentile(50)).isPositive();
         assertThat(measured.generatorShare()).isEqualTo(1);
     }
 }

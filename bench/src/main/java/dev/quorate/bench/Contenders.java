@@ -1,0 +1,43 @@
+package dev.quorate.bench;
+
+import dev.quorate.bench.server.Build;
+import dev.quorate.bench.server.ClassArchives;
+import dev.quorate.bench.server.ProcessSettings;
+import dev.quorate.bench.server.Product;
+import dev.quorate.bench.server.Side;
+import java.io.IOException;
+
+/** Starts the processes that a side needs for a stage. */
+final class Contenders {
+    /** Without this flag, the first row to fill the heap pays for page faults that an old process does not have. */
+    private static final String TOUCHED_HEAP = "-XX:+AlwaysPreTouch";
+
+    private final ProcessSettings settings;
+    private final Plan plan;
+    private final int znodes;
+    private final ClassArchives archives = new ClassArchives();
+
+    Contenders(ProcessSettings settings, Plan plan, int znodes) {
+        this.settings = settings;
+        this.plan = plan;
+        this.znodes = znodes;
+    }
+
+    Contender start(Stage stage, Side side) throws IOException, InterruptedException {
+        return switch (stage) {
+            case PLAIN -> warm(side, settings);
+            case SLOW_FSYNC -> warm(side, settings.withLauncher(Build.compile("slow-fsync")));
+            case TLS -> warm(side, settings.withTls());
+            case LEADER_CHANGES -> new LoadContender(side, settings.withoutRecordings(), plan, plan.warmUp());
+            case START -> new StartContender(side, archives.addTo(settings.withoutRecordings(), side));
+            case TREE -> new TreeContender(side, archives.addTo(settings, side), znodes);
+            case LARGE_TREE -> new TreeContender(side, archives.addTo(settings, side), znodes * Row.LARGE_TREE_FACTOR);
+        };
+    }
+
+    private Contender warm(Side side, ProcessSettings chosen) throws IOException, InterruptedException {
+        return side.product() == Product.FLOOR
+                ? new FloorContender(side, chosen, plan.window().dividedBy(2))
+                : new LoadContender(side, chosen.withFlag(TOUCHED_HEAP), plan, plan.ensembleWarmUp());
+    }
+}

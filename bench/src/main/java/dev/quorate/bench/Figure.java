@@ -1,0 +1,37 @@
+package dev.quorate.bench;
+
+/** A number of a {@link Sample}, with its unit. */
+enum Figure {
+    RATE("ops/s"),
+    TIME("ms"),
+    SIZE("B"),
+    P50("ms"),
+    P99("ms"),
+    P999("ms"),
+    MAX("ms");
+
+    private final String unit;
+
+    Figure(String unit) {
+        this.unit = unit;
+    }
+
+    String unit() {
+        return unit;
+    }
+
+    double of(Sample sample) {
+        return switch (this) {
+            case RATE, TIME, SIZE -> sample.value();
+            case P50 -> sample.latencies().p50Ms();
+            case P99 -> sample.latencies().p99Ms();
+            case P999 -> sample.latencies().p999Ms();
+            case MAX -> sample.latencies().maxMs();
+        };
+    }
+
+    /** Returns how many times better {@code ours} is than {@code theirs}. */
+    double ratio(double ours, double theirs) {
+        return this == RATE ? ours / theirs : theirs / ours;
+    }
+}

@@ -1,0 +1,36 @@
+package dev.quorate.bench;
+
+import dev.quorate.bench.client.BlockingClient;
+import dev.quorate.bench.server.MemberProcess;
+import java.io.IOException;
+import java.util.concurrent.TimeUnit;
+
+/** Waits for a starting member to serve a read in a new session. */
+final class FirstRead {
+    private static final long LIMIT_NANOS = TimeUnit.MINUTES.toNanos(5);
+    /** The pause between attempts is this fraction of the time so far, which bounds both the error and the load. */
+    private static final int PAUSE_DIVISOR = 100;
+
+    private FirstRead() {}
+
+    /** Returns the time from {@code startNanos} until the member has returned the znode's data. */
+    static double awaitMs(MemberProcess member, String path, long startNanos) throws IOException, InterruptedException {
+        while (true) {
+            // ZooKeeper never answers a connect request that arrives too early.
+            if (member.mode().isPresent()) {
+                try (var client = BlockingClient.probe(member.client())) {
+                    client.getData(path);
+                    return (System.nanoTime() - startNanos) / Latencies.NANOS_PER_MS;
+                } catch (IOException e) {
+                    member.checkAlive();
+                }
+            }
+            member.checkAlive();
+            long elapsedNanos = System.nanoTime() - startNanos;
+            if (elapsedNanos > LIMIT_NANOS) {
+                throw new IOException("Member " + member.id() + " has not returned " + path + " after 5 minutes.");
+            }
+            TimeUnit.NANOSECONDS.sleep(elapsedNanos / PAUSE_DIVISOR);
+        }
+    }
+}

@@ -1,0 +1,96 @@
+package dev.quorate.bench;
+
+import dev.quorate.bench.client.Generator;
+import dev.quorate.bench.client.LibraryLoad;
+import dev.quorate.bench.client.Load;
+import dev.quorate.bench.client.Load.Mix;
+import dev.quorate.bench.client.LockContention;
+import dev.quorate.bench.client.SessionStorm;
+import dev.quorate.bench.client.Target;
+import dev.quorate.bench.client.Target.Protocol;
+import dev.quorate.bench.client.WatchFanOut;
+import dev.quorate.bench.client.Znodes;
+import dev.quorate.bench.server.Members;
+import dev.quorate.bench.server.ProcessSettings;
+import dev.quorate.bench.server.Product;
+import dev.quorate.bench.server.Side;
+import dev.quorate.testca.Credential;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+
+/** A three-member ensemble with a small tree, which is warmed up once and then serves the workloads of clients. */
+final class LoadContender implements Contender {
+    /** With one request in flight, the JIT compiler sees few requests and needs this many warm-up periods. */
+    private static final int SEQUENTIAL_WARM_UPS = 3;
+
+    private final Members members;
+    private final Plan plan;
+    private final Duration ensembleWarmUp;
+    private final Target target;
+    private final Set<Workload> warmedUp = new HashSet<>();
+
+    LoadContender(Side side, ProcessSettings settings, Plan plan, Duration ensembleWarmUp)
+            throws IOException, InterruptedException {
+        Credential certificate = settings.certificate();
+        boolean etcd = side.product() == Product.ETCD;
+        this.members = Members.start(side, 3, settings);
+        this.plan = plan;
+        this.ensembleWarmUp = etcd ? plan.warmUp() : ensembleWarmUp; // etcd has no JIT compiler
+        this.target = new Target(
+                members.clients(),
+                etcd ? Protocol.ETCD : Protocol.ZOOKEEPER,
+                certificate == null ? null : certificate.context(),
+                members::cpuNanos,
+                plan.leadIn(),
+                plan.window());
+    }
+
+    @Override
+    public Optional<Members> members() {
+        return Optional.of(members);
+    }
+
+    @Override
+    public void prepare() throws IOException {
+        if (target.protocol() == Protocol.ZOOKEEPER) {
+            Znodes.prepare(members.clients(), Workload.SMALL, Workload.LARGE);
+        } else {
+            // Ten writes per key on average create the keys.
+            Generator.run(
+                    Load.pipelined(Mix.WRITES, Workload.SMALL).withMinRequests(10_000),
+                    target.lasting(Duration.ZERO, Duration.ZERO));
+        }
+        Generator.run(Load.pipelined(Mix.MIXED, Workload.SMALL), target.lasting(ensembleWarmUp, Duration.ZERO));
+    }
+
+    @Override
+    public Sample measure(Workload workload) throws IOException, InterruptedException {
+        boolean first = warmedUp.add(workload);
+        Target timed = first ? target.lasting(firstWarmUp(workload), plan.window()) : target;
+        return switch (workload) {
+            case Workload.Requests requests ->
+                Sample.of(Generator.run(
+                        requests.load(),
+                        requests.leaderOnly() ? timed.only(members.leader().client()) : timed));
+            case Workload.LibraryRequests requests -> Sample.of(LibraryLoad.run(requests.load(), timed));
+            case Workload.Watchers watchers -> Sample.of(WatchFanOut.run(watchers.count(), Workload.SMALL, timed));
+            case Workload.Lock lock -> Sample.of(LockContention.run(lock.contenders(), timed));
+            case Workload.Storm storm -> {
+                SessionStorm result = SessionStorm.run(storm.sessions(), Workload.SMALL, timed);
+                yield Sample.of(result.connectNanos() / Latencies.NANOS_PER_MS, Latencies.of(result.writeLatencies()));
+            }
+            case Workload.LeaderChange change -> LeaderGaps.measure(members, change, first, plan.leaderChanges());
+            case Workload.OnMember other -> throw new IllegalArgumentException("Not a client workload: " + other);
+        };
+    }
+
+    private Duration firstWarmUp(Workload workload) {
+        boolean sequential = workload instanceof Workload.Lock
+                || (workload instanceof Workload.Requests requests
+                        && requests.load().alternating());
+        return plan.warmUp().multipliedBy(sequential && target.protocol() != Protocol.ETCD ? SEQUENTIAL_WARM_UPS : 1);
+    }
+}

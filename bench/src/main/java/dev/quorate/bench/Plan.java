@@ -1,0 +1,23 @@
+package dev.quorate.bench;
+
+import java.time.Duration;
+
+/**
+ * How long to measure.
+ *
+ * @param runs the number of interleaved runs of every row
+ * @param warmUp the time under a workload before its first window
+ * @param window the length of each measurement
+ * @param leaderChanges the number of measured leader changes in each run
+ */
+record Plan(int runs, Duration warmUp, Duration window, int leaderChanges) {
+    /** Returns the time under a mixed load after the start of an ensemble, while its JVMs compile. */
+    Duration ensembleWarmUp() {
+        return warmUp.multipliedBy(6);
+    }
+
+    /** Returns the time under load before the later windows of a workload, which only has to fill the queues. */
+    Duration leadIn() {
+        return warmUp.dividedBy(8);
+    }
+}

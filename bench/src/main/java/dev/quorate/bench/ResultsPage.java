@@ -1,0 +1,50 @@
+package dev.quorate.bench;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** A Markdown file whose text between two markers is replaced with the results. The chart goes beside it. */
+record ResultsPage(Path file) {
+    static final String BEGIN = "<!-- results -->";
+    static final String END = "<!-- end of results -->";
+
+    boolean hasMarkers() throws IOException {
+        String text = Files.isRegularFile(file) ? Files.readString(file) : "";
+        return text.contains(BEGIN) && text.indexOf(END) > text.indexOf(BEGIN);
+    }
+
+    /** @param conditions describes the machine and the parameters of the run */
+    void write(Results results, String conditions) throws IOException {
+        if (!hasMarkers()) {
+            throw new IOException(file + " has lost its markers during the run.");
+        }
+        var tables = new Tables(results);
+        String block = """
+
+                %s%s
+                %s
+                <details>
+                <summary>Spread, latencies and CPU time</summary>
+
+                %s
+                </details>
+
+                """.formatted(writeChart(results), tables.summary(), conditions, tables.details());
+        String text = Files.readString(file);
+        Files.writeString(
+                file,
+                text.substring(0, text.indexOf(BEGIN) + BEGIN.length()) + block + text.substring(text.indexOf(END)));
+    }
+
+    /** Draws the comparison with the second side, if there is one, and returns the Markdown that shows it. */
+    private String writeChart(Results results) throws IOException {
+        if (results.sides().size() < 2) {
+            return "";
+        }
+        var chart = new Chart(results, results.sides().get(1));
+        String name = file.getFileName().toString().replaceFirst("\\.md$", "") + ".svg";
+        Files.writeString(file.resolveSibling(name), chart.svg());
+        return "![" + chart.title() + "](" + name + ")\n\n";
+    }
+}

@@ -1,0 +1,124 @@
+package dev.quorate.bench;
+
+import dev.quorate.bench.server.Build;
+import dev.quorate.bench.server.Product;
+import dev.quorate.bench.server.Side;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options that select the sides of the comparison. */
+final class SideOptions {
+    private static final List<String> PRODUCTS = List.of("ours", "zookeeper", "etcd");
+
+    @Option(names = "--only", split = ",", paramLabel = "SIDE", description = "some of ours, zookeeper and etcd")
+    private List<String> only = PRODUCTS;
+
+    @Option(names = "--baseline", paramLabel = "DIR", description = "also measure the Quorate whose jars are in DIR")
+    private @Nullable Path baseline;
+
+    @Option(names = "--etcd", paramLabel = "FILE", description = "the etcd executable (default: from the PATH)")
+    private @Nullable Path etcd;
+
+    @Option(names = "--self-check", description = "ZooKeeper on both sides: ratios other than 1 are noise")
+    private boolean selfCheck;
+
+    /**
+     * Returns the sides that have a meaning for some of the rows. The first one is the side under test.
+     *
+     * @param usage creates the exception for an invalid option
+     */
+    List<Side> sides(List<Row> rows, Function<String, RuntimeException> usage)
+            throws IOException, InterruptedException {
+        for (String name : only) {
+            if (!PRODUCTS.contains(name)) {
+                throw usage.apply("--only takes 'ours', 'zookeeper' or 'etcd', not '" + name + "'.");
+            }
+        }
+        if (etcd != null && !isProgram(etcd)) {
+            throw usage.apply("--etcd needs an executable file, which " + etcd + " is not.");
+        }
+        List<String> baselineJars = baseline == null ? List.of() : jars(baseline);
+        if (baseline != null && baselineJars.isEmpty()) {
+            throw usage.apply("--baseline needs a directory with the server's jars, but " + baseline + " has none.");
+        }
+        if (selfCheck) {
+            return List.of(zooKeeper("ZooKeeper (1)"), zooKeeper("ZooKeeper (2)"));
+        }
+        var sides = new ArrayList<Side>();
+        if (only.contains("ours")) {
+            sides.add(new Side("Quorate", Product.QUORATE, Build.quorateClassPath()));
+        }
+        if (only.contains("zookeeper")) {
+            sides.add(zooKeeper("ZooKeeper"));
+        }
+        if (only.contains("etcd") && applies(rows, Product.ETCD)) {
+            Optional.ofNullable(etcd)
+                    .or(() -> onPath("etcd"))
+                    .ifPresentOrElse(
+                            program -> sides.add(new Side(
+                                    "etcd",
+                                    Product.ETCD,
+                                    program.toAbsolutePath().toString())),
+                            () -> System.err.println("Skipping etcd, because it is not on the PATH. See --etcd."));
+        }
+        if (baseline != null) {
+            sides.add(new Side("baseline", Product.QUORATE, String.join(File.pathSeparator, baselineJars)));
+        }
+        if (sides.stream().noneMatch(side -> applies(rows, side.product()))) {
+            throw usage.apply("None of the selected sides can run these rows.");
+        }
+        if (applies(rows, Product.FLOOR)) {
+            addFloor(sides);
+        }
+        return sides;
+    }
+
+    private static void addFloor(List<Side> sides) throws InterruptedException {
+        try {
+            sides.add(new Side("floor", Product.FLOOR, Build.compile("floor").toString()));
+        } catch (IOException e) {
+            System.err.println("Skipping the floor, which needs the C compiler cc: " + e.getMessage());
+        }
+    }
+
+    private static boolean applies(List<Row> rows, Product product) {
+        return rows.stream().anyMatch(row -> row.appliesTo(product));
+    }
+
+    private static Side zooKeeper(String title) throws IOException {
+        return new Side(title, Product.ZOOKEEPER, Build.zooKeeperClassPath());
+    }
+
+    private static List<String> jars(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            return List.of();
+        }
+        try (Stream<Path> files = Files.list(directory.toAbsolutePath())) {
+            return files.map(Path::toString)
+                    .filter(name -> name.endsWith(".jar"))
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    static Optional<Path> onPath(String program) {
+        return Arrays.stream(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
+                .map(directory -> Path.of(directory, program))
+                .filter(SideOptions::isProgram)
+                .findFirst();
+    }
+
+    private static boolean isProgram(Path file) {
+        return Files.isRegularFile(file) && Files.isExecutable(file);
+    }
+}

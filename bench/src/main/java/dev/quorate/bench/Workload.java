@@ -1,0 +1,69 @@
+package dev.quorate.bench;
+
+import dev.quorate.bench.client.Load;
+import dev.quorate.bench.server.Product;
+
+/** What is done to the members. Rows of one stage with equal workloads share a measurement. */
+sealed interface Workload {
+    /** The data size of most workloads, in bytes. */
+    int SMALL = 100;
+    /** The data size of larger writes, in bytes. */
+    int LARGE = 1024;
+
+    /** Whether the workload has a meaning for the product. */
+    default boolean appliesTo(Product product) {
+        return product == Product.QUORATE || product == Product.ZOOKEEPER;
+    }
+
+    /** Requests from the benchmark's own generator, to all members or only to the leader. */
+    record Requests(Load load, boolean leaderOnly) implements Workload {
+        @Override
+        public boolean appliesTo(Product product) {
+            return switch (product) {
+                case QUORATE, ZOOKEEPER -> true;
+                case ETCD -> load.mix() != Load.Mix.CREATES; // a put does not differ from a create
+                case FLOOR -> load.alternating();
+            };
+        }
+    }
+
+    /** Requests through ZooKeeper's Java client. */
+    record LibraryRequests(Load load) implements Workload {}
+
+    /** Writes to a znode that many clients watch. */
+    record Watchers(int count) implements Workload {
+        @Override
+        public boolean appliesTo(Product product) {
+            return product != Product.FLOOR;
+        }
+    }
+
+    /** Clients that compete for a Curator lock. */
+    record Lock(int contenders) implements Workload {}
+
+    /** Sessions that connect at once, and then expire at once. */
+    record Storm(int sessions) implements Workload {}
+
+    /** The removal of the leader while clients of the followers write. */
+    enum LeaderChange implements Workload {
+        /** {@code kill -9}. */
+        KILL,
+        /** SIGTERM. */
+        TERMINATE,
+        /** The admin command to hand over. The process keeps running. */
+        COMMAND;
+
+        @Override
+        public boolean appliesTo(Product product) {
+            return product == Product.QUORATE || (product == Product.ZOOKEEPER && this != COMMAND);
+        }
+    }
+
+    /** What is measured on one member. */
+    enum OnMember implements Workload {
+        START,
+        RESTART,
+        CATCH_UP,
+        HEAP
+    }
+}

@@ -1,0 +1,75 @@
+package dev.quorate.bench.client;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.HdrHistogram.Histogram;
+import org.HdrHistogram.Recorder;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A background load of at most 1,000 writes a second from six clients. The rate is fixed, so that a faster product does
+ * not get more load. A write that is late also counts for the writes that it has kept from being sent.
+ */
+public final class PacedWriters implements AutoCloseable {
+    private static final int CLIENTS = 6;
+    private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(CLIENTS);
+
+    private final List<Thread> threads = new ArrayList<>();
+    private final Recorder latencies = new Recorder(Measurement.LATENCY_DIGITS);
+    private volatile @Nullable IOException failure;
+    private volatile boolean stopped;
+
+    private PacedWriters() {}
+
+    /** Returns when all clients are connected. Each sends at least one write. */
+    public static PacedWriters start(List<InetSocketAddress> members, int dataBytes) throws IOException {
+        var writers = new PacedWriters();
+        try {
+            for (int i = 0; i < CLIENTS; i++) {
+                BlockingClient client = BlockingClient.open(members.get(i % members.size()));
+                String path = Znodes.path(dataBytes, i);
+                writers.threads.add(
+                        Thread.ofPlatform().start(() -> writers.write(client, path, Znodes.data(dataBytes))));
+            }
+            return writers;
+        } catch (IOException e) {
+            writers.close();
+            throw e;
+        }
+    }
+
+    private void write(BlockingClient client, String path, byte[] data) {
+        try (client) {
+            do {
+                long sentNanos = System.nanoTime();
+                client.setData(path, data);
+                long latencyNanos = System.nanoTime() - sentNanos;
+                latencies.recordValueWithExpectedInterval(latencyNanos, INTERVAL_NANOS);
+                LockSupport.parkNanos(INTERVAL_NANOS - latencyNanos);
+            } while (!stopped);
+        } catch (IOException e) {
+            failure = e;
+        }
+    }
+
+    /** Waits for the writes in flight, and returns all latencies in ns. */
+    public Histogram finish() throws IOException, InterruptedException {
+        stopped = true;
+        for (Thread thread : threads) {
+            thread.join();
+        }
+        if (failure != null) {
+            throw new IOException("A background write failed: " + failure, failure);
+        }
+        return latencies.getIntervalHistogram();
+    }
+
+    @Override
+    public void close() {
+        stopped = true;
+    }
+}

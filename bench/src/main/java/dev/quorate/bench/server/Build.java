@@ -1,0 +1,72 @@
+package dev.quorate.bench.server;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.spi.ToolProvider;
+
+/** Provides the servers' class paths and the C programs from the build of this checkout. */
+public final class Build {
+    /** The build directory of this module. */
+    public static final Path TARGET = Path.of(System.getProperty("quorate.bench.target", "bench/target"));
+
+    private Build() {}
+
+    /**
+     * Returns Quorate's class path. The classes are packed into a jar, because class archives need jars and because a
+     * compilation during the run must not change them.
+     */
+    public static String quorateClassPath() throws IOException {
+        var entries = new ArrayList<String>();
+        for (String module : List.of("ensemble", "admin-api")) {
+            String classes = TARGET.resolve("../../" + module + "/target/classes")
+                    .normalize()
+                    .toString();
+            String jar = temporaryFile(module, ".jar").toString();
+            ToolProvider tool = ToolProvider.findFirst("jar").orElseThrow();
+            if (tool.run(System.err, System.err, "-c", "-0", "-f", jar, "-C", classes, ".") != 0) {
+                throw new IOException("Cannot pack " + classes + ".");
+            }
+            entries.add(jar);
+        }
+        entries.add(Files.readString(TARGET.resolve("quorate.classpath")).strip());
+        return String.join(File.pathSeparator, entries);
+    }
+
+    public static String zooKeeperClassPath() throws IOException {
+        return Files.readString(TARGET.resolve("zookeeper.classpath")).strip();
+    }
+
+    /** Compiles the resource {@code name.c} with {@code cc}, and returns the executable. */
+    public static Path compile(String name) throws IOException, InterruptedException {
+        Path executable = temporaryFile(name, "");
+        Process cc = new ProcessBuilder("cc", "-O2", "-x", "c", "-", "-o", executable.toString())
+                .redirectErrorStream(true)
+                .start();
+        try (InputStream source = requireNonNull(Build.class.getResourceAsStream("/" + name + ".c"));
+                OutputStream input = cc.getOutputStream()) {
+            source.transferTo(input);
+        }
+        String messages = new String(cc.getInputStream().readAllBytes(), UTF_8);
+        if (cc.waitFor() != 0) {
+            throw new IOException("cc cannot compile " + name + ".c, which needs Linux and its headers:\n" + messages);
+        }
+        return executable;
+    }
+
+    /** Returns an unused path. The file is deleted when this JVM exits. */
+    static Path temporaryFile(String prefix, String suffix) throws IOException {
+        Path file = Files.createTempFile(Files.createDirectories(TARGET), prefix + "-", suffix);
+        Files.delete(file);
+        file.toFile().deleteOnExit();
+        return file.toAbsolutePath();
+    }
+}

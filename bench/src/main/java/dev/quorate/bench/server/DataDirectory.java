@@ -1,0 +1,45 @@
+package dev.quorate.bench.server;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The data directory of a Quorate or ZooKeeper member. */
+public record DataDirectory(Path path) {
+    /** Returns the names of the snapshots. Both products keep them one directory down, with a zxid in the name. */
+    public Set<String> snapshots() {
+        return children(path.toFile())
+                .flatMap(DataDirectory::children)
+                .map(File::getName)
+                .filter(name -> name.matches("snapshot[.-]\\p{XDigit}+"))
+                .collect(Collectors.toSet());
+    }
+
+    /** Tolerates that the running member deletes files. */
+    private static Stream<File> children(File directory) {
+        return Stream.ofNullable(directory.listFiles()).flatMap(Arrays::stream);
+    }
+
+    /** Deletes everything except {@code myid}. The member must be stopped. */
+    public void erase() throws IOException {
+        for (File child : children(path.toFile()).toList()) {
+            if (!child.getName().equals("myid")) {
+                deleteRecursively(child.toPath());
+            }
+        }
+    }
+
+    static void deleteRecursively(Path root) throws IOException {
+        try (Stream<Path> all = Files.walk(root)) {
+            for (Path file : all.sorted(Comparator.reverseOrder()).toList()) {
+                Files.deleteIfExists(file);
+            }
+        }
+    }
+}

@@ -1,0 +1,33 @@
+package dev.quorate.bench.server;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Builds the command line of an etcd member. It has etcd's defaults, except for a larger size limit. */
+final class EtcdCommand {
+    private EtcdCommand() {}
+
+    /** @param ports the ports of all members, in the order of their ids */
+    static List<String> of(Side side, Path folder, int id, List<Ports> ports) {
+        Ports own = ports.get(id - 1);
+        String cluster = IntStream.range(0, ports.size())
+                .mapToObj(i -> "member-" + (i + 1) + "=" + url(ports.get(i).peer()))
+                .collect(Collectors.joining(","));
+        return List.of(
+                side.code(),
+                "--name=member-" + id,
+                "--data-dir=" + folder.resolve("data"),
+                "--listen-client-urls=" + url(own.client()),
+                "--advertise-client-urls=" + url(own.client()),
+                "--listen-peer-urls=" + url(own.peer()),
+                "--initial-advertise-peer-urls=" + url(own.peer()),
+                "--initial-cluster=" + cluster,
+                "--quota-backend-bytes=" + (8L << 30));
+    }
+
+    private static String url(int port) {
+        return "http://" + Members.HOST + ":" + port;
+    }
+}

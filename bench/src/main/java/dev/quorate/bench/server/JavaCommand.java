@@ -1,0 +1,104 @@
+package dev.quorate.bench.server;
+
+import dev.quorate.testca.Credential;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Writes the configuration of a Quorate or ZooKeeper member, and builds its command line. */
+final class JavaCommand {
+    static final String ADMIN_TOKEN = "benchmark";
+
+    /** The flags of {@code bin/quorate-server}. Both products get them. */
+    private static final List<String> JVM_FLAGS = List.of(
+            "-XX:+UseG1GC",
+            "-XX:MaxGCPauseMillis=20",
+            "-XX:+UseCompactObjectHeaders",
+            "-XX:+ExitOnOutOfMemoryError",
+            "--enable-native-access=ALL-UNNAMED",
+            "--sun-misc-unsafe-memory-access=allow");
+
+    private JavaCommand() {}
+
+    /** @param ports the ports of all members, in the order of their ids */
+    static List<String> prepare(Side side, ProcessSettings settings, Path folder, int id, List<Ports> ports)
+            throws IOException {
+        var command = new ArrayList<String>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(List.of("-Xms" + settings.heap(), "-Xmx" + settings.heap()));
+        command.addAll(JVM_FLAGS);
+        command.addAll(settings.jvmFlags()); // the later flag wins
+        if (settings.recordings() != null) {
+            command.addAll(Profile.flags());
+        }
+        command.addAll(List.of("-cp", side.code()));
+        List<String> config = sharedConfig(settings, folder, id, ports);
+        if (side.product() == Product.QUORATE) {
+            config.add("admin.serverPort=" + ports.get(id - 1).admin());
+            config.add("quorate.adminTokenFile=" + Files.writeString(folder.resolve("admin.token"), ADMIN_TOKEN));
+            command.add("-Dquorate.bind=" + Members.HOST);
+            command.add("dev.quorate.ensemble.Main");
+        } else {
+            config.add("admin.enableServer=false");
+            // With the default of 50, the kernel drops connection attempts when thousands arrive at once.
+            config.add("clientPortListenBacklog=4096");
+            command.add("-Dzookeeper.forceSync=yes");
+            command.add("-Dlogback.configurationFile=" + Build.TARGET.resolve("classes/zookeeper-logback.xml"));
+            command.add("org.apache.zookeeper.server.quorum.QuorumPeerMain");
+        }
+        command.add(Files.write(folder.resolve("zoo.cfg"), config).toString());
+        return command;
+    }
+
+    private static List<String> sharedConfig(ProcessSettings settings, Path folder, int id, List<Ports> ports)
+            throws IOException {
+        Path data = Files.createDirectories(folder.resolve("data"));
+        var config = new ArrayList<>(List.of(
+                "tickTime=2000",
+                // A learner may need this many ticks to load ten million znodes.
+                "initLimit=150",
+                "syncLimit=5",
+                "dataDir=" + data,
+                "clientPort=" + ports.get(id - 1).client(),
+                "clientPortAddress=" + Members.HOST,
+                "maxClientCnxns=0",
+                // The log is purged after the first snapshot, as in an old ensemble. ZooKeeper raises this to 3.
+                "autopurge.snapRetainCount=1",
+                "autopurge.purgeInterval=1",
+                "4lw.commands.whitelist=srvr,ruok"));
+        if (settings.certificate() != null) {
+            config.addAll(tlsConfig(settings.certificate(), folder));
+        }
+        if (ports.size() > 1) {
+            Files.writeString(data.resolve("myid"), id + "\n");
+            for (int other = 1; other <= ports.size(); other++) {
+                Ports its = ports.get(other - 1);
+                config.add("server.%d=%s:%d:%d;%s:%d"
+                        .formatted(other, Members.HOST, its.peer(), its.election(), Members.HOST, its.client()));
+            }
+        }
+        return config;
+    }
+
+    /** Both products get the same lines. The client port also accepts plain text, for the set-up and for probes. */
+    private static List<String> tlsConfig(Credential certificate, Path folder) throws IOException {
+        Path keys = Files.writeString(folder.resolve("keys.pem"), certificate.keyPem() + certificate.certificatePem());
+        Path trust =
+                Files.writeString(folder.resolve("ca.pem"), certificate.issuer().pem());
+        var config = new ArrayList<>(List.of(
+                "serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory",
+                "client.portUnification=true",
+                // Without a secureClientPort, ZooKeeper lacks this provider and closes every TLS connection.
+                "authProvider.x509=org.apache.zookeeper.server.auth.X509AuthenticationProvider",
+                "sslQuorum=true"));
+        for (String prefix : List.of("ssl.", "ssl.quorum.")) {
+            config.add(prefix + "keyStore.location=" + keys);
+            config.add(prefix + "trustStore.location=" + trust);
+            config.add(prefix + "enabledProtocols=TLSv1.3");
+            config.add(prefix + "ciphersuites=TLS_AES_128_GCM_SHA256");
+        }
+        return config;
+    }
+}

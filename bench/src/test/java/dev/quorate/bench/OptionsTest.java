@@ -1,0 +1,72 @@
+package dev.quorate.bench;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
+
+/** Tests the selection of rows, and that invalid options fail before a member starts. */
+class OptionsTest {
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            --rows writes,wirtes    | There is no row 'wirtes'. Rows: one-write,
+            --runs 0                | must be at least 1, not 0
+            --znodes 2000000000     | --znodes must be at most 100000000
+            --only consul           | not 'consul'
+            --only etcd --rows lock | None of the selected sides can run these rows
+            --baseline missing      | missing has none
+            --baseline src          | src has none
+            --etcd pom.xml          | --etcd needs an executable file
+            --out pom.xml           | pom.xml needs the lines '<!-- results -->'
+            --out missing.md        | missing.md needs the lines
+            """)
+    void invalidOptionExitsWithTwo(String arguments, String message) {
+        var errors = new StringWriter();
+        var command = new CommandLine(new Benchmark());
+        command.setParameterExceptionHandler((e, all) -> {
+            new PrintWriter(errors).println(e.getMessage());
+            return e.getCommandLine().getCommandSpec().exitCodeOnInvalidInput();
+        });
+        assertThat(command.execute(arguments.split(" "))).isEqualTo(2);
+        assertThat(errors.toString()).contains(message);
+    }
+
+    @Test
+    void largeTreeRunsOnlyOnRequest() {
+        assertThat(rows(true)).contains("restart", "heap").doesNotContain("restart-large", "heap-large");
+        assertThat(rows(true, "--large")).contains("restart", "restart-large", "heap-large");
+        assertThat(rows(true, "--rows", "heap-large")).containsExactly("heap-large");
+    }
+
+    @Test
+    void slowFsyncWithoutCompilerIsSkippedUnlessNamed() {
+        assertThat(rows(false)).contains("one-write").doesNotContain("slow-one-write", "slow-connections");
+        assertThatThrownBy(() -> rows(false, "--rows", "slow-one-write")).hasMessageContaining("cc is not on the PATH");
+    }
+
+    @Test
+    void pageDescribesEveryRow() throws IOException {
+        Path page = Path.of("../docs/reference/performance.md");
+        assertThat(new ResultsPage(page).hasMarkers()).isTrue();
+        String text = Files.readString(page);
+        String method = text.substring(text.indexOf("\n## Method"));
+        assertThat(rows(true, "--large"))
+                .doesNotHaveDuplicates()
+                .allSatisfy(name -> assertThat(method).contains("`" + name + "`"));
+    }
+
+    private static List<String> rows(boolean hasCompiler, String... arguments) {
+        return CommandLine.populateCommand(new Benchmark(), arguments).rows(hasCompiler).stream()
+                .map(Row::name)
+                .toList();
+    }
+}
