@@ -73,6 +73,7 @@ final class Commands {
         commands.add(new BackupCommand());
         commands.add(new RestoreCommand());
         commands.add(new InspectCommand());
+        commands.add(new ExportCommand());
         return commands;
     }
 

@@ -2,36 +2,71 @@ package dev.quorate.cli.migrate;
 
 import dev.quorate.cli.backup.KeyOption;
 import dev.quorate.cli.backup.StoredBackup;
+import dev.quorate.cli.backup.restore.EnsembleRestore;
 import dev.quorate.cli.backup.store.Location;
 import dev.quorate.cli.backup.store.S3Options;
 import dev.quorate.cli.command.CliCommand;
+import dev.quorate.cli.command.ConfirmOption;
+import dev.quorate.cli.command.Connects;
 import dev.quorate.cli.command.Examples;
+import dev.quorate.cli.command.InPlugin;
 import dev.quorate.cli.command.OutputOption;
 import dev.quorate.cli.migrate.files.SnapshotExport;
+import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.Units;
 import dev.quorate.ensemble.tree.DataTree;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Converts a backup to a snapshot of Apache ZooKeeper. */
+/** Converts a running ensemble or a backup to a snapshot of Apache ZooKeeper. */
 @Command(
         name = "export",
-        header = "Convert a backup to a snapshot that Apache ZooKeeper loads.",
+        header = "Write a snapshot that Apache ZooKeeper loads.",
         description = {
-            "Put the same snapshot into the empty dataDir of every ZooKeeper server. Clients must open new sessions"
-                    + " there. The old sessions and their ephemeral znodes remain until they time out."
+            "Put the same snapshot into the empty dataDir of every ZooKeeper server.",
+            "With --live, it first fences the ensemble, which then refuses all clients. No write is lost, and clients keep their sessions if ZooKeeper starts in time.",
+            "With a backup, later writes are lost, and clients must open new sessions."
         })
-@Examples({"quorate export zk.qbk --to /var/lib/zookeeper"})
+@Examples({
+    "quorate export --live --to exported --endpoints zk1:8080 --token-file admin.token",
+    "quorate export --reopen",
+    "quorate export zk.qbk --to /var/lib/zookeeper"
+})
+@InPlugin(
+        description = "Fence the Ensemble, and write a snapshot that Apache ZooKeeper loads.",
+        without = {"BACKUP", "--key-file", "--s3-endpoint", "--s3-region", "--s3-path-style", "--s3-cacert"},
+        examples = {"kubectl quorate export zk --live --to exported", "kubectl quorate export zk --reopen"})
+@Connects(Connects.Port.ADMIN)
 public final class ExportCommand extends CliCommand {
-    @Parameters(paramLabel = "BACKUP", description = "A path or s3://BUCKET/KEY.")
-    private String source = "";
+    @Parameters(paramLabel = "BACKUP", arity = "0..1", description = "A path or s3://BUCKET/KEY.")
+    private @Nullable String source;
 
-    @Option(names = "--to", paramLabel = "DIR", required = true, description = "ZooKeeper's dataDir, without data.")
-    private Path dataDir = Path.of("");
+    @Option(names = "--to", paramLabel = "DIR", description = "ZooKeeper's dataDir, without data.")
+    private @Nullable Path dataDir;
+
+    @Option(names = "--live", description = "Fence the running ensemble, and export its final state.")
+    private boolean live;
+
+    @Option(
+            names = "--wait",
+            paramLabel = "DURATION",
+            description = "How long --live waits for all sessions to reconnect for a new password. Default: 1m.")
+    private Duration wait = Duration.ofMinutes(1);
+
+    @Option(names = "--allow-session-loss", description = "After --wait, continue although some have not.")
+    private boolean allowSessionLoss;
+
+    @Option(names = "--reopen", description = "End the fence, and serve clients again.")
+    private boolean reopen;
+
+    @Mixin
+    private ConfirmOption confirm = new ConfirmOption();
 
     @Mixin
     private KeyOption keyOption = new KeyOption();
@@ -45,18 +80,58 @@ public final class ExportCommand extends CliCommand {
     record Result(String file, String zxid, int znodes, int sessions, long containers, long ttlZnodes) {}
 
     @Override
-    protected void run() throws IOException {
-        SnapshotExport.checkEmpty(dataDir);
-        try (Location location = Location.parseBackup(source, s3)) {
-            export(StoredBackup.read(location, keyOption.read(), terminal()).tree());
+    protected void run() throws IOException, InterruptedException {
+        if (reopen && source == null && !live && dataDir == null) {
+            reopen();
+            return;
+        }
+        Path directory = dataDir;
+        if (reopen || directory == null || live == (source != null)) {
+            throw CliException.usage("Use --to with either --live or a backup, or use --reopen alone");
+        }
+        SnapshotExport.checkWritable(directory);
+        Result result;
+        try {
+            result = source == null ? exportLive(directory) : exportBackup(source, directory);
         } catch (OutOfMemoryError e) {
             throw StoredBackup.heapTooSmall();
         }
+        output.print(
+                terminal(),
+                result,
+                "Exported " + Units.count(result.znodes(), "znode") + " at zxid " + result.zxid() + " to "
+                        + result.file());
     }
 
-    private void export(DataTree tree) throws IOException {
+    private LiveExport liveExport() {
+        return new LiveExport(target().admin(), terminal(), target().commandLine("export --reopen"));
+    }
+
+    private void reopen() {
+        confirm.require(
+                terminal(), "Serve clients again? If ZooKeeper has started from the export, both would accept writes.");
+        output.print(terminal(), liveExport().reopen(), "The ensemble serves clients");
+    }
+
+    private Result exportLive(Path directory) throws IOException, InterruptedException {
+        confirm.require(terminal(), "Fence the ensemble? It then refuses all clients.");
+        Result result = liveExport().run(wait, allowSessionLoss, tree -> export(tree, directory));
+        terminal().note("The ensemble is fenced. Start ZooKeeper now: clients give up after their session timeout");
+        return result;
+    }
+
+    private Result exportBackup(String backup, Path directory) throws IOException {
+        try (Location location = Location.parseBackup(backup, s3)) {
+            DataTree tree =
+                    StoredBackup.read(location, keyOption.read(), terminal()).tree();
+            EnsembleRestore.checkNotImporting(tree);
+            return export(tree, directory);
+        }
+    }
+
+    private Result export(DataTree tree, Path directory) throws IOException {
         var export = new SnapshotExport(tree);
-        Path file = export.writeTo(dataDir);
+        Path file = export.writeTo(directory);
         if (export.ttlZnodes() > 0) {
             terminal()
                     .note("Start ZooKeeper 3.5.4 or later with -Dzookeeper.extendedTypesEnabled=true. Otherwise it"
@@ -65,16 +140,12 @@ public final class ExportCommand extends CliCommand {
         if (export.containers() > 0) {
             terminal().note("Use ZooKeeper 3.5 or later. 3.4 deletes " + Units.count(export.containers(), "container"));
         }
-        String zxid = Units.hex(tree.lastZxid());
-        output.print(
-                terminal(),
-                new Result(
-                        file.toString(),
-                        zxid,
-                        tree.znodeCount(),
-                        tree.sessionCount(),
-                        export.containers(),
-                        export.ttlZnodes()),
-                "Exported " + Units.count(tree.znodeCount(), "znode") + " at zxid " + zxid + " to " + file);
+        return new Result(
+                file.toString(),
+                Units.hex(tree.lastZxid()),
+                tree.znodeCount(),
+                tree.sessionCount(),
+                export.containers(),
+                export.ttlZnodes());
     }
 }

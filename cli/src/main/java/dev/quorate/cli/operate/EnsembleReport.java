@@ -1,6 +1,7 @@
 package dev.quorate.cli.operate;
 
 import dev.quorate.admin.MemberStatus;
+import dev.quorate.admin.MigrationStatus;
 import dev.quorate.cli.connect.Admin;
 import dev.quorate.cli.connect.MemberReport;
 import dev.quorate.cli.terminal.Table;
@@ -56,6 +57,11 @@ public record EnsembleReport(boolean healthy, List<Row> members, List<String> pr
         if (responding.stream().anyMatch(member -> member.status().writesRefused())) {
             problems.add("Writes that add data are refused, because no quorum has free disk space");
         }
+        if (isInPhase(responding, MigrationStatus.Phase.IMPORTING)) {
+            problems.add("Clients are refused, because the ensemble is importing from ZooKeeper (see quorate migrate)");
+        } else if (isInPhase(responding, MigrationStatus.Phase.FENCED)) {
+            problems.add("Clients are refused, because the ensemble is fenced for an export (see quorate export)");
+        }
         var rows = new ArrayList<Row>();
         for (MemberReport report : reports) {
             var digest = report.id() == null
@@ -71,6 +77,12 @@ public record EnsembleReport(boolean healthy, List<Row> members, List<String> pr
             addProblems(report, digest, problems);
         }
         return new EnsembleReport(problems.isEmpty(), rows, problems);
+    }
+
+    private static boolean isInPhase(List<Admin.Member> members, MigrationStatus.Phase phase) {
+        return members.stream()
+                .map(member -> member.status().migration())
+                .anyMatch(migration -> migration != null && migration.phase() == phase);
     }
 
     private static @Nullable Long lag(MemberStatus leader, @Nullable Integer id) {

@@ -220,6 +220,14 @@ public final class MetricsPage {
         families.add(counter("snapshots_taken", "Number of snapshots taken.", work.snapshots()));
         families.add(gauge("snapshottime", "Duration of the last snapshot, in milliseconds.", work.snapshotMs()));
         families.add(gauge(
+                "migration_phase",
+                "Phase of a live migration: 0 none, 1 importing, 2 imported, 3 exporting, 4 fenced.",
+                tree.migration().migration().phase().ordinal()));
+        families.add(gauge(
+                "sessions_with_zookeeper_password",
+                "Number of imported or exportable sessions, whose password can be computed from their id.",
+                tree.migration().sessionsWithZooKeeperPassword()));
+        families.add(gauge(
                 "tree_size_bytes",
                 "Estimated heap use of the znodes, ACLs and sessions, in bytes.",
                 tree.size().bytes()));

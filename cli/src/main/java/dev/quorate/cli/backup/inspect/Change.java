@@ -94,6 +94,7 @@ record Change(
             case Outcome.Failed failed -> failed.error().name();
             case Outcome.MultiFailed failed -> "ROLLED_BACK";
             case Outcome.SessionRefused refused -> "SESSION_EXPIRED";
+            case Outcome.MigrationRefused refused -> refused.reason().name();
             case Outcome.Skipped skipped -> "DUPLICATE";
             default -> OK;
         };

@@ -7,6 +7,8 @@ import dev.quorate.cli.terminal.Units;
 import dev.quorate.ensemble.storage.DataDirImport;
 import dev.quorate.ensemble.tree.DataTree;
 import dev.quorate.ensemble.tree.model.Bytes;
+import dev.quorate.ensemble.tree.model.Command;
+import dev.quorate.ensemble.tree.model.Migration;
 import dev.quorate.ensemble.zab.Zxid;
 import java.io.IOException;
 
@@ -27,11 +29,26 @@ public final class EnsembleRestore {
      */
     public static void write(DataTree tree, RestoreTarget target, long seenZxid, DataDirImport directory)
             throws IOException {
+        checkNotImporting(tree);
         var key = new Bytes(NewEnsemble.hmac(TreeContent.header(tree).clusterKey(), target.clusterId()));
         var ensemble = new NewEnsemble(target.clusterId(), target.members(), key);
         long epoch = epochAfter(Zxid.epoch(Math.max(tree.lastZxid(), seenZxid)), ensemble.derive(tree, "epoch"));
+        if (tree.migration().phase() == Migration.Phase.EXPORTING
+                || tree.migration().isClosed()) {
+            NewEnsemble.apply(tree, epoch, NewEnsemble.LEADER, new Command.Reopen());
+        }
         NewEnsemble.closeSessions(tree, epoch);
         ensemble.write(tree, epoch, target.memberId(), directory);
+    }
+
+    /** Fails for a backup that holds only a part of ZooKeeper's tree, or an outdated one. */
+    public static void checkNotImporting(DataTree tree) {
+        if (tree.migration().phase() == Migration.Phase.IMPORTING) {
+            throw new CliException(
+                    ExitCode.CONFLICT,
+                    "The backup was taken during an import from ZooKeeper, so its copy may be incomplete: use a"
+                            + " backup from after the cut-over, or import again");
+        }
     }
 
     /**

@@ -34,7 +34,7 @@ import javax.crypto.spec.SecretKeySpec;
  * @param clusterKey the secret from which session passwords are derived
  */
 public record NewEnsemble(String clusterId, List<ConfigMember> members, Bytes clusterKey) {
-    private static final Origin LEADER = new Origin(0, 0, 0);
+    static final Origin LEADER = new Origin(0, 0, 0);
 
     /** Applies a command as the next transaction of {@code epoch}, which must not be before the tree's. */
     static void apply(DataTree tree, long epoch, Origin origin, Command command) {

@@ -38,6 +38,8 @@ import org.apache.zookeeper.server.persistence.SnapStream;
 
 /** Writes a tree as a snapshot of ZooKeeper. It has no trailers, so that every release from 3.4 on loads it. */
 public final class SnapshotExport {
+    private static final String PARTIAL_FILE = "export.tmp";
+
     private final DataTree tree;
     private final Znodes znodes;
     private final Map<List<Acl>, Long> aclKeys = new LinkedHashMap<>();
@@ -66,8 +68,15 @@ public final class SnapshotExport {
         return ttlZnodes;
     }
 
+    /** Fails now if {@link #writeTo} would refuse the directory, or could create no file in it. */
+    public static void checkWritable(Path dataDir) throws IOException {
+        checkEmpty(dataDir);
+        Path directory = Files.createDirectories(dataDir.resolve(ServerFiles.SUBDIRECTORY));
+        Files.delete(Files.createFile(directory.resolve(PARTIAL_FILE)));
+    }
+
     /** Fails if ZooKeeper would mix the snapshot with other files. */
-    public static void checkEmpty(Path dataDir) throws IOException {
+    private static void checkEmpty(Path dataDir) throws IOException {
         Path directory = dataDir.resolve(ServerFiles.SUBDIRECTORY);
         if (Files.exists(directory)) {
             try (Stream<Path> entries = Files.list(directory)) {
@@ -84,7 +93,7 @@ public final class SnapshotExport {
         checkEmpty(dataDir);
         Path directory = Files.createDirectories(dataDir.resolve(ServerFiles.SUBDIRECTORY));
         Path file = directory.resolve("snapshot." + Long.toHexString(tree.lastZxid()));
-        Path partial = Files.createFile(directory.resolve("export.tmp"));
+        Path partial = Files.createFile(directory.resolve(PARTIAL_FILE));
         try (var channel = FileChannel.open(partial, StandardOpenOption.WRITE)) {
             write(new BufferedOutputStream(Channels.newOutputStream(channel), 1 << 16));
             channel.force(true);

@@ -28,7 +28,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class ClientTable implements ClientListener {
     /** Spreads the reconnects that an export needs. */
-    private static final int EXPORT_DISCONNECTS_PER_TICK = 10;
+    private static final int EXPORT_DISCONNECTS_PER_ROUND = 50;
+
+    private static final long EXPORT_ROUND_MS = 100;
 
     private final MemberSettings settings;
     private final Clock clock;
@@ -54,6 +56,7 @@ public final class ClientTable implements ClientListener {
     private final SessionLiveness liveness;
     private final SessionHandshake handshake;
     private final RequestPipeline.Services pipelineServices;
+    private long lastExportRoundMs;
 
     public ClientTable(
             MemberSettings settings,
@@ -79,6 +82,7 @@ public final class ClientTable implements ClientListener {
         this.replica = replica;
         this.diskPressure = diskPressure;
         this.log = log;
+        this.lastExportRoundMs = clock.monotonicMs();
         this.authentication = new Authentication(settings);
         this.refusals = new RefusalLog(settings, clock, log);
         this.serving = new ServingState(settings.noQuorumLimitMs(), clock.monotonicMs());
@@ -284,7 +288,10 @@ public final class ClientTable implements ClientListener {
             refusals.onLeaseLapsed(client);
             close(client);
         }
-        if (replica.tree().migration().phase() == Migration.Phase.EXPORTING && serving.isServing()) {
+        if (replica.tree().migration().phase() == Migration.Phase.EXPORTING
+                && serving.isServing()
+                && nowMs - lastExportRoundMs >= EXPORT_ROUND_MS) {
+            lastExportRoundMs = nowMs;
             disconnectForExport();
         }
     }
@@ -299,7 +306,7 @@ public final class ClientTable implements ClientListener {
                     Session session = replica.tree().session(client.sessionId());
                     return session != null && session.importedPassword() == null;
                 })
-                .limit(EXPORT_DISCONNECTS_PER_TICK)
+                .limit(EXPORT_DISCONNECTS_PER_ROUND)
                 .toList()
                 .forEach(this::close);
     }

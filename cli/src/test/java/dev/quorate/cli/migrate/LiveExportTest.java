@@ -1,0 +1,150 @@
+package dev.quorate.cli.migrate;
+
+import static dev.quorate.cli.migrate.Trees.line;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.quorate.admin.MigrationStatus.Phase;
+import dev.quorate.cli.Cli;
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.ensemble.InProcessEnsemble;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.WatchedEvent;
+import org.apache.zookeeper.Watcher.Event.EventType;
+import org.apache.zookeeper.ZooDefs;
+import org.apache.zookeeper.ZooKeeper;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Moves a running ensemble to a real ZooKeeper process. */
+class LiveExportTest {
+    private static final String LONG_SESSIONS = "maxSessionTimeout=600000";
+
+    @TempDir
+    Path folder;
+
+    private static String create(ZooKeeper client, String path, CreateMode mode) throws Exception {
+        return client.create(path, null, ZooDefs.Ids.OPEN_ACL_UNSAFE, mode);
+    }
+
+    private static Phase phase(InProcessEnsemble ensemble) {
+        return Objects.requireNonNull(ensemble.status(1).migration()).phase();
+    }
+
+    @Test
+    void clientKeepsItsSessionItsWatchAndEveryAcknowledgedWrite() throws Exception {
+        String zooKeeperAddress = "127.0.0.1:" + InProcessEnsemble.freePort();
+        Path data = folder.resolve("zookeeper/data");
+        try (var quorate = new InProcessEnsemble(folder.resolve("quorate"), 3, LONG_SESSIONS);
+                var client = Trees.connect(quorate.clientAddress(2) + "," + zooKeeperAddress)) {
+            var events = new CopyOnWriteArrayList<WatchedEvent>();
+            create(client, "/ephemeral", CreateMode.EPHEMERAL);
+            create(client, "/queue", CreateMode.PERSISTENT);
+            client.getData("/ephemeral", events::add, null);
+            List<String> acknowledged = new CopyOnWriteArrayList<>();
+            var stop = new AtomicBoolean();
+            var writer = new FutureTask<>(() -> {
+                while (!stop.get()) {
+                    try {
+                        acknowledged.add(create(client, "/queue/n", CreateMode.PERSISTENT_SEQUENTIAL));
+                    } catch (KeeperException.ConnectionLossException unknown) {
+                        // The write may or may not exist.
+                    }
+                }
+                return true;
+            });
+            Thread.ofPlatform().daemon().start(writer);
+            await().atMost(Trees.LIMIT).until(() -> acknowledged.size() > 20);
+
+            quorate.cli().ok(line("export", "--live", "--to", data, "--yes"));
+
+            assertThat(quorate.cli().start("status").exits(ExitCode.UNHEALTHY).out())
+                    .contains("fenced");
+            await().atMost(Trees.LIMIT).until(() -> !client.getState().isConnected());
+            int beforeMove = acknowledged.size();
+            try (var zooKeeper = new ZooKeeperProcess(ZooKeeperProcess.CURRENT, data, data, zooKeeperAddress, "")) {
+                await().atMost(Trees.LIMIT).until(() -> acknowledged.size() > beforeMove + 20 || writer.isDone());
+                stop.set(true);
+                assertThat(writer.get()).isTrue();
+
+                client.setData("/ephemeral", new byte[1], -1);
+                await().atMost(Trees.LIMIT)
+                        .until(() -> events.stream().anyMatch(event -> event.getType() == EventType.NodeDataChanged));
+                var tree = Trees.read(zooKeeper.connect());
+                assertThat(tree.keySet()).containsAll(acknowledged);
+                assertThat(Objects.requireNonNull(tree.get("/ephemeral")).stat().getEphemeralOwner())
+                        .isEqualTo(client.getSessionId());
+                assertThat(acknowledged).doesNotHaveDuplicates();
+            }
+        }
+    }
+
+    @Test
+    void reopenedEnsembleKeepsItsSessionsAndABackupOfTheFencedOneServes() throws Exception {
+        Path backup = folder.resolve("fenced.qbk");
+        try (var quorate = new InProcessEnsemble(folder.resolve("quorate"), 1, LONG_SESSIONS);
+                var client = Trees.connect(quorate.clientAddress(1))) {
+            Cli cli = quorate.cli();
+            create(client, "/ephemeral", CreateMode.EPHEMERAL);
+            create(client, "/kept", CreateMode.PERSISTENT);
+            cli.ok(line("export", "--live", "--to", folder.resolve("first"), "--yes"));
+            assertThat(cli.ok(line("export", "--live", "--to", folder.resolve("second"), "--yes"))
+                            .err())
+                    .contains("already fenced");
+            cli.ok(line("backup", backup));
+
+            cli.fails(ExitCode.NOT_CONFIRMED, "export", "--reopen");
+            assertThat(phase(quorate)).isEqualTo(Phase.FENCED);
+            await().atMost(Trees.LIMIT).until(() -> !client.getState().isConnected());
+            cli.ok("export", "--reopen", "--yes");
+
+            await().atMost(Trees.LIMIT).until(() -> client.getState().isConnected());
+            assertThat(client.exists("/ephemeral", false).getEphemeralOwner()).isEqualTo(client.getSessionId());
+        }
+        try (var restored = new InProcessEnsemble(folder.resolve("restored"), 0)) {
+            new Cli().ok(line("restore", backup, "--data-dir", restored.dataDir(1)));
+            restored.start(1);
+            restored.awaitServing();
+            assertThat(restored.cli().ok("ls", "/").out()).contains("kept").doesNotContain("ephemeral");
+        }
+    }
+
+    @Test
+    void failedExportLeavesTheEnsembleServing() throws Exception {
+        Path used = Files.createDirectories(folder.resolve("used/version-2/log.1"))
+                .resolve("../..")
+                .normalize();
+        Path file = Files.createFile(folder.resolve("file"));
+        Path target = folder.resolve("target");
+        try (var quorate = new InProcessEnsemble(folder.resolve("quorate"), 1, LONG_SESSIONS)) {
+            Cli cli = quorate.cli();
+            cli.fails(ExitCode.USAGE, line("export", "--to", target));
+            cli.fails(ExitCode.USAGE, line("export", "--live"));
+            cli.fails(ExitCode.USAGE, line("export", "--reopen", "--live", "--to", target));
+            cli.fails(ExitCode.NOT_CONFIRMED, line("export", "--live", "--to", target));
+            cli.fails(ExitCode.CONFLICT, line("export", "--live", "--to", used, "--yes"));
+            cli.fails(ExitCode.FAILED, line("export", "--live", "--to", file, "--yes"));
+            assertThat(phase(quorate)).isEqualTo(Phase.NONE);
+
+            ZooKeeper vanished = Trees.connect(quorate.clientAddress(1));
+            quorate.stop(1);
+            vanished.close();
+            quorate.start(1);
+            quorate.awaitServing();
+            assertThat(cli.fails(ExitCode.CONFLICT, line("export", "--live", "--to", target, "--wait", "1ms", "-y")))
+                    .contains("would refuse 1 session", "serves clients as before");
+            assertThat(phase(quorate)).isEqualTo(Phase.NONE);
+
+            cli.ok(line("export", "--live", "--to", target, "--wait", "1ms", "--allow-session-loss", "-y"));
+            assertThat(phase(quorate)).isEqualTo(Phase.FENCED);
+        }
+    }
+}
