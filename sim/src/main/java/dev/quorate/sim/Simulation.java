@@ -20,6 +20,7 @@ import dev.quorate.sim.fault.FaultCounts;
 import dev.quorate.sim.history.Call;
 import dev.quorate.sim.inject.DiskFaults;
 import dev.quorate.sim.inject.FaultInjector;
+import dev.quorate.sim.inject.MigrationDriver;
 import dev.quorate.sim.inject.RollbackFaults;
 import dev.quorate.sim.kernel.Scheduler;
 import dev.quorate.sim.kernel.SimRandom;
@@ -67,6 +68,9 @@ public final class Simulation {
     /** The share of the runs without TTL znodes in which the members have small heaps of different sizes. */
     private static final double SIZE_LIMIT_SHARE = 0.3;
 
+    /** Only seeds that are multiples of this migrate, so that the other runs keep all their time for clients. */
+    private static final int MIGRATION_SEED_STEP = 7;
+
     private final Schedule schedule;
     private final long durationNs;
     private final SimulationOptions options;
@@ -85,6 +89,9 @@ public final class Simulation {
     private final SimNetwork network;
     private final FaultInjector faults;
     private final SimRandom phases;
+
+    /** Null if the run has no migration. */
+    private final @Nullable MigrationDriver migration;
 
     /**
      * The outcome of a run.
@@ -124,7 +131,7 @@ public final class Simulation {
         this.durationNs = schedule.seconds() * SECOND_NS;
         this.trace = new Trace(listener);
         SimRandom root = new SimRandom(schedule.seed());
-        options = SimulationOptions.draw(root.split(), schedule.restriction());
+        options = SimulationOptions.draw(root.split(), restriction(schedule));
         SimRandom networkRandom = root.split();
         SimRandom memberRandom = root.split();
         SimRandom clientRandom = root.split();
@@ -149,6 +156,16 @@ public final class Simulation {
         faults = new FaultInjector(context, members, reserve, clients, options.faults(), faultRandom);
         varySettings(
                 root.split(), Stream.concat(members.stream(), reserve.stream()).toList());
+        migration = options.faults().has(Fault.MIGRATION)
+                ? new MigrationDriver(
+                        context, members, clients, options.clients().timeoutMs(), faults::isFaultPhase, root.split())
+                : null;
+    }
+
+    /** A migration needs feature level 2 from the start, so it replaces the upgrade. */
+    private static Restriction restriction(Schedule schedule) {
+        boolean migrates = schedule.seed() % MIGRATION_SEED_STEP == 0;
+        return schedule.restriction().without(migrates ? Fault.UPGRADE : Fault.MIGRATION);
     }
 
     /** Gives the members different values of the settings that affect a write's outcome. */
@@ -167,7 +184,8 @@ public final class Simulation {
         if (random.chance(KEEPER_SHARE)) {
             clients.forEach(client -> client.useKeeperExtensions(random.split()));
         }
-        if (!usesTtls && random.chance(SIZE_LIMIT_SHARE)) {
+        // The model of the size does not know imported znodes.
+        if (!usesTtls && !options.faults().has(Fault.MIGRATION) && random.chance(SIZE_LIMIT_SHARE)) {
             for (SimMember member : allMembers) {
                 SimRandom heaps = random.split();
                 member.setTreeCapacity(() -> heaps.chance(0.1) ? 0 : heaps.logUniform(3_000, 30_000));
@@ -228,8 +246,10 @@ public final class Simulation {
         for (SimMember member : members) {
             scheduler.after(phases.between(0, SECOND_NS), member::start);
         }
-        for (SimClient client : clients) {
-            client.start();
+        if (migration == null) {
+            clients.forEach(SimClient::start);
+        } else {
+            migration.start();
         }
         while (scheduler.nowNs() < durationNs) {
             faults.beginFaultPhase();
@@ -246,12 +266,12 @@ public final class Simulation {
         } else {
             clients.forEach(SimClient::stop);
         }
-        history.check(invariants.committed());
+        history.check(invariants.migration().effective(invariants.committed()));
     }
 
     private void committed(Entry entry) {
         trace.event(scheduler.nowNs(), 0, "committed", entry.zxid(), new Committed(entry));
-        sessions.onCommit(entry, scheduler.nowNs());
+        invariants.migration().onCommit(entry, sessions, scheduler.nowNs());
         faults.upgrades().onCommit(entry);
     }
 
@@ -263,6 +283,9 @@ public final class Simulation {
         }
         long fromNs = scheduler.nowNs() + repairNs();
         await("an established leader", fromNs + LEADER_LIMIT_NS, this::hasLeader);
+        if (migration != null) {
+            await("the migration to open the ensemble", fromNs + QUIET_LIMIT_NS, migration::isAtRest);
+        }
         Map<SimProcess, Long> elections = elections();
         clients.forEach(client -> client.paused(true));
         await(

@@ -10,6 +10,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -184,6 +185,21 @@ class SimulationTest {
             }
         }
         assertThat(rollbacks).isGreaterThanOrEqualTo(10);
+    }
+
+    @Test
+    void migratingRunsSupersedeAnAttemptAdoptAndFence() {
+        Set<String> committed = new HashSet<>();
+        Set<String> wanted = Set.of("BeginImport[attempt=2]", "AdoptImport", "Fence", "Reopen");
+        for (long seed = 7; seed <= 140 && !committed.equals(wanted); seed += 7) {
+            Simulation.Result result = Simulation.run(Schedule.of(seed, 60), line -> {
+                if (COMMITTED.matcher(line).find()) {
+                    wanted.stream().filter(line::contains).forEach(committed::add);
+                }
+            });
+            assertThat(result.failure()).as("seed " + seed).isNull();
+        }
+        assertThat(committed).isEqualTo(wanted);
     }
 
     @Test

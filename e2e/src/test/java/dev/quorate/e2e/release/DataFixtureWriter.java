@@ -87,7 +87,7 @@ final class DataFixtureWriter {
                 .until(() -> client.setData(path, new byte[0], -1).getMzxid(), zxid -> zxid > 0);
     }
 
-    private static long newestSnapshotZxid(Path data) throws IOException {
+    static long newestSnapshotZxid(Path data) throws IOException {
         try (var files = Files.walk(data)) {
             return files.map(file -> file.getFileName().toString())
                     .filter(name -> name.startsWith(SNAPSHOT))

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Today's server opens a data directory that a release wrote, and loses nothing. See {@link DataFixtureWriter}. */
 @Tag("smoke")
 class ReleasedDataTest {
-    private static final Path FIXTURES = Path.of("src", "test", "fixtures");
+    static final Path FIXTURES = Path.of("src", "test", "fixtures");
     private static final Duration LIMIT = Duration.ofMinutes(1);
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -61,7 +61,7 @@ class ReleasedDataTest {
         }
     }
 
-    private static void assertSameState(MemberProcess member, JsonNode stored) throws IOException {
+    static void assertSameState(MemberProcess member, JsonNode stored) throws IOException {
         member.checkAlive();
         JsonNode status = JSON.readTree(member.status().orElse("{}"));
         for (String field : List.of(
@@ -80,7 +80,7 @@ class ReleasedDataTest {
         }
     }
 
-    private static ZooKeeper resumeSession(FileSystem fixture, String address) throws IOException {
+    static ZooKeeper resumeSession(FileSystem fixture, String address) throws IOException {
         List<String> session = Files.readAllLines(fixture.getPath("session.txt"));
         return SampleData.authenticated(new ZooKeeper(
                 address,
@@ -91,7 +91,7 @@ class ReleasedDataTest {
     }
 
     /** Checks what no stat shows: ephemeral ownership, sequence counters, container flags and ACL enforcement. */
-    private static void assertHiddenStateSurvived(ZooKeeper client, String root) throws Exception {
+    static void assertHiddenStateSurvived(ZooKeeper client, String root) throws Exception {
         assertThat(client.exists(root + "/ephemeral", false))
                 .as("the closed session's ephemeral")
                 .isNull();

@@ -38,6 +38,8 @@ public final class Invariants {
     /** All committed configurations, in order. */
     private final List<ConfigurationAt> configurations = new ArrayList<>();
 
+    private final MigrationCheck migration = new MigrationCheck();
+
     private long starts;
 
     /** How far a running process has been checked. */
@@ -72,6 +74,10 @@ public final class Invariants {
             committedAt.put(entry.zxid(), committed.size());
             committed.add(entry);
         }
+    }
+
+    public MigrationCheck migration() {
+        return migration;
     }
 
     public DurabilityLedger ledger(int member) {
@@ -146,6 +152,7 @@ public final class Invariants {
                             .formatted(member, Zxid.text(zxid), Zxid.text(lastCommitted())));
         }
         answered.clear();
+        migration.afterBatch(member);
     }
 
     /** Checks the tree from which a member in read-only mode would answer any read. */
@@ -264,6 +271,7 @@ public final class Invariants {
         if (tree.appliedZxid() > process.committedZxid) {
             return; // recovery applies the whole log, and its uncommitted tail may still be truncated
         }
+        migration.onApplied(member, tree.appliedZxid(), tree.migration());
         Long other = digestAt.putIfAbsent(tree.appliedZxid(), tree.digest());
         InvariantViolation.unless(
                 other == null || other == tree.digest(),

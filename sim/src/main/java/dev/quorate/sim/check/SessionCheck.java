@@ -103,6 +103,10 @@ public final class SessionCheck {
         }
     }
 
+    void onImported(long session, int itsTimeoutMs) {
+        timeoutMs.put(session, itsTimeoutMs);
+    }
+
     private void checkNotEarly(long session, int timeout, long nowNs) {
         long pinged = pingedNs.getOrDefault(session, Long.MIN_VALUE / 2);
         InvariantViolation.unless(
@@ -111,7 +115,7 @@ public final class SessionCheck {
                         .formatted(timeout, session, (nowNs - pinged) / 1e6));
     }
 
-    private static Txn decode(Entry entry) {
+    static Txn decode(Entry entry) {
         try {
             return TxnCodec.decode(entry.payload());
         } catch (MalformedPacketException malformed) {

@@ -7,8 +7,10 @@ import dev.quorate.sim.history.Op;
 import dev.quorate.sim.history.WatchRegistration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 
 /** Collects the operations and watch events of all clients in a run. */
@@ -17,6 +19,7 @@ public final class ClientHistory {
     private final List<FiredWatch> fired = new ArrayList<>();
     private final List<WatchRegistration> watching = new ArrayList<>();
     private final Map<Long, String> users = new HashMap<>();
+    private final Set<Long> importedSessions = new HashSet<>();
     private long order;
 
     void add(Op op) {
@@ -35,6 +38,10 @@ public final class ClientHistory {
         users.put(session, user);
     }
 
+    void onImported(long session) {
+        importedSessions.add(session);
+    }
+
     long nextOrder() {
         return ++order;
     }
@@ -49,7 +56,7 @@ public final class ClientHistory {
      * @param committed the committed log, which resolves writes of unknown outcome
      */
     public void check(List<Entry> committed) {
-        SortedMap<Long, Op> settled = UnknownWriteResolver.resolve(ops, committed);
+        SortedMap<Long, Op> settled = UnknownWriteResolver.resolve(ops, importedSessions, committed);
         HistoryChecker.check(ops, fired, watching, settled, users, TxnContexts.byZxid(committed));
     }
 }

@@ -94,7 +94,9 @@ public final class SimClient implements SimClientConnection.Inbound {
     }
 
     /** Starts with a session that it opened on another system. */
-    void adoptSession(long id, byte[] itsPassword) {
+    public void adoptSession(long id, byte[] itsPassword, long lastZxidSeen) {
+        history.onImported(id);
+        lastZxid = lastZxidSeen;
         sessionId = id;
         password = itsPassword.clone();
     }

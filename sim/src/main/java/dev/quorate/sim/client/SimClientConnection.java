@@ -34,6 +34,7 @@ final class SimClientConnection implements ClientConnection {
     private List<Runnable> queued = new ArrayList<>();
     private long lastToClientNs;
     private long lastToMemberNs;
+    private long requestedSession;
     private long session;
     private long beganZxid;
     private boolean closed;
@@ -65,6 +66,7 @@ final class SimClientConnection implements ClientConnection {
     // Client to member.
 
     void open(long lastZxid, int timeoutMs, long sessionId, byte[] password) {
+        requestedSession = sessionId;
         toMember(
                 "connect",
                 sessionId,
@@ -118,6 +120,10 @@ final class SimClientConnection implements ClientConnection {
     public void sendConnectResponse(int timeoutMs, long sessionId, byte[] password, boolean readOnly) {
         session = sessionId;
         beganZxid = process.status().tree().appliedZxid();
+        context.invariants().migration().onAnswer(beganZxid);
+        if (timeoutMs == 0) {
+            context.invariants().migration().onRefusal(requestedSession);
+        }
         queued.add(() -> client.connected(this, timeoutMs, sessionId, password));
     }
 
@@ -126,6 +132,7 @@ final class SimClientConnection implements ClientConnection {
         if (writes.remove(xid) && CallTranslator.error(response) == 0) {
             context.invariants().onAcknowledge(process.id(), zxid);
         }
+        context.invariants().migration().onAnswer(zxid);
         if (xid == PING_XID) {
             context.sessions().onPing(process.id(), session, scheduler.nowNs());
         } else {

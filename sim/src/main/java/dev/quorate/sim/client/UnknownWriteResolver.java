@@ -75,7 +75,14 @@ public final class UnknownWriteResolver {
      * @throws HistoryViolation if the operations contradict the log
      */
     public static SortedMap<Long, Op> resolve(List<Op> ops, List<Entry> committed) {
-        return new UnknownWriteResolver(ops).resolve(committed);
+        return resolve(ops, Set.of(), committed);
+    }
+
+    /** @param importedSessions the sessions that the log does not create */
+    static SortedMap<Long, Op> resolve(List<Op> ops, Set<Long> importedSessions, List<Entry> committed) {
+        var resolver = new UnknownWriteResolver(ops);
+        importedSessions.forEach(session -> resolver.owners.put(session, 0));
+        return resolver.resolve(committed);
     }
 
     private SortedMap<Long, Op> resolve(List<Entry> committed) {

@@ -80,7 +80,9 @@ public enum Fault {
     /** A page of a file becomes unreadable until it is overwritten completely. */
     BAD_SECTOR(Timing.WHEN_QUIET),
     /** A disk is reverted to an earlier copy. The member must be detected, quarantine its data and be readmitted. */
-    DISK_ROLLBACK(Timing.AFTER_FAULTS);
+    DISK_ROLLBACK(Timing.AFTER_FAULTS),
+    /** The run begins with a live import from ZooKeeper. Later the ensemble is fenced for exports, and reopened. */
+    MIGRATION(Timing.OWN_SCHEDULE);
 
     /** When a kind of fault applies. */
     public enum Timing {
@@ -91,7 +93,9 @@ public enum Fault {
         /** During a quiet phase, while the ensemble is idle. */
         WHEN_QUIET,
         /** After a fault phase. */
-        AFTER_FAULTS
+        AFTER_FAULTS,
+        /** At times that depend on its own progress. */
+        OWN_SCHEDULE
     }
 
     private final Timing timing;

@@ -11,6 +11,7 @@ import dev.quorate.sim.member.SimMember;
 import dev.quorate.sim.member.SimProcess;
 import dev.quorate.sim.network.SimNetwork;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 
 /** Injects each enabled kind of fault at its own random times during a fault phase. */
@@ -60,7 +61,7 @@ public final class FaultInjector {
         allMembers.forEach(member -> member.onBatch(jointFaults));
         upgrades = new UpgradeFaults(
                 members, allMembers, member -> crash(member, false, disks), context.scheduler()::nowNs);
-        for (Fault fault : Fault.values()) {
+        for (Fault fault : EnumSet.complementOf(EnumSet.of(Fault.MIGRATION))) {
             SimRandom own = random.split();
             if (fault == Fault.UPGRADE && options.has(fault)) {
                 upgrades.assignBuilds(own);
@@ -75,6 +76,10 @@ public final class FaultInjector {
         SimRandom rollbackRandom = random.split();
         rollbacks = new RollbackFaults(
                 context, members, reconfigs, rollbackRandom, member -> crash(member, false, rollbackRandom));
+    }
+
+    public boolean isFaultPhase() {
+        return on;
     }
 
     public void beginFaultPhase() {

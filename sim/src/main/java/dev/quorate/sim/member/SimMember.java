@@ -2,6 +2,7 @@ package dev.quorate.sim.member;
 
 import dev.quorate.ensemble.member.Status;
 import dev.quorate.ensemble.member.port.MemberSettings;
+import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.ensemble.tree.model.UnknownFeatureLevelException;
 import dev.quorate.ensemble.zab.ConfigMember;
@@ -139,8 +140,13 @@ public final class SimMember {
 
     /** Requests a feature level. The callback receives the answer, if there is one. */
     public void raiseLevel(int level, Consumer<Outcome> callback) {
+        submit(new Command.RaiseLevel(level), callback);
+    }
+
+    /** Submits a command as the admin API does. The callback receives the answer, if there is one. */
+    public void submit(Command command, Consumer<Outcome> callback) {
         if (process != null) {
-            process.raiseLevel(level, callback);
+            process.submit(command, callback);
         }
     }
 

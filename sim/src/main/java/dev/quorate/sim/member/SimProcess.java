@@ -204,12 +204,12 @@ public final class SimProcess implements NetworkHost {
         post("hand over", 0, null, () -> started().handOver("requested by an administrator"));
     }
 
-    void raiseLevel(int level, Consumer<Outcome> callback) {
+    void submit(Command command, Consumer<Outcome> callback) {
         post(
-                "raise level",
-                level,
-                null,
-                () -> started().submit(new Command.RaiseLevel(level), (zxid, outcome) -> {
+                "admin command",
+                0,
+                command,
+                () -> started().submit(command, (zxid, outcome) -> {
                     context.trace().event(context.scheduler().nowNs(), id(), "admin reply", zxid, outcome);
                     callback.accept(outcome);
                 }));

@@ -98,7 +98,7 @@ class ImportedSessionsTest {
             var client = new SimClient(context, members, random.split(), options, number + 1, history);
             if (number < RESUMED.size()) {
                 client.adoptSession(
-                        RESUMED.get(number), password(RESUMED.get(number)).toArray());
+                        RESUMED.get(number), password(RESUMED.get(number)).toArray(), 0);
             }
             clients.add(client);
             client.start();
