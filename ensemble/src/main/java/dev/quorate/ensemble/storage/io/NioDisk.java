@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 public final class NioDisk implements Disk {
     private static final Logger LOG = LoggerFactory.getLogger(NioDisk.class);
     private static final int ZEROS_BYTES = 256 << 10;
-    private static final long LARGE_FILE_BYTES = 64 << 20;
+    private static final long LARGE_FILE_BYTES = 8 << 20;
 
     private final LongConsumer fsyncListener;
 
