@@ -31,7 +31,7 @@ final class OriginTable {
                 return false;
             }
         }
-        put(new OriginSeq(last != null && last.origin().equals(origin) ? last.origin() : origin, seq));
+        put(new OriginSeq(origin, seq));
         return true;
     }
 
