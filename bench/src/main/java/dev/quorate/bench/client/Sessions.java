@@ -15,8 +15,8 @@ import java.util.function.IntFunction;
 /** Thousands of sessions, each with its own connection, served by the calling thread while it waits. */
 final class Sessions implements Closeable {
     private static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(60);
-    /** The number of unanswered connect requests, which must fit into the members' listen backlogs. */
-    private static final int MAX_CONNECTING = 3_000;
+    /** The limit on unanswered connect requests. With a longer queue, a slow member lets sessions expire in it. */
+    private static final int MAX_CONNECTING = 1_000;
 
     /** Early sessions must be served while later ones connect, or they expire. */
     private static final int CONNECTS_PER_POLL = 100;

@@ -1,6 +1,7 @@
 package dev.quorate.bench.server;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -16,6 +17,9 @@ public final class ClassArchives {
             archive = Build.temporaryFile("classes", ".jsa");
             Members.start(side, 1, settings.withoutRecordings().withFlag("-XX:ArchiveClassesAtExit=" + archive))
                     .close();
+            if (!Files.exists(archive)) {
+                throw new IOException(side.title() + " wrote no class archive when it exited.");
+            }
             archives.put(side, archive);
         }
         return settings.withFlag("-XX:SharedArchiveFile=" + archive);

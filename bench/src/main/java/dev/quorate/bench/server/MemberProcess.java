@@ -37,6 +37,7 @@ public final class MemberProcess {
     }
 
     private Process launch() throws IOException {
+        Members.checkNotExiting();
         return new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(

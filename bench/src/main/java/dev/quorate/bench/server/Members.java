@@ -30,8 +30,10 @@ public final class Members implements AutoCloseable {
     private static final Set<Members> LIVE = ConcurrentHashMap.newKeySet();
 
     static {
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> LIVE.forEach(Members::killAndDelete), "members-cleanup"));
+        Runtime.getRuntime().addShutdownHook(new Thread(Members::cleanUpAtExit, "members-cleanup"));
     }
+
+    private static volatile boolean exiting;
 
     private final Path root;
     private final List<MemberProcess> processes = new CopyOnWriteArrayList<>();
@@ -39,6 +41,18 @@ public final class Members implements AutoCloseable {
     private Members(Path root) {
         this.root = root;
         LIVE.add(this);
+    }
+
+    private static void cleanUpAtExit() {
+        exiting = true;
+        LIVE.forEach(Members::killAndDelete);
+    }
+
+    /** The main thread keeps running during the shutdown hook, and must not start a process that outlives it. */
+    static void checkNotExiting() throws IOException {
+        if (exiting) {
+            throw new IOException("The benchmark is exiting.");
+        }
     }
 
     /** Starts an ensemble of {@code count} members and returns when all of them serve. */
@@ -56,6 +70,7 @@ public final class Members implements AutoCloseable {
 
     /** Starts the processes and does not wait for them. */
     public static Members launch(Side side, int count, ProcessSettings settings) throws IOException {
+        checkNotExiting();
         Files.createDirectories(settings.dataRoot());
         var members = new Members(Files.createTempDirectory(
                 settings.dataRoot(), side.product().name().toLowerCase(Locale.ROOT)));
