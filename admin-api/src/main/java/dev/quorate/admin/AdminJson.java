@@ -11,6 +11,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.exc.InvalidFormatException;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -87,6 +88,8 @@ public final class AdminJson {
             return MAPPER.treeToValue(readFields(parser, fields), type);
         } catch (FieldFormats.InvalidValueException e) {
             throw new MalformedBodyException("Field " + fieldName(e) + " " + e.getOriginalMessage(), e);
+        } catch (InvalidFormatException e) {
+            throw new MalformedBodyException("Field " + fieldName(e) + " has the invalid value " + e.getValue(), e);
         } catch (JsonMappingException e) {
             throw new MalformedBodyException("Field " + fieldName(e) + " is required", e);
         } catch (IOException e) {

@@ -34,6 +34,17 @@ class MembershipCommandsTest {
     private long treeBytes = 1;
 
     @Test
+    void migrationStepIsNotSubmittedAtFeatureLevelOne() throws Exception {
+        assertThat(text(post("/v1/migration", "{\"action\":\"fence\"}")))
+                .startsWith("409")
+                .contains("LevelTooLow", "raise the feature level");
+        assertThat(text(post("/v1/migration", "{\"action\":\"other\"}")))
+                .startsWith("400")
+                .contains("invalid value other");
+        assertThat(submitted).isEmpty();
+    }
+
+    @Test
     void incrementalChangeIsAnsweredOnceApplied() throws Exception {
         var response = post(
                 "/v1/reconfig",
@@ -151,7 +162,13 @@ class MembershipCommandsTest {
                         new LoopGateway(Runnable::run, () -> memberView, 1000),
                         () -> List.of("secret"),
                         timeoutMs,
-                        Map.of("/v1/reconfig", membership::reconfig, "/v1/level", membership::raiseLevel),
+                        Map.of(
+                                "/v1/reconfig",
+                                membership::reconfig,
+                                "/v1/level",
+                                membership::raiseLevel,
+                                "/v1/migration",
+                                new MigrationCommand((step, outcome) -> submitted.add(step))::step),
                         Runnable::run)
                 .post(path, "secret", body, (code, type, text) -> response.complete(code + " " + text));
         return response;

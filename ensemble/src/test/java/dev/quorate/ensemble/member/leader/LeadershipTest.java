@@ -79,11 +79,15 @@ class LeadershipTest {
     }
 
     private Outcome.SessionCreated session() {
+        return session(1);
+    }
+
+    private Outcome.SessionCreated session(int level) {
         commit(payload(
                 new Origin(0, 0, 0),
                 0,
                 new Command.Bootstrap(
-                        1,
+                        level,
                         "test",
                         new Bytes(new byte[32]),
                         List.of(new ConfigMember(1, 1, true, "127.0.0.1:2888:3888:participant")))));
@@ -116,6 +120,26 @@ class LeadershipTest {
     void newLeaderGivesEverySessionItsFullTimeout() throws MalformedPacketException {
         Outcome.SessionCreated session = session();
         Leadership leadership = newLeadership(50_000);
+        tickBetween(leadership, 50_000, 50_000 + TIMEOUT_MS - 1);
+        assertThat(commands(leadership)).isEmpty();
+        tickBetween(leadership, 50_000 + TIMEOUT_MS, 50_000 + TIMEOUT_MS);
+        assertThat(commands(leadership)).containsExactly(new Command.CloseSession(session.sessionId(), true));
+    }
+
+    @Test
+    void nothingExpiresBehindAFenceAndReopeningGivesTheFullTimeout() throws MalformedPacketException {
+        Outcome.SessionCreated session = session(2);
+        commit(payload(MEMBER, 2, new Command.PrepareExport()));
+        commit(payload(MEMBER, 3, new Command.Fence()));
+        Leadership leadership = newLeadership(0);
+        tickBetween(leadership, 0, 50_000);
+        assertThat(commands(leadership)).isEmpty();
+
+        commit(payload(MEMBER, 4, new Command.Reopen()));
+        leadership.order(1, List.of(payload(MEMBER, 5, new Command.Reopen())));
+        assertThat(commands(leadership)).hasSize(1);
+        leadership.onApplied(last, 50_000);
+
         tickBetween(leadership, 50_000, 50_000 + TIMEOUT_MS - 1);
         assertThat(commands(leadership)).isEmpty();
         tickBetween(leadership, 50_000 + TIMEOUT_MS, 50_000 + TIMEOUT_MS);

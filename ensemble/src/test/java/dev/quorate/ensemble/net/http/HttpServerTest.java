@@ -156,6 +156,23 @@ class HttpServerTest {
         }
     }
 
+    @Test
+    void largeBodyNeedsTheHandlersApproval() throws Exception {
+        String body = "x".repeat(1 << 20);
+        var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + address.getPort() + "/large?a"))
+                .header("Authorization", "Bearer secret")
+                .POST(BodyPublishers.ofString(body));
+        assertThat(client.send(request.build(), BodyHandlers.ofString()).body())
+                .isEqualTo("/large secret " + body + "\n");
+
+        try (var socket = new Socket(address.getAddress(), address.getPort())) {
+            socket.getOutputStream()
+                    .write("POST /large HTTP/1.1\r\nAuthorization: Bearer wrong\r\nContent-Length: 99999\r\n\r\n"
+                            .getBytes(StandardCharsets.US_ASCII));
+            assertWarned("body exceeds 65536 bytes");
+        }
+    }
+
     private void assertWarned(String reason) {
         await().untilAsserted(() -> assertThat(log.lines())
                 .anyMatch(line -> line.endsWith(reason + " (fixed limit)")
@@ -163,6 +180,11 @@ class HttpServerTest {
     }
 
     private final class TestHandler implements HttpServer.Handler {
+        @Override
+        public boolean acceptsLargeBody(String path, String bearer) {
+            return path.equals("/large") && bearer.equals("secret");
+        }
+
         @Override
         public void get(String path, Consumer<HttpServer.Answer> answer) {
             if (path.equals("/held")) {
