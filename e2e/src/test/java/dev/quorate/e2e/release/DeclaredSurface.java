@@ -10,6 +10,8 @@ import dev.quorate.admin.HandOverResponse;
 import dev.quorate.admin.HistoryRequest;
 import dev.quorate.admin.LevelRequest;
 import dev.quorate.admin.MemberStatus;
+import dev.quorate.admin.MigrationRequest;
+import dev.quorate.admin.MigrationStatus;
 import dev.quorate.admin.ReconfigRequest;
 import dev.quorate.admin.ReconfigResponse;
 import dev.quorate.admin.RecoverRequest;
@@ -100,6 +102,8 @@ final class DeclaredSurface {
         constants(Routes.class).forEach(route -> add("admin-route", route));
         Arrays.stream(ExclusionReason.Code.values()).forEach(code -> add("admin-stay-out-code", code.value()));
         addJson("/v1/status response ", MemberStatus.class);
+        addJson("/v1/migration request ", MigrationRequest.class);
+        addJson("/v1/migration response ", MigrationStatus.class);
         addJson("/v1/reconfig request ", ReconfigRequest.class);
         addJson("/v1/reconfig response ", ReconfigResponse.class);
         addJson("/v1/level request ", LevelRequest.class);

@@ -222,7 +222,7 @@ public final class MetricsPage {
         families.add(gauge(
                 "migration_phase",
                 "Phase of a live migration: 0 none, 1 importing, 2 imported, 3 exporting, 4 fenced.",
-                tree.migration().migration().phase().ordinal()));
+                tree.migration().migration().phase().code()));
         families.add(gauge(
                 "sessions_with_zookeeper_password",
                 "Number of imported or exportable sessions, whose password can be computed from their id.",

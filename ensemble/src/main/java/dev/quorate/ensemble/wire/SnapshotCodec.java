@@ -212,7 +212,7 @@ public final class SnapshotCodec {
             }
             case SnapshotRecord.MigrationRow row -> {
                 out.writeByte(MIGRATION);
-                out.writeByte(row.migration().phase().ordinal());
+                out.writeByte(row.migration().phase().code());
                 out.writeLong(row.migration().attempt());
                 out.writeLong(row.migration().batches());
                 out.writeLong(row.migration().sourceZxid());
@@ -292,12 +292,13 @@ public final class SnapshotCodec {
         };
     }
 
-    private static Migration.Phase phase(int ordinal) throws MalformedPacketException {
-        Migration.Phase[] phases = Migration.Phase.values();
-        if (ordinal < 0 || ordinal >= phases.length) {
-            throw new MalformedPacketException("Unknown migration phase " + ordinal);
+    private static Migration.Phase phase(int code) throws MalformedPacketException {
+        for (Migration.Phase phase : Migration.Phase.values()) {
+            if (phase.code() == code) {
+                return phase;
+            }
         }
-        return phases[ordinal];
+        throw new MalformedPacketException("Unknown migration phase " + code);
     }
 
     private static SnapshotRecord.Znode readZnode(long ttlMs, ByteReader in) throws MalformedPacketException {

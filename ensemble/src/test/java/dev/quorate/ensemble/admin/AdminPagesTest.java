@@ -62,7 +62,9 @@ class AdminPagesTest {
                         + "\"tls\":{\"secureClientPort\":0,\"clientPort\":\"plain\",\"peerPort\":\"plain\","
                         + "\"adminPort\":\"plain\",\"dialsWithTls\":false,\"plainSessions\":1,\"tlsSessions\":0,"
                         + "\"client\":null,\"quorum\":null},\"peerKeyIds\":[],"
-                        + "\"heap\":{},\"settings\":{\"snapCount\":\"500\"}}\n");
+                        + "\"heap\":{},\"migration\":{\"phase\":\"none\",\"attempt\":\"0x0\",\"batches\":0,"
+                        + "\"sourceZxid\":\"0x0\",\"empty\":true,\"contentDigest\":\"0x0\",\"sessionsNotExportable\":0},"
+                        + "\"settings\":{\"snapCount\":\"500\"}}\n");
         assertThat(fields(page.substring(page.indexOf('{')))).contains("stayOutReason", "digest");
     }
 

@@ -11,13 +11,24 @@ public record Migration(Phase phase, long attempt, long batches, long sourceZxid
     /** The state of a tree that has never migrated. It adds nothing to the digest or to a snapshot. */
     public static final Migration NONE = new Migration(Phase.NONE, 0, 0, 0);
 
-    /** The ordinals are stored in snapshots and in the digest. */
+    /** The phases. {@code MigrationRules} lists their transitions. */
     public enum Phase {
-        NONE,
-        IMPORTING,
-        IMPORTED,
-        EXPORTING,
-        FENCED
+        NONE(0),
+        IMPORTING(1),
+        IMPORTED(2),
+        EXPORTING(3),
+        FENCED(4);
+
+        private final int code;
+
+        Phase(int code) {
+            this.code = code;
+        }
+
+        /** Returns the number that stands for the phase in snapshots, in the digest and in the metric. */
+        public int code() {
+            return code;
+        }
     }
 
     /** Returns true if no client is served and nothing expires. */
@@ -34,6 +45,6 @@ public record Migration(Phase phase, long attempt, long batches, long sourceZxid
     }
 
     public long digest() {
-        return equals(NONE) ? 0 : Hash.mix(Hash.mix(Hash.mix(phase.ordinal(), attempt), batches), sourceZxid);
+        return equals(NONE) ? 0 : Hash.mix(Hash.mix(Hash.mix(phase.code(), attempt), batches), sourceZxid);
     }
 }
