@@ -37,7 +37,8 @@ class AdminJsonTest {
                         .replace("\"stayOutReason\":null,", "\"stayOutReason\":null,\"stayOutCode\":null,")
                         .replace(
                                 "\"settings\":",
-                                "\"treeSize\":null,\"tls\":null,\"peerKeyIds\":null,\"heap\":null,\"settings\":"));
+                                "\"treeSize\":null,\"tls\":null,\"peerKeyIds\":null,\"heap\":null,\"migration\":null,"
+                                        + "\"settings\":"));
     }
 
     @Test
