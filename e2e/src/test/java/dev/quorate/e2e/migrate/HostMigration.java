@@ -1,5 +1,6 @@
 package dev.quorate.e2e.migrate;
 
+import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.admin.MigrationStatus.Phase;
@@ -189,6 +190,10 @@ final class HostMigration implements AutoCloseable {
 
     /** Returns whether any member knows that the migration is committed. */
     boolean isCommitted() {
+        return await().atMost(LIMIT).ignoreExceptions().until(this::askIsCommitted, Objects::nonNull);
+    }
+
+    private boolean askIsCommitted() {
         return quorate.members().stream()
                 .map(member -> Objects.requireNonNull(member.assertStatus().migration()))
                 .anyMatch(migration -> migration.phase() == Phase.IMPORTED);

@@ -63,7 +63,7 @@ class MigrationSourcesTest {
                 .map(name -> RELEASES.resolve(name + release + ".jar").toString());
         var servers = EnsembleProcesses.prepare(HostMigration.zooKeeperOptions(folder, 3)
                 .runFrom(Stream.concat(jars, own).collect(Collectors.joining(File.pathSeparator))));
-        editConfigs(servers, text -> text.replaceAll(":participant;.*", ""));
+        editConfigs(servers, text -> text.replaceAll(":participant;.*|minSessionTimeout=.*", "")); // for 3.4
         try (var hosts = new HostMigration(folder, servers)) {
             migrateAndCompare(hosts, !release.startsWith("3.4"));
         }
