@@ -1,7 +1,7 @@
 package dev.quorate.e2e.migrate;
 
-import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.quorate.admin.MigrationStatus.Phase;
 import dev.quorate.e2e.process.EnsembleProcesses;

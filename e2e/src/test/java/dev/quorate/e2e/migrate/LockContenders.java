@@ -12,8 +12,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.framework.recipes.locks.InterProcessMutex;
+import org.apache.curator.framework.recipes.locks.StandardLockInternalsDriver;
 import org.apache.curator.framework.state.ConnectionState;
 import org.apache.curator.retry.RetryForever;
+import org.apache.curator.utils.ZKPaths;
+import org.apache.zookeeper.data.Stat;
 
 /**
  * Curator clients that pass one lock around. Two more clients hold, and wait for, a second lock for the whole time, so
@@ -31,6 +34,27 @@ final class LockContenders implements AutoCloseable {
     private final InterProcessMutex longHeld;
     private final CompletableFuture<Boolean> waiterAcquired = new CompletableFuture<>();
     private volatile boolean stopped;
+
+    /** Curator 5.9 returns no path if a create loses its connection twice, also with Apache ZooKeeper. */
+    private static final class RetryingDriver extends StandardLockInternalsDriver {
+        @Override
+        public String createsTheLock(CuratorFramework client, String path, byte[] data) throws Exception {
+            String created = super.createsTheLock(client, path, data);
+            if (created != null) {
+                return created;
+            }
+            String parent = ZKPaths.getPathAndNode(path).getPath();
+            for (String child : client.getChildren().forPath(parent)) {
+                Stat stat = client.checkExists().forPath(parent + "/" + child);
+                if (stat != null
+                        && stat.getEphemeralOwner()
+                                == client.getZookeeperClient().getZooKeeper().getSessionId()) {
+                    return parent + "/" + child;
+                }
+            }
+            return createsTheLock(client, path, data);
+        }
+    }
 
     private interface Work {
         void run() throws Exception;
@@ -80,7 +104,7 @@ final class LockContenders implements AutoCloseable {
     }
 
     private void contend(CuratorFramework client) throws Exception {
-        var lock = new InterProcessMutex(client, "/locks/busy");
+        var lock = new InterProcessMutex(client, "/locks/busy", new RetryingDriver());
         while (!stopped) {
             lock.acquire();
             if (holders.incrementAndGet() != 1) {

@@ -95,6 +95,7 @@ final class CutOver {
             Waits.pause();
             down = zooKeeper.inState(State.STOPPED, candidates);
         }
+        control.stop(down.getFirst()); // one that has crashed must not be restarted either
         stopped.add(down.getFirst());
         terminal.note("Stopped: " + down.getFirst());
         return down.getFirst();
@@ -114,8 +115,12 @@ final class CutOver {
                 .findFirst()
                 .orElseThrow()
                 .id();
-        LearnerLink link = zooKeeper.join(follower.leader(), LearnerLink.OBSERVERINFO, voterId);
-        return StandIn.start(link, follower.epoch(), follower.lastQueuedZxid());
+        try {
+            LearnerLink link = zooKeeper.join(follower.leader(), LearnerLink.OBSERVERINFO, voterId);
+            return StandIn.start(link, follower.epoch(), follower.lastQueuedZxid());
+        } catch (IOException e) {
+            throw follower.lost(e);
+        }
     }
 
     private void breakQuorum(List<SourceServer> followers) throws IOException, InterruptedException {

@@ -116,7 +116,7 @@ final class HostControl implements SourceControl {
 
     @Override
     public void stop(SourceServer server) throws IOException {
-        if (!askedToStop.add(server)) {
+        if (assumedStopped.contains(server.id()) || !askedToStop.add(server)) {
             return;
         }
         if (hooks.stop() == null) {

@@ -119,7 +119,7 @@ final class SourceFollower implements Closeable {
         }
     }
 
-    private SourceChangedException lost(IOException cause) {
+    SourceChangedException lost(IOException cause) {
         return new SourceChangedException(
                 "Lost ZooKeeper's leader, " + link.leader() + ": " + LearnerLink.describe(cause));
     }
@@ -210,6 +210,7 @@ final class SourceFollower implements Closeable {
         try {
             link.send(LearnerLink.REQUEST, 0, request.toByteArray());
         } catch (IOException e) {
+            check(); // reports why the link was closed
             throw lost(e);
         }
     }

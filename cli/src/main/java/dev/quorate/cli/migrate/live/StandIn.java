@@ -19,7 +19,7 @@ final class StandIn implements Closeable {
     static StandIn start(LearnerLink link, long epoch, long recentZxid) throws IOException {
         try {
             if (link.epoch() != epoch) {
-                throw new SourceChangedException("ZooKeeper has elected a leader again");
+                throw new IOException("it leads a new epoch");
             }
             QuorumPacket packet = link.synchronizeFrom(recentZxid);
             if (packet.getType() == LearnerLink.SNAP) {

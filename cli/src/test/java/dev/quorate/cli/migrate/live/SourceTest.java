@@ -1,0 +1,56 @@
+package dev.quorate.cli.migrate.live;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class SourceTest {
+    private static final String SERVERS = """
+            server.0=zk0:2888:3888
+            server.1=zk1:2888:3888|10.0.0.1:2888:3888;2182
+            server.2=[::1]:2888:3888:participant;0.0.0.0:2183
+            server.9=zk9:2888:3888:observer
+            """;
+
+    @TempDir
+    Path folder;
+
+    private Source read(String text) throws IOException {
+        return Source.read(Files.writeString(folder.resolve("zoo.cfg"), text));
+    }
+
+    @Test
+    void readsTheServersOfADynamicConfigurationSavedOnWindows() throws IOException {
+        Path dynamic = Files.writeString(folder.resolve("zoo.cfg.dynamic"), SERVERS.replace("\n", "\r\n"));
+
+        Source source = read("\uFEFFclientPort=2181\r\ndynamicConfigFile=" + dynamic + "\r\n");
+
+        assertThat(source.servers())
+                .containsExactly(
+                        new SourceServer(0, "zk0", 2888, 3888, 2181, true),
+                        new SourceServer(1, "zk1", 2888, 3888, 2182, true),
+                        new SourceServer(2, "::1", 2888, 3888, 2183, true),
+                        new SourceServer(9, "zk9", 2888, 3888, 2181, false));
+        assertThat(source.quorum()).isEqualTo(2);
+    }
+
+    @Test
+    void refusesEnsemblesWhoseQuorumCannotBeTakenAwayInSteps() {
+        assertThatThrownBy(() -> read("clientPort=2181")).hasMessageContaining("has 1. Use 'quorate import'");
+        assertThatThrownBy(() -> read(SERVERS + "group.1=0:1:2")).hasMessageContaining("majority quorums");
+    }
+
+    @Test
+    void refusesALeaderWithOtherVoters() throws IOException {
+        Source source = read(SERVERS);
+
+        source.requireSameVoters(SERVERS + "version=100000000");
+        assertThatThrownBy(() -> source.requireSameVoters(SERVERS.replace(":observer", "")))
+                .hasMessageContaining("has the voters [0, 1, 2, 9]");
+    }
+}
