@@ -12,6 +12,8 @@ import dev.quorate.cli.kube.ReplaceCommand;
 import dev.quorate.cli.kube.RestartCommand;
 import dev.quorate.cli.migrate.ExportCommand;
 import dev.quorate.cli.migrate.ImportCommand;
+import dev.quorate.cli.migrate.kube.BridgeCommand;
+import dev.quorate.cli.migrate.kube.MigrateStatefulSetCommand;
 import dev.quorate.cli.migrate.live.MigrateCommand;
 import dev.quorate.cli.operate.ChangeMembersCommand;
 import dev.quorate.cli.operate.HandOverCommand;
@@ -54,6 +56,7 @@ final class Commands {
         commands.add(new RestoreCommand());
         commands.add(new InspectCommand());
         commands.add(new MigrateCommand());
+        commands.add(new BridgeCommand());
         commands.add(new ImportCommand());
         commands.add(new ExportCommand());
         return commands;
@@ -74,6 +77,7 @@ final class Commands {
         commands.add(new RestoreCommand());
         commands.add(new InspectCommand());
         commands.add(new ExportCommand());
+        commands.add(new MigrateStatefulSetCommand());
         return commands;
     }
 

@@ -37,6 +37,7 @@ import org.testcontainers.utility.MountableFile;
  */
 final class KubernetesNodes {
     private static final List<String> AGENTS = List.of("agent1", "agent2");
+    private static final String SERVICE_RANGE = "10.43.0.0/16";
     private static final int API_PORT = 6443;
     private static final long LIMIT_SECONDS = 120;
     private static final int RETRIES = 5;
@@ -88,6 +89,7 @@ final class KubernetesNodes {
         }
         nodes.awaitReady();
         nodes.assignZones();
+        nodes.containServiceTraffic();
         for (var name : List.of("ensemble.tar", "operator.tar", "tools.tar")) {
             nodes.loadBuilt(name);
         }
@@ -130,6 +132,12 @@ final class KubernetesNodes {
                         .waitUntilCondition(KubernetesNodes::isReady, LIMIT_SECONDS, TimeUnit.SECONDS);
             }
         }
+    }
+
+    /** A packet for a cluster IP and port that no Service has would follow the default route out of the cluster. */
+    private void containServiceTraffic() {
+        Stream.concat(Stream.of(server()), agents.values().stream())
+                .forEach(node -> run(node, "iptables", "-w", "-I", "FORWARD", "-d", SERVICE_RANGE, "-j", "REJECT"));
     }
 
     /** Puts each node into a zone of its own. */

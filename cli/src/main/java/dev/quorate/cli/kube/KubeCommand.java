@@ -17,7 +17,7 @@ public abstract class KubeCommand extends CliCommand {
     }
 
     /** Returns the command with which the user can follow the operator's work. */
-    final String statusCommand() {
+    protected final String statusCommand() {
         return "'kubectl quorate status " + kube().name() + " -n "
                 + kube().client().getNamespace() + " --watch'";
     }
@@ -51,7 +51,7 @@ public abstract class KubeCommand extends CliCommand {
     }
 
     /** Returns the condition of this type if it has this status. */
-    static Optional<Condition> condition(Ensemble ensemble, String type, Condition.Status status) {
+    protected static Optional<Condition> condition(Ensemble ensemble, String type, Condition.Status status) {
         return conditions(ensemble).stream()
                 .filter(condition -> condition.type().equals(type) && condition.status() == status)
                 .findFirst();

@@ -181,7 +181,8 @@ public final class KubeTarget implements Target {
         return admin;
     }
 
-    private List<Pod> runningPods() {
+    /** Returns the Pods of the members that run. */
+    public List<Pod> runningPods() {
         return client()
                 .pods()
                 .withLabels(Map.of("quorate.dev/ensemble", name(), "app.kubernetes.io/component", "member"))
@@ -193,7 +194,8 @@ public final class KubeTarget implements Target {
                 .toList();
     }
 
-    private static boolean usesHttps(Pod pod) {
+    /** Returns whether the admin port of this member requires HTTPS. */
+    public static boolean usesHttps(Pod pod) {
         return "https".equals(pod.getMetadata().getAnnotations().get(ADMIN_SCHEME));
     }
 

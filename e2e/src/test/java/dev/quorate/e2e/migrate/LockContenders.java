@@ -16,6 +16,7 @@ import org.apache.curator.framework.recipes.locks.StandardLockInternalsDriver;
 import org.apache.curator.framework.state.ConnectionState;
 import org.apache.curator.retry.RetryForever;
 import org.apache.curator.utils.ZKPaths;
+import org.apache.curator.utils.ZookeeperFactory;
 import org.apache.zookeeper.data.Stat;
 
 /**
@@ -61,9 +62,15 @@ final class LockContenders implements AutoCloseable {
     }
 
     LockContenders(HostMigration hosts) throws Exception {
-        longHeld = new InterProcessMutex(connect(hosts), "/locks/long");
+        this(
+                hosts.zooKeeper.connectString(),
+                (servers, timeoutMs, watcher, readOnly) -> hosts.newClient(timeoutMs, watcher));
+    }
+
+    LockContenders(String connectString, ZookeeperFactory factory) throws Exception {
+        longHeld = new InterProcessMutex(connect(connectString, factory), "/locks/long");
         longHeld.acquire();
-        var waiting = new InterProcessMutex(connect(hosts), "/locks/long");
+        var waiting = new InterProcessMutex(connect(connectString, factory), "/locks/long");
         start(() -> {
             waiting.acquire();
             waiterAcquired.complete(true);
@@ -71,15 +78,15 @@ final class LockContenders implements AutoCloseable {
         await().atMost(HostMigration.LIMIT)
                 .until(() -> longHeld.getParticipantNodes().size() == 2);
         for (int i = 0; i < CONTENDERS; i++) {
-            CuratorFramework client = connect(hosts);
+            CuratorFramework client = connect(connectString, factory);
             start(() -> contend(client));
         }
     }
 
-    private CuratorFramework connect(HostMigration hosts) {
+    private CuratorFramework connect(String connectString, ZookeeperFactory factory) {
         CuratorFramework client = CuratorFrameworkFactory.builder()
-                .connectString(hosts.zooKeeper.connectString())
-                .zookeeperFactory((servers, timeoutMs, watcher, readOnly) -> hosts.newClient(timeoutMs, watcher))
+                .connectString(connectString)
+                .zookeeperFactory(factory)
                 .sessionTimeoutMs(SESSION_TIMEOUT_MS)
                 .retryPolicy(new RetryForever(100))
                 .build();

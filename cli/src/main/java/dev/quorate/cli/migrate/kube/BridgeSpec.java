@@ -1,0 +1,17 @@
+package dev.quorate.cli.migrate.kube;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the bridge's Pod needs, apart from what it copies from a member.
+ *
+ * @param tlsSecret the Secret with a certificate for ZooKeeper's quorum port
+ * @param tlsPasswordSecret the Secret with the passwords, if that one holds key stores
+ * @param jaasSecret the Secret with the login for ZooKeeper's quorum SASL
+ */
+record BridgeSpec(
+        String image,
+        long memoryBytes,
+        @Nullable String tlsSecret,
+        @Nullable String tlsPasswordSecret,
+        @Nullable String jaasSecret) {}

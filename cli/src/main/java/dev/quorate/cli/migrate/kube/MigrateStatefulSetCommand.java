@@ -1,0 +1,321 @@
+package dev.quorate.cli.migrate.kube;
+
+import dev.quorate.admin.MemberStatus;
+import dev.quorate.admin.MigrationStatus;
+import dev.quorate.cli.command.Examples;
+import dev.quorate.cli.kube.KubeCommand;
+import dev.quorate.cli.migrate.kube.MigrationState.Phase;
+import dev.quorate.cli.migrate.live.MigrationOptions;
+import dev.quorate.cli.terminal.CliException;
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.Terminal;
+import dev.quorate.cli.terminal.Units;
+import dev.quorate.crds.Condition;
+import dev.quorate.crds.Ensemble;
+import dev.quorate.ensemble.tree.model.FeatureLevel;
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code kubectl quorate migrate}. */
+@Command(
+        name = "migrate",
+        header = "Move a running ZooKeeper StatefulSet into an empty Ensemble, with its sessions.",
+        description = {
+            "Applications keep their connect strings, and writes pause for a few seconds. The old PVCs are kept.",
+            "A Job in the cluster does the work, and continues if this command is interrupted. Run the command again"
+                    + " to follow the Job, or with --abort to bring ZooKeeper back."
+        })
+@Examples({
+    "quorate migrate --from-statefulset zookeeper --dry-run",
+    "quorate migrate --from-statefulset zookeeper",
+    "quorate migrate --abort"
+})
+public final class MigrateStatefulSetCommand extends KubeCommand {
+    @Option(
+            names = "--from-statefulset",
+            paramLabel = "NAME",
+            description = "ZooKeeper's StatefulSet, in the Ensemble's namespace.")
+    private @Nullable String statefulSet;
+
+    @Option(
+            names = "--name-wait",
+            paramLabel = "DURATION",
+            description = "How long DNS servers and clients may remember the address of a Pod's name. Default: 1m.")
+    private Duration nameWait = Duration.ofMinutes(1);
+
+    @Mixin
+    private BridgeOptions bridge = new BridgeOptions();
+
+    @Mixin
+    private MigrationOptions options = new MigrationOptions();
+
+    @Override
+    protected void run() throws InterruptedException {
+        if (options.isDryRun() && options.isAbort()) {
+            throw CliException.usage("Use only one of --dry-run and --abort");
+        }
+        MigrationState state = MigrationState.read(kube().client(), names());
+        if (state != null
+                && statefulSet != null
+                && !statefulSet.equals(state.plan().source().name())) {
+            throw new CliException(
+                    ExitCode.CONFLICT,
+                    "The Ensemble " + kube().name() + " already has a migration from the StatefulSet "
+                            + state.plan().source().name());
+        }
+        if (options.isAbort()) {
+            abort(state);
+        } else if (state == null
+                || (state.phase() == Phase.UNTOUCHED && !objects().hasJob())) {
+            begin();
+        } else if (options.isDryRun()) {
+            terminal()
+                    .println(
+                            state.phase() == Phase.RETIRED
+                                    ? "The migration is complete"
+                                    : "The migration has begun. Without --dry-run, this command follows or resumes it");
+        } else if (objects().hasJob()) {
+            follow();
+        } else if (state.phase() == Phase.RETIRED) {
+            objects().deleteBridge(state.plan());
+            terminal().println("The migration is complete");
+        } else {
+            options.confirm().require(terminal(), "Resume the migration, which stops ZooKeeper?");
+            startJob(state.plan());
+            follow();
+        }
+    }
+
+    private void begin() throws InterruptedException {
+        Survey survey = survey();
+        KubernetesClient client = kube().client();
+        MigrationPlan plan = survey.plan(bridge, nameWait, AdmissionGuard.isPermitted(client));
+        requireSecrets(plan.bridge());
+        if (!Access.allows(client, client.getNamespace(), "discovery.k8s.io", "endpointslices", "create")) {
+            throw new CliException(
+                    ExitCode.DENIED,
+                    "You need to create, patch and delete endpointslices in the namespace " + client.getNamespace()
+                            + ", which the role admin does not allow");
+        }
+        List<HasMetadata> objects = objects().build(plan, survey.policies());
+        objects().requireFreeNames(objects);
+        printPlan(survey, plan, objects);
+        if (options.isDryRun()) {
+            terminal().println("Nothing was changed");
+            return;
+        }
+        options.confirm()
+                .require(terminal(), "Migrate to the Ensemble " + kube().name() + ", and stop ZooKeeper for good?");
+        objects.forEach(object -> Patches.apply(client, object));
+        startJob(plan);
+        follow();
+    }
+
+    private Survey survey() {
+        String name = statefulSet;
+        if (name == null || name.isEmpty()) {
+            throw CliException.usage("Name ZooKeeper's StatefulSet with --from-statefulset");
+        }
+        Survey.requireDistinctNames(names(), name);
+        KubernetesClient client = kube().client();
+        Ensemble ensemble = kube().ensemble();
+        StatefulSet found = client.apps().statefulSets().withName(name).get();
+        if (found == null) {
+            throw new CliException(
+                    ExitCode.NOT_FOUND, "The namespace " + client.getNamespace() + " has no StatefulSet " + name);
+        }
+        SourceStatefulSet source = SourceDiscovery.discover(
+                found,
+                configMap -> Optional.ofNullable(
+                                client.configMaps().withName(configMap).get())
+                        .map(ConfigMap::getData)
+                        .orElse(Map.of()));
+        if (!found.getSpec().getReplicas().equals(found.getStatus().getReadyReplicas())) {
+            throw new CliException(ExitCode.CONFLICT, "Not all Pods of the StatefulSet " + name + " are Ready");
+        }
+        requireEmptyAndReady(ensemble);
+        return new Survey(
+                names(),
+                ensemble.getSpec().tls(),
+                members().getFirst(),
+                found,
+                source,
+                client.services().list().getItems(),
+                client.network().v1().networkPolicies().list().getItems());
+    }
+
+    private void requireEmptyAndReady(Ensemble ensemble) {
+        if (condition(ensemble, "Ready", Condition.Status.True).isEmpty()) {
+            throw new CliException(
+                    ExitCode.CONFLICT, "The Ensemble " + kube().name() + " is not Ready: see " + statusCommand());
+        }
+        MemberStatus leader = kube().admin().serving().getFirst().status();
+        MigrationStatus migration = leader.migration();
+        if (migration == null || leader.level() < FeatureLevel.TWO) {
+            throw new CliException(ExitCode.CONFLICT, "A live migration needs an Ensemble at feature level 2");
+        }
+        if (migration.phase() != MigrationStatus.Phase.IMPORTING
+                && !(migration.phase() == MigrationStatus.Phase.NONE && migration.empty())) {
+            throw new CliException(
+                    ExitCode.CONFLICT,
+                    "The Ensemble " + kube().name() + " must be empty, but it has znodes or sessions");
+        }
+    }
+
+    private void requireSecrets(BridgeSpec spec) {
+        if (spec.tlsPasswordSecret() != null && spec.tlsSecret() == null) {
+            throw CliException.usage("--quorum-tls-password-secret needs --quorum-tls-secret");
+        }
+        requireKeys(
+                spec.tlsSecret(), spec.tlsPasswordSecret() == null ? QuorumSecrets.PEM_KEYS : QuorumSecrets.STORE_KEYS);
+        requireKeys(spec.tlsPasswordSecret(), QuorumSecrets.PASSWORD_KEYS);
+        requireKeys(spec.jaasSecret(), List.of(QuorumSecrets.JAAS_KEY));
+    }
+
+    private void requireKeys(@Nullable String name, List<String> keys) {
+        if (name == null) {
+            return;
+        }
+        Secret secret = kube().client().secrets().withName(name).get();
+        if (secret == null || !secret.getData().keySet().containsAll(keys)) {
+            throw new CliException(
+                    ExitCode.NOT_FOUND, "The Secret " + name + " is missing, or lacks one of the keys " + keys);
+        }
+    }
+
+    private void printPlan(Survey survey, MigrationPlan plan, List<HasMetadata> objects) {
+        Terminal out = terminal();
+        out.println("ZooKeeper's servers:");
+        plan.source().servers().forEach(server -> out.println("  " + server + (server.voter() ? "" : ", observer")));
+        out.println("Objects to create:");
+        objects.forEach(object ->
+                out.println("  " + object.getKind() + " " + object.getMetadata().getName()));
+        out.println("  Job " + names().bridge() + " (" + plan.bridge().image() + ", "
+                + Units.bytes(plan.bridge().memoryBytes()) + ")");
+        out.println("The Job will:");
+        out.println("  - Close the Ensemble to clients, and copy the tree while ZooKeeper serves");
+        out.println("  - Save and delete the StatefulSet, point the Pods' names in "
+                + String.join(", ", plan.headlessServices()) + " to the alias Services, and wait "
+                + nameWait.toSeconds() + " s");
+        out.println("  - Delete ZooKeeper's Pods one by one. Writes pause when it loses its quorum");
+        out.println("  - Point "
+                + Stream.concat(plan.services().stream(), Stream.of("the aliases"))
+                        .collect(Collectors.joining(" and ")) + " to the Ensemble, which then admits the clients");
+        out.println("  - Keep the PVCs " + String.join(", ", plan.pvcs()));
+        out.println("What could bring ZooKeeper back as a second, writable ensemble:");
+        Managers.describe(survey.statefulSet(), plan.guarded()).forEach(line -> out.println("  " + line));
+        out.println(
+                plan.guarded()
+                        ? "  The admission policy will deny creating the StatefulSet, and rerouting or deleting its Services."
+                        : "  Nothing will prevent that: the cluster has no ValidatingAdmissionPolicies, or you may not create them.");
+        survey.warnings().forEach(line -> out.println("Warning: " + line));
+        out.flush();
+    }
+
+    private void abort(@Nullable MigrationState state) throws InterruptedException {
+        if (state == null) {
+            terminal().println("No migration has begun");
+            return;
+        }
+        if (state.phase() == Phase.RETIRED) {
+            throw new CliException(ExitCode.CONFLICT, "The migration is complete, and ZooKeeper must stay stopped");
+        }
+        if (objects().hasJob()) {
+            terminal().note("Stopping the Job " + names().bridge());
+        }
+        // The first objects may be all that an interrupted start has created.
+        new BridgeJob(names(), state.plan()).access().forEach(object -> Patches.apply(kube().client(), object));
+        startJob(state.plan());
+        follow();
+    }
+
+    private void startJob(MigrationPlan saved) {
+        MigrationPlan plan = saved.withBridge(bridge.override(saved.bridge()));
+        var arguments = new ArrayList<>(
+                List.of("--yes", "--max-pause=" + options.maxPause().toMillis() + "ms"));
+        if (options.isAbort()) {
+            arguments.add("--abort");
+        }
+        if (options.allowsProblems()) {
+            arguments.add("--allow-problems");
+        }
+        if (options.allowsWrongDigest()) {
+            arguments.add("--allow-wrong-digest");
+        }
+        Job job = new BridgeJob(names(), plan).job(members(), arguments);
+        objects().deleteJob();
+        kube().client().resource(job).create();
+    }
+
+    private void follow() throws InterruptedException {
+        terminal().note("Following the Job " + names().bridge() + ". It continues if this command is interrupted");
+        ExitCode result = new JobFollower(kube().client(), names(), terminal()).follow();
+        MigrationState state = Objects.requireNonNull(MigrationState.read(kube().client(), names()));
+        String outcome = switch (state.phase()) {
+            case RETIRED -> {
+                objects().deleteBridge(state.plan());
+                yield "The Ensemble serves the clients";
+            }
+            case UNTOUCHED -> {
+                cleanUp(state);
+                yield "ZooKeeper's StatefulSet and Services are as before";
+            }
+            case CHANGING, PREPARED -> {
+                objects().deleteJob();
+                String again = "Run '" + kube().commandLine("migrate") + "' again to finish it";
+                yield options.isAbort() && result == ExitCode.CONFLICT
+                        ? "The migration is committed. " + again
+                        : "The migration is unfinished, and ZooKeeper may be down. " + again + ", or with --abort";
+            }
+        };
+        if (result != ExitCode.OK || !state.phase().isSettled()) {
+            throw new CliException(result == ExitCode.OK ? ExitCode.FAILED : result, "The Job failed. " + outcome);
+        }
+        terminal().println(outcome);
+    }
+
+    private void cleanUp(MigrationState state) throws InterruptedException {
+        objects().deleteBridge(state.plan());
+        objects().deleteNames();
+        if (state.wasUndone()) {
+            terminal()
+                    .note("Waiting " + state.plan().nameWaitMs() / 1000
+                            + " s for DNS caches before the alias Services are deleted");
+            Thread.sleep(state.plan().nameWaitMs());
+        }
+        objects().deleteAll(state.plan());
+    }
+
+    private List<Pod> members() {
+        List<Pod> members = kube().runningPods();
+        if (members.isEmpty()) {
+            throw new CliException(ExitCode.UNREACHABLE, "No Pod of " + kube().name() + " is running");
+        }
+        return members;
+    }
+
+    private MigrationNames names() {
+        return new MigrationNames(kube().client().getNamespace(), kube().name());
+    }
+
+    private MigrationObjects objects() {
+        return new MigrationObjects(kube().client(), names());
+    }
+}

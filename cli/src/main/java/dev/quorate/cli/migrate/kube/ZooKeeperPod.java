@@ -1,0 +1,22 @@
+package dev.quorate.cli.migrate.kube;
+
+import dev.quorate.cli.migrate.live.SourceServer;
+import java.util.Map;
+
+/** A server whose host name starts with the name of its Pod. */
+record ZooKeeperPod(SourceServer server) {
+    static final String NAME_LABEL = "statefulset.kubernetes.io/pod-name";
+
+    String name() {
+        return server.host().substring(0, server.host().indexOf('.'));
+    }
+
+    String ordinal() {
+        return name().substring(name().lastIndexOf('-') + 1);
+    }
+
+    /** Selects this Pod alone. */
+    Map<String, String> selector() {
+        return Map.of(NAME_LABEL, name());
+    }
+}

@@ -1,0 +1,289 @@
+package dev.quorate.cli.migrate.kube;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
+
+import dev.quorate.cli.migrate.live.SourceServer;
+import dev.quorate.cli.terminal.CliException;
+import dev.quorate.crds.TlsSpec;
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.ServicePort;
+import io.fabric8.kubernetes.api.model.ServiceSpec;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
+import io.fabric8.kubernetes.api.model.rbac.Role;
+import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
+
+/** Plans migrations from the manifests of both supported shapes. */
+class PlanningTest {
+    private static final MigrationNames NAMES = new MigrationNames("ns", "zk");
+    private static final KubernetesSerialization YAML = new KubernetesSerialization();
+    private static final String DOMAIN = ".zookeeper-headless.ns.svc.cluster.local";
+    private static final String DENY_ALL = """
+            ---
+            apiVersion: networking.k8s.io/v1
+            kind: NetworkPolicy
+            metadata: {name: deny}
+            spec: {podSelector: {}, policyTypes: [Ingress, Egress]}
+            """;
+    private static final String PORT_VARIABLE = "- {name: ZOO_PORT_NUMBER";
+
+    @Test
+    void bitnamiShapeIsRecognized() {
+        MigrationPlan plan = plan(survey(manifests("bitnami")));
+        assertThat(plan.source().servers())
+                .hasSize(3)
+                .last()
+                .isEqualTo(new SourceServer(3, "zookeeper-2" + DOMAIN, 2888, 3888, 2182, true));
+        assertThat(plan.services()).containsExactly("zookeeper");
+        assertThat(plan.headlessServices()).containsExactly("zookeeper-headless");
+        assertThat(plan.pvcs()).containsExactly("data-zookeeper-0", "data-zookeeper-1", "data-zookeeper-2");
+        assertThat(plan.bridge())
+                .isEqualTo(new BridgeSpec("registry:5000/quorate/tools:1.2", 3L << 30, null, null, null));
+        assertThat(YAML.unmarshal(YAML.asJson(plan), MigrationPlan.class)).isEqualTo(plan);
+    }
+
+    @Test
+    void pravegaShapeIsRecognized() {
+        Survey survey = survey(manifests("pravega"));
+        MigrationPlan plan = plan(survey);
+        assertThat(plan.source().servers())
+                .hasSize(3)
+                .first()
+                .isEqualTo(new SourceServer(1, "zookeeper-0" + DOMAIN, 2888, 3888, 2181, true));
+        assertThat(plan.services()).containsExactly("zookeeper-client");
+        assertThat(survey.warnings()).singleElement().asString().contains("skipACL");
+        assertThat(survey.policies().forBridge()).isEmpty();
+        assertThat(survey.policies().forClients()).isEmpty();
+    }
+
+    @Test
+    void serverIdsFollowTheManifests() {
+        String bitnami = manifests("bitnami");
+        assertThat(ids(bitnami.replace("::1", "::7").replace("::2", "::8").replace("::3", "::9")))
+                .containsExactly(7L, 8L, 9L);
+        assertThat(ids(bitnami.replaceAll("::\\d", ""))).containsExactly(1L, 2L, 3L);
+        assertThat(ids(bitnami.replaceAll("(zookeeper-(\\d)\\S+)::\\d", "server.1$2=$1;2181")))
+                .containsExactly(10L, 11L, 12L);
+    }
+
+    @Test
+    void statefulSetsThatCannotBeMovedSafelyAreRefused() {
+        String bitnami = manifests("bitnami");
+        assertRefused(bitnami.replace("ZOO_SERVERS", "OTHER"), "lists no ZooKeeper servers");
+        assertRefused(bitnami.replace("replicas: 3", "replicas: 4"), "has 4 replicas, but its servers are");
+        assertRefused(
+                bitnami.replace("zookeeper-2.zookeeper-headless", "elsewhere.example"), "must be one of its Pods");
+        assertRefused(bitnami.replace(":3888::3", ":3888:observer::3"), "fewer than 3 voters");
+        assertRefused(bitnami.replace(":3888::3", ":x"), "server.3");
+        assertRefused(bitnami.replace("\"2182\"", "many"), "has 'many' where a port");
+        assertRefused(bitnami.replace("volumeClaimTemplates", "unused"), "would lose its data");
+        assertRefused(bitnami.replace("clusterIP: None", ""), "is not headless");
+        assertRefused(manifests("pravega").replace("name: zookeeper-client", "name: zk-client"), "needs another name");
+        assertThatThrownBy(() -> Survey.requireDistinctNames(NAMES, "zk")).hasMessageContaining("needs another name");
+    }
+
+    @Test
+    void securityOfBothSidesMustFit() {
+        String tls = withVariable("ZOO_TLS_QUORUM_ENABLE");
+        assertRefused(tls, "--quorum-tls-secret");
+        assertThat(plan(survey(tls), "--quorum-tls-secret=certs").bridge().tlsSecret())
+                .isEqualTo("certs");
+        assertRefused(withVariable("ZOO_ENABLE_QUORUM_AUTH"), "--quorum-jaas-secret");
+        assertRefused(withVariable("ZOO_TLS_CLIENT_ENABLE"), "accepts clients with TLS");
+        assertThatThrownBy(() -> plan(survey(manifests("bitnami"), TlsSpec.defaults())))
+                .hasMessageContaining("the Ensemble requires TLS");
+        assertThat(survey(withVariable("ZOO_TLS_CLIENT_ENABLE"), TlsSpec.defaults())
+                        .source()
+                        .clientPorts())
+                .containsExactly(2182, 3181);
+    }
+
+    @Test
+    void planHoldsNoPasswordOfZooCfg() {
+        String manifests = manifests("pravega").replace("syncLimit=2", "ssl.quorum.keyStore.password=hidden");
+        assertThat(YAML.asJson(plan(survey(manifests)))).doesNotContain("hidden");
+    }
+
+    @Test
+    void badMemoryIsRefused() {
+        Survey survey = survey(manifests("pravega"));
+        assertThat(plan(survey, "--memory=1.5Gi").bridge().memoryBytes()).isEqualTo(3L << 29);
+        assertThatThrownBy(() -> plan(survey, "--memory=4")).hasMessageContaining("at least 256Mi");
+    }
+
+    @Test
+    void redirectedServiceKeepsOnlyItsClientPort() {
+        Survey survey = survey(manifests("bitnami"));
+        var routes = new Routes(NAMES, survey.source());
+        ServiceSpec service = routes.toMembers(survey.services().get(1).getSpec());
+        assertThat(service.getSelector()).isEqualTo(NAMES.memberLabels());
+        assertThat(service.getPorts())
+                .extracting(ServicePort::getPort, port -> port.getTargetPort().getIntVal())
+                .containsExactly(tuple(2181, 2181));
+
+        // Clients of a Pod's name use the container's port, not the Service's.
+        ServiceSpec alias = routes.alias(survey.source().pods().getFirst()).getSpec();
+        assertThat(alias.getPorts()).extracting(ServicePort::getPort).containsExactly(2182, 2888, 3888, 9141);
+        assertThat(routes.toMembers(alias).getPorts())
+                .extracting(ServicePort::getPort, port -> port.getTargetPort().getIntVal())
+                .containsExactly(tuple(2182, 2181));
+    }
+
+    @Test
+    void podsThatAreNotIsolatedGetNoPolicy() {
+        Survey survey = survey(manifests("bitnami"));
+        assertThat(names(survey.policies().forBridge())).containsExactly("zk-migration-source");
+        assertThat(survey.policies().forClients()).isEmpty();
+        assertThat(survey.warnings()).singleElement().asString().contains("set spec.networkPolicy");
+    }
+
+    @Test
+    void clientsKeepTheirAccessUnderDefaultDeny() {
+        MigrationPolicies policies =
+                survey(manifests("bitnami") + DENY_ALL + """
+                ---
+                apiVersion: networking.k8s.io/v1
+                kind: NetworkPolicy
+                metadata: {name: kafka}
+                spec:
+                  podSelector: {matchLabels: {app: kafka}}
+                  policyTypes: [Egress]
+                  egress:
+                    - ports: [{port: client}]
+                      to: [{podSelector: {matchExpressions: [{key: app.kubernetes.io/name, operator: In, values: [zookeeper]}]}}]
+                """).policies();
+        assertThat(names(policies.forBridge()))
+                .containsExactly("zk-migration-source", "zk-migration-admin", "zk-migration-egress");
+        List<NetworkPolicy> forClients = policies.forClients();
+        assertThat(names(forClients)).containsExactly("zk-migrated-clients", "zk-migrated-clients.kafka");
+        assertThat(forClients.getFirst().getSpec().getIngress().getFirst().getFrom())
+                .extracting(peer -> peer.getPodSelector().getMatchLabels())
+                .containsExactly(Map.of("zookeeper-client", "true"));
+        assertThat(forClients.getLast().getSpec().getPodSelector().getMatchLabels())
+                .isEqualTo(Map.of("app", "kafka"));
+    }
+
+    @Test
+    void membersAreNotOpenedIfZooKeeperAdmitsNoClient() {
+        assertThat(survey(manifests("pravega") + DENY_ALL).policies().forClients())
+                .isEmpty();
+    }
+
+    @Test
+    void everyRuleOfTheRoleNamesItsObjects() {
+        var role = (Role) new BridgeJob(NAMES, plan(survey(manifests("bitnami"))))
+                .access()
+                .get(1);
+        assertThat(role.getRules())
+                .isNotEmpty()
+                .allSatisfy(rule -> assertThat(rule.getResourceNames()).isNotEmpty());
+    }
+
+    @Test
+    void toolsThatWouldBringZooKeeperBackAreNamed() {
+        StatefulSet helm = survey(manifests("bitnami")).statefulSet();
+        assertThat(Managers.describe(helm, true)).singleElement().asString().contains("-n ns -l owner=helm,name=store");
+        StatefulSet managed = new StatefulSetBuilder(
+                        survey(manifests("pravega")).statefulSet())
+                .editMetadata()
+                .addToAnnotations("argocd.argoproj.io/tracking-id", "shop:apps/StatefulSet:ns/zookeeper")
+                .addToLabels("kustomize.toolkit.fluxcd.io/name", "apps")
+                .addNewOwnerReference()
+                .withKind("ZookeeperCluster")
+                .withName("zookeeper")
+                .endOwnerReference()
+                .endMetadata()
+                .build();
+        assertThat(String.join("\n", Managers.describe(managed, false)))
+                .contains(
+                        "ZookeeperCluster zookeeper",
+                        "stop that operator first",
+                        "Argo CD (application shop)",
+                        "Flux (apps)");
+    }
+
+    private static String manifests(String shape) {
+        try (InputStream in = Objects.requireNonNull(PlanningTest.class.getResourceAsStream(shape + ".yaml"))) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8).replace("NAMESPACE", "ns");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static String withVariable(String name) {
+        return manifests("bitnami")
+                .replace(PORT_VARIABLE, "- {name: " + name + ", value: \"true\"}\n            " + PORT_VARIABLE);
+    }
+
+    private static Survey survey(String manifests) {
+        return survey(manifests, null);
+    }
+
+    private static Survey survey(String manifests, @Nullable TlsSpec tls) {
+        List<HasMetadata> objects = YAML.unmarshal(manifests);
+        var statefulSet = (StatefulSet) objects.getFirst();
+        Pod member = new PodBuilder()
+                .withNewMetadata()
+                .withLabels(NAMES.memberLabels())
+                .endMetadata()
+                .withNewSpec()
+                .addNewContainer()
+                .withName("member")
+                .withImage("registry:5000/quorate/ensemble:1.2@sha256:ab")
+                .endContainer()
+                .endSpec()
+                .build();
+        SourceStatefulSet source = SourceDiscovery.discover(
+                statefulSet, name -> all(objects, ConfigMap.class).getFirst().getData());
+        return new Survey(
+                NAMES,
+                tls,
+                member,
+                statefulSet,
+                source,
+                all(objects, Service.class),
+                all(objects, NetworkPolicy.class));
+    }
+
+    private static <T> List<T> all(List<HasMetadata> objects, Class<T> kind) {
+        return objects.stream().filter(kind::isInstance).map(kind::cast).toList();
+    }
+
+    private static MigrationPlan plan(Survey survey, String... options) {
+        return survey.plan(CommandLine.populateCommand(new BridgeOptions(), options), Duration.ofMinutes(1), true);
+    }
+
+    private static List<Long> ids(String manifests) {
+        return survey(manifests).source().servers().stream()
+                .map(SourceServer::id)
+                .toList();
+    }
+
+    private static List<String> names(List<NetworkPolicy> policies) {
+        return policies.stream().map(policy -> policy.getMetadata().getName()).toList();
+    }
+
+    private static void assertRefused(String manifests, String reason) {
+        assertThatThrownBy(() -> plan(survey(manifests)))
+                .isInstanceOf(CliException.class)
+                .hasMessageContaining(reason);
+    }
+}

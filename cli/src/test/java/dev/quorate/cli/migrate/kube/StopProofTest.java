@@ -1,0 +1,63 @@
+package dev.quorate.cli.migrate.kube;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.cli.migrate.live.SourceControl.State;
+import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
+import io.fabric8.kubernetes.api.model.ContainerStatus;
+import io.fabric8.kubernetes.api.model.ContainerStatusBuilder;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** Only the bridge's own graceful deletion proves that a server has stopped. */
+class StopProofTest {
+    @Test
+    void deletedPodHasStoppedOnceItsContainerHasTerminated() {
+        assertThat(state(pod(true, false), "uid")).isEqualTo(State.RUNNING);
+        assertThat(state(pod(true, true), "uid")).isEqualTo(State.STOPPED);
+        assertThat(state(null, "uid")).isEqualTo(State.STOPPED);
+    }
+
+    @Test
+    void podThatVanishedByItselfProvesNothing() {
+        assertThat(state(null, null)).isEqualTo(State.UNKNOWN);
+    }
+
+    @Test
+    void crashedContainerWillRunAgain() {
+        assertThat(state(pod(false, true), "uid")).isEqualTo(State.RUNNING);
+    }
+
+    @Test
+    void podThatReappearsRuns() {
+        assertThat(state(pod(true, true), "earlier")).isEqualTo(State.RUNNING);
+    }
+
+    private static State state(@Nullable Pod pod, @Nullable String stoppedUid) {
+        return StatefulSetControl.stateOf(pod, stoppedUid, "zookeeper");
+    }
+
+    /** Its sidecar has always terminated. */
+    private static Pod pod(boolean deleted, boolean terminated) {
+        return new PodBuilder()
+                .withNewMetadata()
+                .withUid("uid")
+                .withDeletionTimestamp(deleted ? "2026-01-01T00:00:00Z" : null)
+                .endMetadata()
+                .withNewStatus()
+                .withContainerStatuses(container("sidecar", true), container("zookeeper", terminated))
+                .endStatus()
+                .build();
+    }
+
+    private static ContainerStatus container(String name, boolean terminated) {
+        return new ContainerStatusBuilder()
+                .withName(name)
+                .withNewState()
+                .withTerminated(terminated ? new ContainerStateTerminated() : null)
+                .endState()
+                .build();
+    }
+}

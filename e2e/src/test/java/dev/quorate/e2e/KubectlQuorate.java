@@ -1,0 +1,46 @@
+package dev.quorate.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.cli.Main;
+import dev.quorate.cli.terminal.Terminal;
+import dev.quorate.localcluster.Cluster;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** Runs {@code kubectl quorate} in this JVM, on the namespace of a real Kubernetes. */
+record KubectlQuorate(Cluster cluster) {
+    record Result(int exitCode, byte[] bytes, String err) {
+        String out() {
+            return new String(bytes, StandardCharsets.UTF_8);
+        }
+    }
+
+    Result ok(String... args) {
+        Result result = run(args);
+        assertThat(result.exitCode())
+                .as("%s%n%s%s", List.of(args), result.out(), result.err())
+                .isZero();
+        return result;
+    }
+
+    Result run(String... args) {
+        return run(new byte[0], args);
+    }
+
+    Result run(byte[] input, String... args) {
+        var out = new ByteArrayOutputStream();
+        var err = new ByteArrayOutputStream();
+        var pipes = new Terminal.Devices(Terminal.Device.PIPE, Terminal.Device.PIPE, Terminal.Device.PIPE);
+        var terminal = new Terminal(new ByteArrayInputStream(input), out, err, pipes, Map.of("QUORATE_TIMEOUT", "30s"));
+        String kubeconfig = "--kubeconfig=" + KubernetesNodes.running().kubeconfig();
+        String[] all = Stream.concat(Stream.of(args), Stream.of(kubeconfig, "-n", cluster.namespace()))
+                .toArray(String[]::new);
+        int exitCode = Main.run(terminal, true, all);
+        return new Result(exitCode, out.toByteArray(), err.toString(StandardCharsets.UTF_8));
+    }
+}
