@@ -1,6 +1,7 @@
 package dev.quorate.operator.act;
 
 import dev.quorate.admin.MemberStatus;
+import dev.quorate.admin.MigrationStatus;
 import dev.quorate.admin.TlsStatus;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.MemberReport.Committed;
@@ -47,7 +48,14 @@ public final class MemberStatusMapper {
                 status.awaitsReadmission(),
                 status.treeSize() != null && status.treeSize().full(),
                 tls(status.tls()),
-                status.peerKeyIds());
+                status.peerKeyIds(),
+                isClosed(status.migration()));
+    }
+
+    private static boolean isClosed(@Nullable MigrationStatus migration) {
+        return migration != null
+                && (migration.phase() == MigrationStatus.Phase.IMPORTING
+                        || migration.phase() == MigrationStatus.Phase.FENCED);
     }
 
     private static Committed committed(MemberStatus status) {

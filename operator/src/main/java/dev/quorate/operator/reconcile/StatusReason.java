@@ -8,6 +8,7 @@ enum StatusReason {
     QuorumServes,
     NoQuorum,
     NoReadyPod,
+    ClosedToClients,
     NoContact,
     AllMembersServe,
     /** Written by the API server, as the default of the CRD. */

@@ -142,6 +142,15 @@ final class StatusWriter {
     }
 
     private Condition available(Optional<Integer> leader) {
+        if (leader.flatMap(observed::report)
+                .filter(MemberReport::closedToClients)
+                .isPresent()) {
+            return condition(
+                    "Available",
+                    Status.False,
+                    StatusReason.ClosedToClients.name(),
+                    "A quorum is in sync, but a migration from or to ZooKeeper has closed the ensemble to clients");
+        }
         if (leader.isPresent()) {
             // Services route clients only to Ready Pods.
             return observed.pods().keySet().stream().anyMatch(id -> Diagnosis.isReady(observed, id))

@@ -231,6 +231,7 @@ final class ModelObserver {
                 false,
                 cluster.treeFull,
                 cluster.tls.report(member),
-                cluster.keys.keyIds(id, member));
+                cluster.keys.keyIds(id, member),
+                false);
     }
 }

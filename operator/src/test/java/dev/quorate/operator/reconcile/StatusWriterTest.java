@@ -2,6 +2,8 @@ package dev.quorate.operator.reconcile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.admin.AdminJson;
+import dev.quorate.admin.MemberStatus;
 import dev.quorate.crds.Condition;
 import dev.quorate.crds.Condition.Status;
 import dev.quorate.crds.EnsembleSpec;
@@ -11,6 +13,8 @@ import dev.quorate.crds.MaintenanceSpec;
 import dev.quorate.crds.MaintenanceWindow;
 import dev.quorate.crds.RecoverySpec;
 import dev.quorate.crds.StorageSpec;
+import dev.quorate.operator.act.MemberStatusMapper;
+import dev.quorate.operator.act.MemberStatuses;
 import dev.quorate.operator.desired.ClusterIdentity;
 import dev.quorate.operator.desired.Credentials;
 import dev.quorate.operator.desired.InputHash;
@@ -101,11 +105,25 @@ class StatusWriterTest {
         assertCondition(status(thirdIsRemovedBy(0), DONE, null), "Degraded", Status.True, "MemberStaysOut");
     }
 
+    @Test
+    void ensembleThatAMigrationHasClosedIsReadyButNotAvailable() {
+        assertCondition(status(leaderIn("importing"), DONE, null), "Available", Status.False, "ClosedToClients");
+        assertCondition(status(leaderIn("importing"), DONE, null), "Ready", Status.True, "AllMembersServe");
+        assertCondition(status(leaderIn("fenced"), DONE, null), "Available", Status.False, "ClosedToClients");
+        assertCondition(status(leaderIn("imported"), DONE, null), "Available", Status.True, "QuorumServes");
+    }
+
+    private static ObservedState leaderIn(String phase) {
+        String json = MemberStatuses.with("""
+                {"clusterId":"cr","role":"leader","leader":1,"epoch":1,"inSync":true,"configVersion":"0x1","highestId":3,
+                "voters":[1,2,3],"migration":{"phase":"%s","attempt":"0x1","batches":0,"sourceZxid":"0x0","empty":true,
+                "contentDigest":"0x0","sessionsNotExportable":0}}""".formatted(phase));
+        return withReport(1, MemberStatusMapper.toReport(AdminJson.readResponse(json, MemberStatus.class), "p1", 0));
+    }
+
     /** The other members report configuration version 1, which still contains member 3. */
     private static ObservedState thirdIsRemovedBy(long version) {
-        ObservedState observed = observed(SPEC, Set.of(1, 2, 3), 0);
-        var reports = new TreeMap<>(observed.reports());
-        reports.put(
+        return withReport(
                 3,
                 new MemberReport(
                         0,
@@ -123,6 +141,12 @@ class StatusWriterTest {
                         "removed",
                         1,
                         null));
+    }
+
+    private static ObservedState withReport(int id, MemberReport report) {
+        ObservedState observed = observed(SPEC, Set.of(1, 2, 3), 0);
+        var reports = new TreeMap<>(observed.reports());
+        reports.put(id, report);
         return new ObservedState(
                 observed.nowMs(),
                 observed.names(),

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param treeFull whether the tree has reached 90% of its size limit; at feature level 1, of the limit of level 2
  * @param tls what it reports about TLS, or null if it uses none
  * @param peerKeyIds the fingerprints of its peer key and the alternate, or null if its release cannot rotate keys
+ * @param closedToClients whether a migration from or to ZooKeeper keeps clients out, although the member is in sync
  */
 public record MemberReport(
         long atMs,
@@ -50,7 +51,8 @@ public record MemberReport(
         boolean awaitsReadmission,
         boolean treeFull,
         @Nullable TlsReport tls,
-        @Nullable List<String> peerKeyIds) {
+        @Nullable List<String> peerKeyIds,
+        boolean closedToClients) {
     /**
      * The admin API version that this operator supports. It never voluntarily disrupts a member with another version.
      */
@@ -98,7 +100,8 @@ public record MemberReport(
                 awaitsReadmission,
                 treeFull,
                 null,
-                null);
+                null,
+                false);
     }
 
     /** Creates the report of a member with no quarantined data and enough disk space. */
@@ -247,6 +250,7 @@ public record MemberReport(
                 awaitsReadmission,
                 treeFull,
                 tls,
-                peerKeyIds);
+                peerKeyIds,
+                closedToClients);
     }
 }
