@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -134,7 +135,8 @@ final class SessionTable {
     boolean isValidPassword(long id, Bytes password) {
         Session session = sessions.get(id);
         Bytes imported = session == null ? null : session.importedPassword();
-        return password.equals(imported) || MessageDigest.isEqual(password(id).toArray(), password.toArray());
+        return Objects.equals(imported, password)
+                || MessageDigest.isEqual(password(id).toArray(), password.toArray());
     }
 
     /** The number is limited because one transaction deletes all of them and blocks all other requests meanwhile. */
