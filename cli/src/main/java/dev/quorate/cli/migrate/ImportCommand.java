@@ -9,6 +9,7 @@ import dev.quorate.cli.command.OutputOption;
 import dev.quorate.cli.connect.SecretFiles;
 import dev.quorate.cli.migrate.files.History;
 import dev.quorate.cli.migrate.files.ServerFiles;
+import dev.quorate.cli.migrate.files.ZooKeeperProcesses;
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Units;
@@ -160,6 +161,9 @@ public final class ImportCommand extends CliCommand {
     }
 
     private void importMember(List<ServerFiles> servers, @Nullable ConfigReview config) throws IOException {
+        for (ServerFiles files : servers) {
+            ZooKeeperProcesses.requireNoneUses(files);
+        }
         RestoreTarget member = targetOptions.resolve(terminal().environment());
         var ensemble = new NewEnsemble(member.clusterId(), member.members(), clusterKey(member));
         try (DataDirImport directory = member.begin()) {
@@ -172,6 +176,11 @@ public final class ImportCommand extends CliCommand {
                 }
             }
             converted.findings().forEach(finding -> terminal().note(finding.toString()));
+            if (servers.size() == 1 && servers.getFirst().isOfEnsemble()) {
+                terminal()
+                        .note(
+                                "warning: one server of an ensemble may lack acknowledged writes: repeat --from for a majority");
+            }
             if (converted.hasProblems() && !allowProblems) {
                 throw new CliException(
                         ExitCode.CONFLICT, "Nothing was imported. Correct the problems, or add --allow-problems");

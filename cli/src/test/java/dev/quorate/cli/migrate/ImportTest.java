@@ -19,6 +19,8 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Id;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Imports directories with known content and known damage. */
@@ -175,6 +177,32 @@ class ImportTest {
                 .doesNotContain("hidden");
         assertThat(Trees.fingerprint(folder)).isEqualTo(before);
         assertThat(refusal(server, ExitCode.CONFLICT)).contains("--allow-problems");
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void idleServerIsRefusedButChecked() throws Exception {
+        Path data = folder.resolve("zk/data");
+        String address = "127.0.0.1:" + InProcessEnsemble.freePort();
+        try (var server = new ZooKeeperProcess(ZooKeeperProcess.CURRENT, data, data, address, "")) {
+            server.connect().close();
+
+            assertThat(new Cli()
+                            .fails(
+                                    ExitCode.CONFLICT,
+                                    line("import", "--from", data, "--data-dir", folder.resolve("new"))))
+                    .contains("ZooKeeper is running");
+            new Cli().ok(line("import", "--check", "--from", data));
+        }
+    }
+
+    @Test
+    void oneServerOfAnEnsembleGetsAWarning() throws IOException {
+        var server = server("zk").beginEpoch(2).create("/a").stop();
+        assertThat(new Cli()
+                        .ok(line("import", "--from", server.dataDir, "--data-dir", folder.resolve("new")))
+                        .err())
+                .contains("may lack acknowledged writes");
     }
 
     @Test

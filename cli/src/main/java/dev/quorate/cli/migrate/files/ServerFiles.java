@@ -67,6 +67,11 @@ public record ServerFiles(Path dataDir, Path dataLogDir, List<DataFile> snapshot
         return !equals(list(dataDir, dataLogDir));
     }
 
+    /** Returns false for a standalone server. */
+    public boolean isOfEnsemble() {
+        return Files.exists(dataDir.resolve("currentEpoch"));
+    }
+
     /** Returns the number in {@code currentEpoch} or {@code acceptedEpoch}. A standalone server has neither: 0. */
     long readEpoch(String name) throws IOException {
         Path file = dataDir.resolve(name);
