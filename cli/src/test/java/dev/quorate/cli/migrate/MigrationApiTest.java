@@ -19,6 +19,7 @@ import dev.quorate.ensemble.tree.model.ImportChange;
 import dev.quorate.ensemble.wire.ImportCodec;
 import dev.quorate.ensemble.zab.Zxid;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -116,6 +117,26 @@ class MigrationApiTest {
         }
         System.out.println("Copied " + ZNODES + " znodes in " + (System.nanoTime() - startNs) / 1_000_000 + " ms");
         return number;
+    }
+
+    @Test
+    void dryRunReportsAWrongTokenAndAMissingMember() throws Exception {
+        try (var ensemble = new InProcessEnsemble(folder.resolve("ensemble"), 3)) {
+            var servers = new StringBuilder();
+            for (int id = 1; id <= 3; id++) {
+                servers.append("server.%d=127.0.0.1:%d:%d\n"
+                        .formatted(id, InProcessEnsemble.freePort(), InProcessEnsemble.freePort()));
+            }
+            Path config = Files.writeString(folder.resolve("zoo.cfg"), servers);
+            String[] dryRun = line("migrate", "--dry-run", "--zookeeper-config", config);
+
+            ensemble.cli().env("QUORATE_TOKEN", "wrong").fails(ExitCode.DENIED, dryRun);
+            assertThat(ensemble.cli()
+                            .env("QUORATE_ENDPOINTS", ensemble.adminAddress(1))
+                            .fails(ExitCode.UNHEALTHY, dryRun))
+                    .contains("name it in --endpoints");
+            assertThat(ensemble.status(1).migration().phase()).isEqualTo(MigrationStatus.Phase.NONE);
+        }
     }
 
     @Test

@@ -33,6 +33,7 @@ import org.apache.zookeeper.client.StaticHostProvider;
 final class HostMigration implements AutoCloseable {
     static final Duration LIMIT = Duration.ofMinutes(3);
 
+    static final String TOKEN = "token-of-the-migration-test";
     private static final Pattern ACTION = Pattern.compile("ACTION: (stop|start) ZooKeeper server (\\d+)");
 
     final EnsembleProcesses zooKeeper;
@@ -56,7 +57,7 @@ final class HostMigration implements AutoCloseable {
     /** @param zooKeeper prepared, and not started */
     HostMigration(Path folder, EnsembleProcesses zooKeeper) throws Exception {
         this.zooKeeper = zooKeeper;
-        token = Files.writeString(folder.resolve("token"), "token-of-the-migration-test");
+        token = Files.writeString(folder.resolve("token"), TOKEN);
         var options = new EnsembleProcesses.Options(
                 ServerKind.QUORATE,
                 folder.resolve("quorate"),
@@ -143,6 +144,16 @@ final class HostMigration implements AutoCloseable {
         });
     }
 
+    /** Returns the command's name, and the options that name both ensembles. */
+    List<String> arguments() {
+        var words = new ArrayList<>(List.of(
+                "migrate",
+                "--zookeeper-config=" + zooKeeper.member(1).folder().resolve("zoo.cfg"),
+                "--token-file=" + token));
+        quorate.members().forEach(member -> words.add("--endpoints=" + member.adminAddress()));
+        return words;
+    }
+
     /** Runs {@code quorate migrate --yes} as a process, to its end. */
     Run migrate(Observer observer, String... arguments) throws Exception {
         var command = new ArrayList<>(List.of(
@@ -151,12 +162,9 @@ final class HostMigration implements AutoCloseable {
                 "-XX:TieredStopAtLevel=" + Integer.getInteger("quorate.test.toolJitLevel", 1),
                 "-cp",
                 System.getProperty("java.class.path"),
-                "dev.quorate.cli.Main",
-                "migrate",
-                "--yes",
-                "--zookeeper-config=" + zooKeeper.member(1).folder().resolve("zoo.cfg"),
-                "--token-file=" + token));
-        quorate.members().forEach(member -> command.add("--endpoints=" + member.adminAddress()));
+                "dev.quorate.cli.Main"));
+        command.addAll(arguments());
+        command.add("--yes");
         command.addAll(List.of(arguments));
         Process tool = new ProcessBuilder(command).redirectErrorStream(true).start();
         CompletableFuture.delayedExecutor(LIMIT.toSeconds(), TimeUnit.SECONDS)

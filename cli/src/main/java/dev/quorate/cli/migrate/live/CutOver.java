@@ -18,6 +18,7 @@ import java.util.Set;
  */
 final class CutOver {
     private static final Duration STEP_LIMIT = Duration.ofSeconds(60);
+    private static final Duration SEAL_WATCH = Duration.ofSeconds(1);
     private static final Duration REPORT_INTERVAL = Duration.ofSeconds(10);
 
     private final SourceEnsemble zooKeeper;
@@ -134,7 +135,8 @@ final class CutOver {
         terminal.note("Step 5 of 6: ZooKeeper's history ends at zxid " + Zxid.text(follower.sealZxid())
                 + ". Waiting for its leader to step down");
         if (follower.configuration() == null) {
-            follower.close(); // ZooKeeper 3.4 counts any follower as present
+            // ZooKeeper 3.4 counts any follower as present. It does not list its voters, so zoo.cfg may lack some.
+            follower.leave(SEAL_WATCH);
         }
         control.redirectAll();
         List<SourceServer> rest = zooKeeper.source().servers().stream()

@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 final class Destination {
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration RETRY_LIMIT = Duration.ofSeconds(60);
+    /** Short, because ZooKeeper may have no quorum meanwhile. */
+    private static final Duration INQUIRY_LIMIT = Duration.ofSeconds(5);
+
     private static final int CONFLICT = 409;
     private static final int FIRST_SERVER_ERROR = 500;
 
@@ -59,7 +62,31 @@ final class Destination {
      * @return false if an earlier attempt has committed
      */
     boolean begin() throws InterruptedException {
-        return send(MigrationRequest.begin(attempt), "AlreadyImported") != null;
+        return send(MigrationRequest.begin(attempt), "AlreadyImported", RETRY_LIMIT) != null;
+    }
+
+    /** Fails if the ensemble refuses the token. Only for an attempt that has not begun, so that nothing changes. */
+    void requireAccess() throws InterruptedException {
+        send(inquiry(), "Superseded", INQUIRY_LIMIT);
+    }
+
+    /**
+     * Only for an attempt that is given up. It returns normally if the ensemble does not answer, because ZooKeeper must
+     * not stay down with it.
+     *
+     * @throws SupersededException if another process has taken over, and may have committed
+     */
+    void requireNotSuperseded() throws InterruptedException {
+        try {
+            send(inquiry(), "", INQUIRY_LIMIT);
+        } catch (CliException unanswered) {
+            // See above.
+        }
+    }
+
+    /** The ensemble ignores a repeated batch, and refuses it unless the attempt is in progress. */
+    private MigrationRequest inquiry() {
+        return MigrationRequest.apply(attempt, 1, 0, ImportCodec.encode(List.of()));
     }
 
     /** @param zxid the last transaction of ZooKeeper that is complete with this batch */
@@ -75,15 +102,29 @@ final class Destination {
         send(MigrationRequest.adopt(attempt, batches, sourceZxid));
     }
 
+    /** Returns why a member cannot be asked for its status, or null if all can. */
+    @Nullable
+    String whyUnreachable() {
+        return admin.poll().stream()
+                .filter(report -> report.status() == null)
+                .map(Destination::describeSilence)
+                .findFirst()
+                .orElse(null);
+    }
+
+    private static String describeSilence(MemberReport report) {
+        return report.endpoint() == null
+                ? "member " + report.id() + " was not found: name it in --endpoints"
+                : report.endpoint().name() + " does not respond";
+    }
+
     /** Returns why the ensemble could not take over ZooKeeper's clients now, or null if it could. */
     @Nullable
     String whyNotReady(long sourceEpoch) {
         for (MemberReport report : admin.poll()) {
             MemberStatus status = report.status();
             if (status == null) {
-                return report.endpoint() == null
-                        ? "member " + report.id() + " was not found: name it in --endpoints"
-                        : report.endpoint().name() + " does not respond";
+                return describeSilence(report);
             }
             MigrationStatus migration = status.migration();
             if (!status.isServing() || migration == null || migration.attempt() != attempt) {
@@ -96,11 +137,11 @@ final class Destination {
     }
 
     private MigrationStatus send(MigrationRequest request) throws InterruptedException {
-        return Objects.requireNonNull(send(request, ""));
+        return Objects.requireNonNull(send(request, "", RETRY_LIMIT));
     }
 
     /** Returns null if the request is refused with this code. */
-    private @Nullable MigrationStatus send(MigrationRequest request, String expectedRefusal)
+    private @Nullable MigrationStatus send(MigrationRequest request, String expectedRefusal, Duration limit)
             throws InterruptedException {
         long startNs = System.nanoTime();
         while (true) {
@@ -124,11 +165,11 @@ final class Destination {
                 }
                 problem = CliException.describe(e);
             }
-            if (System.nanoTime() - startNs > RETRY_LIMIT.toNanos()) {
+            if (System.nanoTime() - startNs > limit.toNanos()) {
                 throw new CliException(
                         ExitCode.UNREACHABLE,
-                        "Quorate has not accepted a write for " + RETRY_LIMIT.toSeconds() + " s. " + member.name()
-                                + ": " + problem);
+                        "Quorate has not accepted a write for " + limit.toSeconds() + " s. " + member.name() + ": "
+                                + problem);
             }
             current = (current + 1) % members.size();
             Waits.pause();

@@ -37,9 +37,16 @@ final class HostControl implements SourceControl {
             @Nullable String retire,
             Duration nameWait) {}
 
+    /** Looks up a host name. */
+    interface Resolver {
+        InetAddress resolve(String host) throws UnknownHostException;
+    }
+
     private static final Duration STOP_LIMIT = Duration.ofMinutes(2);
 
     private final List<SourceServer> servers;
+    private final int quorum;
+    private final Resolver resolver;
     private final Hooks hooks;
     private final Set<Long> assumedStopped;
     private final @Nullable Path dataDir;
@@ -47,29 +54,39 @@ final class HostControl implements SourceControl {
     /** Resolved once, because the names move to Quorate. */
     private final Map<SourceServer, InetAddress> addresses = new HashMap<>();
 
+    /** The servers that were asked to start and are not yet seen running. An earlier run may have moved their names. */
+    private final Set<SourceServer> starting = new HashSet<>();
+
     private final Set<SourceServer> askedToStop = new HashSet<>();
     private final Map<SourceServer, Process> stopCommands = new HashMap<>();
 
     /** @param dataDir where a server on this host keeps its {@code myid} */
     HostControl(
-            List<SourceServer> servers,
+            Source source,
+            Resolver resolver,
             Hooks hooks,
             Set<Long> assumedStopped,
             @Nullable Path dataDir,
             Terminal terminal) {
-        this.servers = servers;
+        this.servers = source.servers();
+        this.quorum = source.quorum();
+        this.resolver = resolver;
         this.hooks = hooks;
         this.assumedStopped = assumedStopped;
         this.dataDir = dataDir;
         this.terminal = terminal;
         for (SourceServer server : servers) {
             resolve(server);
+            InetAddress address = addresses.get(server);
+            if (assumedStopped.contains(server.id()) && address != null && probe(server, address) == State.RUNNING) {
+                throw CliException.usage("--assume-stopped: ZooKeeper " + server + " is running");
+            }
         }
     }
 
     private void resolve(SourceServer server) {
         try {
-            InetAddress address = InetAddress.getByName(server.host());
+            InetAddress address = resolver.resolve(server.host());
             if (address.isAnyLocalAddress()) {
                 throw CliException.usage("server." + server.id() + " has the address " + server.host()
                         + ": use a copy of zoo.cfg that has the server's host name there");
@@ -90,14 +107,21 @@ final class HostControl implements SourceControl {
 
     @Override
     public State state(SourceServer server) {
+        if (starting.contains(server)) {
+            try {
+                addresses.put(server, resolver.resolve(server.host()));
+            } catch (UnknownHostException moving) {
+                return State.UNKNOWN;
+            }
+        }
         InetAddress address = addresses.get(server);
         if (address == null || assumedStopped.contains(server.id())) {
             return State.STOPPED;
         }
-        // ZooKeeper logs a warning for each probe of its election port, so the client port is asked first.
-        State state = Probes.isServingZooKeeper(Probes.srvr(address, server.clientPort()))
-                ? State.RUNNING
-                : Probes.port(address, server.electionPort());
+        State state = probe(server, address);
+        if (state == State.RUNNING) {
+            starting.remove(server);
+        }
         Process command = stopCommands.get(server);
         if (state != State.STOPPED && command != null && !command.isAlive() && command.exitValue() != 0) {
             stopCommands.remove(server);
@@ -105,6 +129,13 @@ final class HostControl implements SourceControl {
                     ExitCode.FAILED, "--stop-command exited with code " + command.exitValue() + " for " + server);
         }
         return state;
+    }
+
+    /** ZooKeeper logs a warning for each probe of its election port, so the client port is asked first. */
+    private static State probe(SourceServer server, InetAddress address) {
+        return Probes.isServingZooKeeper(Probes.srvr(address, server.clientPort()))
+                ? State.RUNNING
+                : Probes.port(address, server.electionPort());
     }
 
     @Override
@@ -119,6 +150,7 @@ final class HostControl implements SourceControl {
         if (assumedStopped.contains(server.id()) || !askedToStop.add(server)) {
             return;
         }
+        starting.remove(server); // its name is about to move again
         if (hooks.stop() == null) {
             terminal.note("ACTION: stop ZooKeeper " + server);
         } else {
@@ -152,6 +184,10 @@ final class HostControl implements SourceControl {
         stopCommands.clear();
         for (SourceServer server : servers) {
             boolean isDown = state(server) != State.RUNNING && !assumedStopped.contains(server.id());
+            // The address of a server that this run has seen stop is known to be the server's own.
+            if (isDown && !askedToStop.contains(server)) {
+                starting.add(server);
+            }
             if (hooks.start() != null && (isDown || askedToStop.contains(server))) {
                 run("--start-command", hooks.start(), server);
             } else if (isDown) {
@@ -165,11 +201,20 @@ final class HostControl implements SourceControl {
 
     @Override
     public List<String> retire() throws IOException, InterruptedException {
-        for (SourceServer server : servers) {
-            if (!askedToStop.contains(server) && state(server) == State.RUNNING) {
-                terminal.note("Warning: ZooKeeper " + server + " is running. It must stay stopped");
-                stop(server);
-            }
+        List<SourceServer> running = servers.stream()
+                .filter(server -> !askedToStop.contains(server) && state(server) == State.RUNNING)
+                .toList();
+        // A whole ensemble may be another one, whose data is not in Quorate.
+        if (running.stream().filter(SourceServer::voter).count() >= quorum) {
+            throw new CliException(
+                    ExitCode.CONFLICT,
+                    "This Quorate ensemble has already committed a migration, but a quorum of ZooKeeper is running. If"
+                            + " these are the migrated servers, stop them now: they accept writes that Quorate never"
+                            + " sees. Otherwise check --endpoints and --zookeeper-config");
+        }
+        for (SourceServer server : running) {
+            terminal.note("Warning: ZooKeeper " + server + " is running. It must stay stopped");
+            stop(server);
         }
         for (SourceServer server : servers) {
             Waits.until(STOP_LIMIT, () -> state(server) != State.RUNNING);

@@ -26,6 +26,7 @@ import java.util.stream.Stream;
 public final class LiveMigration {
     private static final int MAX_COPIES = 3;
     private static final Duration LEADER_WAIT = Duration.ofSeconds(10);
+    private static final Duration MEMBER_WAIT = Duration.ofSeconds(10);
     private static final Duration RESTORE_WAIT = Duration.ofMinutes(3);
 
     private final SourceEnsemble zooKeeper;
@@ -59,7 +60,7 @@ public final class LiveMigration {
                 admin, members.stream().map(Admin.Member::endpoint).toList());
         try {
             if (options.isDryRun()) {
-                printPlan(state.phase());
+                printPlan(state.phase(), destination);
             } else if (options.isAbort()) {
                 abort(state.phase(), destination);
             } else {
@@ -79,11 +80,13 @@ public final class LiveMigration {
         }
     }
 
-    private void printPlan(Phase phase) throws IOException, InterruptedException {
+    private void printPlan(Phase phase, Destination destination) throws IOException, InterruptedException {
         if (phase == Phase.IMPORTED) {
             terminal.println("The migration is committed. Only ZooKeeper's servers remain to be retired");
             return;
         }
+        destination.requireAccess();
+        requireAllMembers(destination);
         try (LearnerLink link = zooKeeper.joinLeader(LEADER_WAIT)) {
             List<SourceServer> order = zooKeeper.stopOrder(link.leader());
             int spare = order.size() + 1 - zooKeeper.source().quorum();
@@ -99,6 +102,15 @@ public final class LiveMigration {
                     + names(Stream.concat(order.stream().skip(spare + 1L), Stream.of(link.leader()))));
             terminal.println("6. Commit. Quorate admits the clients");
             terminal.println("Nothing was changed");
+        }
+    }
+
+    /** The cut-over needs the status of every member, so a missing one is reported before the copy. */
+    private static void requireAllMembers(Destination destination) throws IOException, InterruptedException {
+        Waits.until(MEMBER_WAIT, () -> destination.whyUnreachable() == null);
+        String reason = destination.whyUnreachable();
+        if (reason != null) {
+            throw new CliException(ExitCode.UNHEALTHY, "Quorate is not ready: " + reason);
         }
     }
 
@@ -124,6 +136,7 @@ public final class LiveMigration {
             options.confirm().require(terminal, "The migration stops ZooKeeper."); // rather now than after the copy
         }
         if (phase == Phase.NONE) {
+            requireAllMembers(first);
             zooKeeper.joinLeader(LEADER_WAIT).close(); // a wrong address must not close Quorate to clients
         }
         if (phase == Phase.IMPORTING) {
@@ -142,6 +155,7 @@ public final class LiveMigration {
                 if (copies == MAX_COPIES) {
                     throw e;
                 }
+                destination.requireNotSuperseded();
                 terminal.note(e.getMessage() + ". Trying again");
                 destination = destination.next();
                 continue;
@@ -159,7 +173,11 @@ public final class LiveMigration {
         var attempt = new Attempt(zooKeeper.joinLeader(LEADER_WAIT), destination, terminal, options);
         try {
             attempt.copy(zooKeeper.source());
-            options.confirm().require(terminal, "Begin the cut-over, which stops ZooKeeper?");
+            if (options.confirm().isNeeded() && !terminal.ask("Begin the cut-over, which stops ZooKeeper?")) {
+                throw new CliException(
+                        ExitCode.NOT_CONFIRMED,
+                        "Not confirmed. ZooKeeper is unchanged, and Quorate stays closed to clients");
+            }
             attempt.check();
             return attempt;
         } catch (IOException | InterruptedException | RuntimeException e) {
@@ -181,6 +199,9 @@ public final class LiveMigration {
                 throw e;
             } catch (IOException | InterruptedException | RuntimeException | OutOfMemoryError e) {
                 attempt.close();
+                if (!commitSent) {
+                    destination.requireNotSuperseded(); // this process may have slept through another one's commit
+                }
                 if (!commitSent || voidCommit(destination)) {
                     terminal.note("Aborting: " + (e instanceof InterruptedException ? "interrupted" : e.getMessage()));
                     restore();

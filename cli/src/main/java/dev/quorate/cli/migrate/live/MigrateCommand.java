@@ -5,6 +5,7 @@ import dev.quorate.cli.command.Connects;
 import dev.quorate.cli.command.Examples;
 import dev.quorate.cli.terminal.CliException;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
@@ -91,7 +92,8 @@ public final class MigrateCommand extends CliCommand {
         }
         String dataDir = lines.get("dataDir");
         var control = new HostControl(
-                source.servers(),
+                source,
+                InetAddress::getByName,
                 new HostControl.Hooks(stopCommand, startCommand, retireCommand, nameWait),
                 assumedStopped,
                 dataDir == null ? null : Path.of(dataDir),

@@ -22,9 +22,13 @@ public record Source(List<SourceServer> servers, QuorumSecurity security) {
 
     public Source {
         long voters = servers.stream().filter(SourceServer::voter).count();
+        if (servers.isEmpty()) {
+            throw CliException.usage(
+                    "The configuration has no server.N lines. For a standalone server, use 'quorate import'");
+        }
         if (voters < MIN_VOTERS) {
             throw CliException.usage("A live migration needs a ZooKeeper ensemble of at least three voters, and this"
-                    + " one has " + Math.max(1, voters) + ". Use 'quorate import'");
+                    + " one has " + voters + ". Use 'quorate import'");
         }
     }
 
@@ -34,6 +38,10 @@ public record Source(List<SourceServer> servers, QuorumSecurity security) {
     }
 
     static Source of(Map<String, String> lines, @Nullable Path jaasFile) {
+        if (lines.keySet().stream().anyMatch(key -> key.startsWith("quorate."))) {
+            throw CliException.usage("The configuration has quorate.* keys, so it is a member's. Name the zoo.cfg of a"
+                    + " ZooKeeper server");
+        }
         return new Source(servers(lines), QuorumSecurity.of(lines, jaasFile));
     }
 

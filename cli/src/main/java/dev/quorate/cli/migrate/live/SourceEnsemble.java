@@ -31,6 +31,11 @@ record SourceEnsemble(Source source, SourceControl control) {
         var problems = new TreeMap<Long, String>();
         do {
             for (SourceServer voter : source.voters()) {
+                // Its name may lead to a member by now. If it does lead, its stop could not be proven.
+                if (control.state(voter) == State.STOPPED) {
+                    problems.put(voter.id(), voter + " is stopped, or refuses port " + voter.electionPort());
+                    continue;
+                }
                 try {
                     return join(voter, LearnerLink.FOLLOWERINFO, UNUSED_ID);
                 } catch (ConnectException notTheLeader) {
@@ -95,7 +100,7 @@ record SourceEnsemble(Source source, SourceControl control) {
 
     boolean hasLeader() throws IOException {
         if (hasRunningQuorum()) {
-            for (SourceServer voter : source.voters()) {
+            for (SourceServer voter : inState(State.RUNNING, source.voters())) {
                 InetAddress address = control.address(voter);
                 if (address != null && Probes.port(address, voter.quorumPort()) == State.RUNNING) {
                     return true;

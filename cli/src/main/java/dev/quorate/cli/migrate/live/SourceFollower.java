@@ -256,12 +256,20 @@ final class SourceFollower implements Closeable {
         Exception failure = end;
         if (committedAfterSeal) {
             throw new CliException(
-                    ExitCode.CONFLICT, "ZooKeeper still has a quorum, so a server that seemed stopped is running");
+                    ExitCode.CONFLICT,
+                    "ZooKeeper still has a quorum, so a server that seemed stopped is running, or its configuration lists further voters");
         } else if (failure instanceof IOException lost && sealZxid == 0) {
             throw lost;
         } else if (failure instanceof RuntimeException other) {
             throw other;
         }
+    }
+
+    /** Closes the link, but first gives a quorum that should not exist this long to commit the seal. */
+    void leave(Duration wait) throws IOException, InterruptedException {
+        Waits.until(wait, () -> committedAfterSeal || hasEnded());
+        close();
+        check();
     }
 
     @Override

@@ -21,8 +21,8 @@ public record SourceServer(long id, String host, int quorumPort, int electionPor
      */
     public static SourceServer parse(String key, String value, int defaultClientPort) {
         try {
-            // Of several addresses, any one reaches the server.
-            ServerLine line = ServerLine.parse(key, value.replaceFirst("\\|[^;]*", ""));
+            // Of several addresses, any one reaches the server. ZooKeeper accepts tabs and a final semicolon.
+            ServerLine line = ServerLine.parse(key, value.replaceAll("\\|[^;]*|\t|;+$", ""));
             return new SourceServer(
                     MemberIds.number(line.id()),
                     line.host(),

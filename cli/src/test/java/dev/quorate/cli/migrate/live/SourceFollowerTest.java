@@ -2,6 +2,7 @@ package dev.quorate.cli.migrate.live;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.cli.migrate.files.Transactions;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.FutureTask;
 import org.apache.jute.BinaryInputArchive;
 import org.apache.jute.BinaryOutputArchive;
 import org.apache.jute.Record;
@@ -105,6 +107,18 @@ class SourceFollowerTest {
         receive();
 
         assertThatThrownBy(follower::check).hasMessageContaining("still has a quorum");
+    }
+
+    @Test
+    void leavingWaitsForACommitOfTheSeal() throws Exception {
+        proposeSeal(1);
+        var leaving = new FutureTask<>(() -> catchThrowable(() -> follower.leave(LIMIT)));
+        Thread thread = Thread.ofPlatform().start(leaving);
+        await().atMost(LIMIT).until(() -> thread.getState() == Thread.State.TIMED_WAITING);
+
+        send(LearnerLink.COMMIT, START + 1, null);
+
+        assertThat(leaving.get()).hasMessageContaining("still has a quorum");
     }
 
     @Test

@@ -41,8 +41,20 @@ class SourceTest {
 
     @Test
     void refusesEnsemblesWhoseQuorumCannotBeTakenAwayInSteps() {
-        assertThatThrownBy(() -> read("clientPort=2181")).hasMessageContaining("has 1. Use 'quorate import'");
+        assertThatThrownBy(() -> read("clientPort=2181")).hasMessageContaining("no server.N lines");
+        assertThatThrownBy(() -> read("server.1=zk1:2888:3888")).hasMessageContaining("has 1. Use 'quorate import'");
         assertThatThrownBy(() -> read(SERVERS + "group.1=0:1:2")).hasMessageContaining("majority quorums");
+    }
+
+    @Test
+    void readsLinesWithTabsAndAFinalSemicolon() throws IOException {
+        assertThat(read(SERVERS.replace(":3888\n", ":\t3888;\n")).servers())
+                .isEqualTo(read(SERVERS).servers());
+    }
+
+    @Test
+    void refusesTheConfigurationOfAMember() {
+        assertThatThrownBy(() -> read(SERVERS + "quorate.adminTokenFile=token")).hasMessageContaining("a member's");
     }
 
     @Test
