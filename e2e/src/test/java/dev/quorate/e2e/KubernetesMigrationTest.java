@@ -47,6 +47,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -69,6 +70,7 @@ class KubernetesMigrationTest {
     private final Cluster cluster;
     private final KubernetesClient client;
     private final KubectlQuorate plugin;
+    private volatile String lastZooKeeperZxid = "";
 
     KubernetesMigrationTest(@TempDir Path folder) throws IOException {
         ZooKeeperImage.load(KubernetesNodes.running());
@@ -131,7 +133,10 @@ class KubernetesMigrationTest {
                         .build())
                 .create();
         List<HasMetadata> zooKeeper = manifests("pravega");
-        zooKeeper.forEach(object -> object.addOwnerReference(owner));
+        for (HasMetadata object : zooKeeper) {
+            object.getMetadata().setNamespace(cluster.namespace());
+            object.addOwnerReference(owner);
+        }
         start(zooKeeper, spec -> spec);
         startClients("zookeeper-client", 2181);
         Map<String, Object> before = configuration();
@@ -284,6 +289,10 @@ class KubernetesMigrationTest {
                 plugin.run(Stream.concat(Stream.of(MIGRATE), Stream.of(options)).toArray(String[]::new));
         System.out.print(result.out() + result.err());
         assertThat(result.exitCode()).as(result.out() + result.err()).isEqualTo(expected.code());
+        Pattern.compile("Migrated at ZooKeeper's zxid (0x\\w+)")
+                .matcher(result.out())
+                .results()
+                .forEach(match -> lastZooKeeperZxid = match.group(1));
         return result;
     }
 
@@ -407,7 +416,7 @@ class KubernetesMigrationTest {
     }
 
     private void finishClients() {
-        plugin.ok("create", "zk", ClientsContainer.STOP);
+        plugin.ok("create", "zk", ClientsContainer.STOP, lastZooKeeperZxid);
         await().atMost(LIMIT).until(() -> !clientsPhase().equals("Running"));
         String log = clientsLog().replace(ClientsContainer.PROGRESS + "\n", "");
         System.out.println(log);

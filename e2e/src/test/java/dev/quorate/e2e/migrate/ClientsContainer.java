@@ -9,6 +9,7 @@ import dev.quorate.sim.history.FiredWatch;
 import dev.quorate.sim.history.HistoryChecker;
 import dev.quorate.sim.history.Op;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.security.Security;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +27,7 @@ import org.apache.zookeeper.client.ConnectStringParser;
  * history, and exits with code 0 if all is well.
  */
 public final class ClientsContainer {
+    /** Its data is ZooKeeper's last zxid. */
     public static final String STOP = "/stop";
     /** Printed for each second in which every client has written and the lock has changed hands. */
     public static final String PROGRESS = "All clients write";
@@ -47,6 +49,7 @@ public final class ClientsContainer {
         for (String servers : List.of(service, pods, pods)) {
             clients.add(new HistoryClient(clients.size(), () -> resolve(servers), 1));
         }
+        long lastZooKeeperZxid;
         try (var locks = new LockContenders(pods, new DefaultZookeeperFactory());
                 CuratorFramework control = connect(service)) {
             clients.forEach(HistoryClient::start);
@@ -62,9 +65,10 @@ public final class ClientsContainer {
                 }
             }
             stop.join();
+            lastZooKeeperZxid = Long.decode(new String(control.getData().forPath(STOP), StandardCharsets.UTF_8));
             locks.finish();
         }
-        checkHistory(clients);
+        checkHistory(clients, lastZooKeeperZxid);
         for (String name : (service + "," + pods).split(",", -1)) {
             try (CuratorFramework client = connect(name)) {
                 client.setData().forPath(STOP);
@@ -93,7 +97,7 @@ public final class ClientsContainer {
         await().forever().until(() -> control.checkExists().forPath(STOP) != null);
     }
 
-    private static void checkHistory(List<HistoryClient> clients) throws InterruptedException {
+    private static void checkHistory(List<HistoryClient> clients, long lastZooKeeperZxid) throws InterruptedException {
         var ops = new ArrayList<Op>();
         var fired = new ArrayList<FiredWatch>();
         for (HistoryClient client : clients) {
@@ -101,6 +105,9 @@ public final class ClientsContainer {
             fired.addAll(client.fired());
             assertThat(client.expired()).as("expired sessions").isZero();
         }
+        // ZooKeeper's leader answers a sync like a local read, so it can miss a write that a follower has acknowledged.
+        ops.removeIf(op ->
+                op.call() instanceof Call.Sync && op.done() != null && op.done().zxid() <= lastZooKeeperZxid);
         HistoryChecker.check(ops, fired);
         assertThat(fired).isNotEmpty();
         System.out.printf("The history of %d operations and %d watch events is valid%n", ops.size(), fired.size());
