@@ -8,6 +8,7 @@ import dev.quorate.ensemble.zab.Zxid;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -49,7 +50,7 @@ class SnapshotStorageTest {
         assertThat(rig.readSnapshot(10, 1_000_000)).isEqualTo(expected);
         rig.snapshotsRead.put(11L, new ByteArrayOutputStream());
         rig.storage.readSnapshot(11, 0, 1_000_000);
-        assertThat(rig.run().snapshotsRead.get(11L).size())
+        assertThat(Objects.requireNonNull(rig.run().snapshotsRead.get(11L)).size())
                 .as("one read spans chunks")
                 .isEqualTo(1_000_000);
         assertThat(reopen(rig).snapshot()).isEqualTo(expected);

@@ -21,7 +21,7 @@ final class Replicator implements Closeable {
     /** About the encoded size of a change without its path, data and ACL. */
     private static final int CHANGE_BYTES = 80;
 
-    private static final int ACL_ENTRY_BYTES = 12;
+    private static final long ACL_ENTRY_BYTES = 12;
     private static final Duration IDLE_WAIT = Duration.ofMillis(100);
 
     private final SourceFollower follower;
@@ -103,7 +103,7 @@ final class Replicator implements Closeable {
         return CHANGE_BYTES
                 + switch (change) {
                     case ImportChange.PutZnode znode -> {
-                        long bytes = znode.path().length()
+                        long bytes = (long) znode.path().length()
                                 + (znode.data() == null ? 0 : znode.data().length());
                         for (Acl entry : znode.acl()) {
                             bytes += ACL_ENTRY_BYTES + entry.identity().id().length();
