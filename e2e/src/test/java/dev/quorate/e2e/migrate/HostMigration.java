@@ -201,6 +201,11 @@ final class HostMigration implements AutoCloseable {
         return await().atMost(LIMIT).ignoreExceptions().until(this::askIsCommitted, Objects::nonNull);
     }
 
+    /** Returns the last zxid of ZooKeeper in the committed copy. */
+    long migratedZxid() {
+        return Objects.requireNonNull(quorate.member(1).assertStatus().migration()).sourceZxid();
+    }
+
     private boolean askIsCommitted() {
         return quorate.members().stream()
                 .map(member -> Objects.requireNonNull(member.assertStatus().migration()))
