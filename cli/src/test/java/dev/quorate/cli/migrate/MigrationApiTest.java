@@ -23,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.zookeeper.Watcher.Event.KeeperState;
 import org.apache.zookeeper.ZooKeeper;
@@ -54,8 +55,8 @@ class MigrationApiTest {
     }
 
     private RequestRefusedException refusal(InProcessEnsemble ensemble, MigrationRequest request) {
-        return (RequestRefusedException)
-                catchThrowable(() -> send(ensemble, 1, request)).getCause();
+        return (RequestRefusedException) Objects.requireNonNull(
+                catchThrowable(() -> send(ensemble, 1, request)).getCause());
     }
 
     private static ImportChange znode(String path, long owner, int bytes) {
@@ -135,7 +136,8 @@ class MigrationApiTest {
                             .env("QUORATE_ENDPOINTS", ensemble.adminAddress(1))
                             .fails(ExitCode.UNHEALTHY, dryRun))
                     .contains("name it in --endpoints");
-            assertThat(ensemble.status(1).migration().phase()).isEqualTo(MigrationStatus.Phase.NONE);
+            assertThat(Objects.requireNonNull(ensemble.status(1).migration()).phase())
+                    .isEqualTo(MigrationStatus.Phase.NONE);
         }
     }
 
