@@ -208,7 +208,7 @@ class LiveMigrationTest {
     private static void restartOldServer(int step, HostMigration hosts) throws Exception {
         MemberProcess server = hosts.zooKeeper.members().stream()
                 .filter(each -> step <= 2 ? each.role().equals(Optional.of("follower")) : !each.isAlive())
-                .max(Comparator.comparing(MemberProcess::id))
+                .max(Comparator.comparingInt(MemberProcess::id))
                 .orElseThrow();
         // Together with the old leader it would be a quorum, which no tool can prevent.
         (step >= 5 ? hosts.zooKeeper.members() : List.of(server)).forEach(MemberProcess::kill);
