@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -93,7 +94,9 @@ class MigrationSourcesTest {
             HostMigration.Run plan =
                     hosts.migrate(HostMigration.Observer.NONE, "--quorum-jaas-config=" + jaas, "--dry-run");
             assertThat(plan.output()).contains("4. Stop server", "Nothing was changed");
-            assertThat(hosts.quorate.member(1).assertStatus().migration().phase())
+            assertThat(Objects.requireNonNull(
+                                    hosts.quorate.member(1).assertStatus().migration())
+                            .phase())
                     .isEqualTo(Phase.NONE);
 
             String output = migrateAndCompare(
