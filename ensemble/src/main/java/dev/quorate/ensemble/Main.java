@@ -97,6 +97,8 @@ public final class Main {
         // Members change their IP addresses, so DNS results must not be cached.
         Security.setProperty("networkaddress.cache.ttl", "0");
         Security.setProperty("networkaddress.cache.negative.ttl", "0");
+        // Netty samples buffers with a stack trace each, unless told otherwise. The tests keep that check.
+        System.getProperties().putIfAbsent("io.netty.leakDetection.level", "disabled");
         Thread.setDefaultUncaughtExceptionHandler((thread, failure) ->
                 fatal(ExitCode.forUncaught(failure), "Uncaught exception in thread " + thread.getName(), failure));
     }
