@@ -1,5 +1,6 @@
 package dev.quorate.bench;
 
+import java.util.Set;
 import dev.quorate.bench.server.Build;
 import dev.quorate.bench.server.ProcessSettings;
 import dev.quorate.bench.server.Side;
@@ -23,6 +24,11 @@ public final class Benchmark implements Callable<Integer> {
 
     private static final int MAX_ZNODES = 100_000_000;
 
+    /** What fits into five minutes on two cores. */
+    private static final Set<String> QUICK_ROWS = Set.of(
+            "one-write", "slow-one-write", "connections", "watchers", "lock", "writes", "writes-1k", "reads", "mixed",
+            "creates", "snapshot-tail", "leader-kill", "start", "restart", "heap");
+
     @Option(names = "--rows", split = ",", paramLabel = "NAME", description = "rows to run; a bad name lists all")
     private @Nullable List<String> names;
 
@@ -44,7 +50,7 @@ public final class Benchmark implements Callable<Integer> {
     @Option(names = "--znodes", paramLabel = "N", description = "znodes of the big tree (default: 1000000)")
     private @Nullable Integer znodes;
 
-    @Option(names = "--quick", description = "a short run: 1 run, 1 s after 1 s of warm-up, 100,000 znodes")
+    @Option(names = "--quick", description = "a short run of the main rows: 1 s after 1 s of warm-up, 100,000 znodes")
     private boolean quick;
 
     @Mixin
@@ -138,7 +144,7 @@ public final class Benchmark implements Callable<Integer> {
             }
         }
         List<Row> rows = all.stream()
-                .filter(row -> wanted.contains(row.name()) || (row.stage() == Stage.LARGE_TREE ? large : names == null))
+                .filter(row -> wanted.contains(row.name()) || (row.stage() == Stage.LARGE_TREE ? large : isDefault(row)))
                 .toList();
         if (hasCompiler || rows.stream().noneMatch(row -> row.stage() == Stage.SLOW_FSYNC)) {
             return rows;
@@ -148,6 +154,10 @@ public final class Benchmark implements Callable<Integer> {
         }
         System.err.println("Skipping the rows with slow fsync, because the C compiler cc is not on the PATH.");
         return rows.stream().filter(row -> row.stage() != Stage.SLOW_FSYNC).toList();
+    }
+
+    private boolean isDefault(Row row) {
+        return names == null && (!quick || QUICK_ROWS.contains(row.name()));
     }
 
     private CommandLine.ParameterException usage(String message) {
