@@ -1,6 +1,5 @@
 package dev.quorate.bench;
 
-import java.util.Set;
 import dev.quorate.bench.server.Build;
 import dev.quorate.bench.server.ProcessSettings;
 import dev.quorate.bench.server.Side;
@@ -9,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -26,8 +26,21 @@ public final class Benchmark implements Callable<Integer> {
 
     /** What fits into five minutes on two cores. */
     private static final Set<String> QUICK_ROWS = Set.of(
-            "one-write", "slow-one-write", "connections", "watchers", "lock", "writes", "writes-1k", "reads", "mixed",
-            "creates", "snapshot-tail", "leader-kill", "start", "restart", "heap");
+            "one-write",
+            "slow-one-write",
+            "connections",
+            "watchers",
+            "lock",
+            "writes",
+            "writes-1k",
+            "reads",
+            "mixed",
+            "creates",
+            "snapshot-tail",
+            "leader-kill",
+            "start",
+            "restart",
+            "heap");
 
     @Option(names = "--rows", split = ",", paramLabel = "NAME", description = "rows to run; a bad name lists all")
     private @Nullable List<String> names;
@@ -144,7 +157,8 @@ public final class Benchmark implements Callable<Integer> {
             }
         }
         List<Row> rows = all.stream()
-                .filter(row -> wanted.contains(row.name()) || (row.stage() == Stage.LARGE_TREE ? large : isDefault(row)))
+                .filter(row ->
+                        wanted.contains(row.name()) || (row.stage() == Stage.LARGE_TREE ? large : isDefault(row)))
                 .toList();
         if (hasCompiler || rows.stream().noneMatch(row -> row.stage() == Stage.SLOW_FSYNC)) {
             return rows;

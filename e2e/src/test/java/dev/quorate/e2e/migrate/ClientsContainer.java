@@ -105,10 +105,7 @@ public final class ClientsContainer {
             fired.addAll(client.fired());
             assertThat(client.expired()).as("expired sessions").isZero();
         }
-        // ZooKeeper's leader answers a sync like a local read, so it can miss a write that a follower has acknowledged.
-        ops.removeIf(op ->
-                op.call() instanceof Call.Sync && op.done() != null && op.done().zxid() <= lastZooKeeperZxid);
-        HistoryChecker.check(ops, fired);
+        HistoryChecker.checkMigration(ops, fired, lastZooKeeperZxid);
         assertThat(fired).isNotEmpty();
         System.out.printf("The history of %d operations and %d watch events is valid%n", ops.size(), fired.size());
         printPauses(ops);

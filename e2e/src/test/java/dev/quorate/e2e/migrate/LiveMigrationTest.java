@@ -84,10 +84,7 @@ class LiveMigrationTest {
                 ops.addAll(client.finish());
                 fired.addAll(client.fired());
             }
-            // ZooKeeper's leader answers a sync like a local read, so it can miss a write that a follower has answered.
-            long lastOfZooKeeper = hosts.migratedZxid();
-            ops.removeIf(op -> op.call() instanceof Call.Sync && op.done() != null && op.done().zxid() <= lastOfZooKeeper);
-            HistoryChecker.check(ops, fired);
+            HistoryChecker.checkMigration(ops, fired, hosts.migratedZxid());
             assertThat(clients).allMatch(client -> client.expired() == 0, "no session expired");
             System.out.printf("%d operations, longest write gap %d ms%n", ops.size(), longestWriteGapMs(ops));
         }

@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  * the replies require it.
  */
 public final class HistoryChecker {
+    private static final long NO_ZOOKEEPER = Long.MIN_VALUE;
+
     private final List<Op> ops;
     private final List<FiredWatch> fired;
     private final List<WatchRegistration> watching;
@@ -49,7 +51,21 @@ public final class HistoryChecker {
      * @throws HistoryViolation if the history is inconsistent
      */
     public static void check(List<Op> ops, List<FiredWatch> fired) {
-        new HistoryChecker(ops, fired, List.of(), null, Map.of(), Map.of()).run();
+        new HistoryChecker(ops, fired, List.of(), null, Map.of(), Map.of()).run(NO_ZOOKEEPER);
+    }
+
+    /**
+     * Checks a complete history that moved from Apache ZooKeeper to Quorate. Replies up to this zxid are ZooKeeper's,
+     * and are held only to its guarantees.
+     */
+    public static void checkMigration(List<Op> ops, List<FiredWatch> fired, long lastOfZooKeeper) {
+        // ZooKeeper's leader answers a sync like a local read, so it can miss a write that a follower has answered.
+        List<Op> checked = ops.stream()
+                .filter(op -> !(op.call() instanceof Call.Sync)
+                        || op.done() == null
+                        || op.done().zxid() > lastOfZooKeeper)
+                .toList();
+        new HistoryChecker(checked, fired, List.of(), null, Map.of(), Map.of()).run(lastOfZooKeeper);
     }
 
     /**
@@ -82,14 +98,16 @@ public final class HistoryChecker {
             SortedMap<Long, Op> settled,
             Map<Long, String> users,
             Map<Long, TxnContext> contexts) {
-        new HistoryChecker(ops, fired, watching, settled, users, contexts).run();
+        new HistoryChecker(ops, fired, watching, settled, users, contexts).run(NO_ZOOKEEPER);
     }
 
-    private void run() {
+    private void run(long lastOfZooKeeper) {
         checkSessions();
         IdentityHashMap<Op, Long> floors = checkRealTime();
         List<Timeline.Placed> placed = new HistoryReplay(
-                        new Timeline(ops, floors, settled), new OpDependencies(ops), new TreeModel(users, contexts))
+                        new Timeline(ops, floors, settled, lastOfZooKeeper),
+                        new OpDependencies(ops),
+                        new TreeModel(users, contexts))
                 .run();
         TreeChanges changes = new TreeChanges(placed, users, contexts);
         new WatchCheck(changes, ops, fired, settled != null).run();

@@ -20,6 +20,7 @@ final class Timeline {
     private final IdentityHashMap<Op, Long> floors;
     private final IdentityHashMap<Op, Long> settledAt = new IdentityHashMap<>();
     private final boolean allSettled;
+    private final long lastOfZooKeeper;
 
     /** An operation and its zxid, which is {@link TreeModel#UNKNOWN_ZXID} if only its order is known. */
     record Placed(long zxid, Op op) {}
@@ -27,8 +28,14 @@ final class Timeline {
     /**
      * @param floors for each operation the highest zxid that was known when it was sent, if any
      * @param settled the committed writes of unknown outcome by zxid; null if the log is not known
+     * @param lastOfZooKeeper replies up to this zxid came from Apache ZooKeeper
      */
-    Timeline(List<Op> ops, IdentityHashMap<Op, Long> floors, @Nullable SortedMap<Long, Op> settled) {
+    Timeline(
+            List<Op> ops,
+            IdentityHashMap<Op, Long> floors,
+            @Nullable SortedMap<Long, Op> settled,
+            long lastOfZooKeeper) {
+        this.lastOfZooKeeper = lastOfZooKeeper;
         this.floors = floors;
         if (settled != null) {
             settled.forEach((zxid, op) -> {
@@ -112,7 +119,10 @@ final class Timeline {
                 items.add(new Placed(done.zxid(), op));
             }
             // Reattaching a session takes a zxid, so an earlier write committed before this reply or never.
-            before = Math.min(before, done.zxid());
+            // In Apache ZooKeeper it takes none, so only a later write is a bound there.
+            if (ordered || done.zxid() > lastOfZooKeeper) {
+                before = Math.min(before, done.zxid());
+            }
             closed |= ordered && op.call() instanceof Call.CloseSession;
         }
         if (!closed && !allSettled) {

@@ -40,6 +40,18 @@ class HistoryCheckerTest {
     }
 
     @Test
+    void onlyZooKeeperMayCommitAWriteAfterItsSessionHasReconnected() {
+        done(ONE, 0, 1, 10, create("/a", "v0"), new Result.Created("/a"));
+        unknown(ONE, 2, set("/a", "v1", -1));
+        done(ONE, 3, 4, 10, new Call.GetData("/a", false), data("v0", 10, 10, 0));
+        done(TWO, 5, 6, 11, new Call.GetData("/a", false), data("v1", 10, 11, 1));
+
+        HistoryChecker.checkMigration(ops, fired, 11);
+        assertThatThrownBy(() -> HistoryChecker.checkMigration(ops, fired, 9)).hasMessageContaining("outside of");
+        refused("outside of");
+    }
+
+    @Test
     void refusesALostWrite() {
         done(ONE, 0, 1, 10, create("/a", "v0"), new Result.Created("/a"));
         failed(TWO, 2, 3, 11, new Call.GetData("/a", false), Errors.NO_NODE);
