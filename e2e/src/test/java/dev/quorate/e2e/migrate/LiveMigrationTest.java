@@ -135,6 +135,10 @@ class LiveMigrationTest {
     }
 
     static Stream<Fault> faults() {
+        String only = System.getProperty("quorate.test.fault");
+        if (only != null) {
+            return Stream.of(Fault.valueOf(only));
+        }
         return FULL ? Stream.of(Fault.values()) : Stream.of(Fault.TOOL_KILLED, Fault.ZOOKEEPER_LEADER_KILLED);
     }
 

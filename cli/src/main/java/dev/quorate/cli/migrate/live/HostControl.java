@@ -193,7 +193,7 @@ final class HostControl implements SourceControl {
             } else if (isDown) {
                 terminal.note("ACTION: start ZooKeeper " + server + ", and give it its address back");
             } else if (askedToStop.contains(server)) {
-                terminal.note("ACTION: keep ZooKeeper " + server + " running");
+                terminal.note("ACTION: start ZooKeeper " + server + " again if you have stopped it");
             }
         }
         askedToStop.clear();
