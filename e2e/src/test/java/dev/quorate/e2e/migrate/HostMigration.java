@@ -203,7 +203,8 @@ final class HostMigration implements AutoCloseable {
 
     /** Returns the last zxid of ZooKeeper in the committed copy. */
     long migratedZxid() {
-        return Objects.requireNonNull(quorate.member(1).assertStatus().migration()).sourceZxid();
+        return Objects.requireNonNull(quorate.member(1).assertStatus().migration())
+                .sourceZxid();
     }
 
     private boolean askIsCommitted() {
