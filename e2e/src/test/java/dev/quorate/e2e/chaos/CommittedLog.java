@@ -97,14 +97,14 @@ final class CommittedLog {
                 new Class<?>[] {Storage.Listener.class},
                 (proxy, method, arguments) -> {
                     switch (method.getName()) {
-                        case "onHistoryRead" -> read.addAll((List<Entry>) arguments[1]);
+                        case "onRecordsRead" -> read.addAll((List<Entry>) arguments[1]);
                         case "onFailure" ->
                             throw new IllegalStateException("" + arguments[0], (Exception) arguments[1]);
                         default -> throw new IllegalStateException("Unexpected call of " + method);
                     }
                     return null;
                 }));
-        storage.readHistory(1, recovered.floorZxid(), Long.MAX_VALUE, Integer.MAX_VALUE);
+        storage.readRecords(1, recovered.floorZxid(), recovered.lastZxid(), Integer.MAX_VALUE);
         return read;
     }
 }
