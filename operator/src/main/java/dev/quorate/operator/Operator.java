@@ -2,9 +2,9 @@ package dev.quorate.operator;
 
 import dev.quorate.crds.Ensemble;
 import dev.quorate.operator.client.ApiGuard;
-import dev.quorate.operator.reconcile.BackupReconciler;
-import dev.quorate.operator.reconcile.EnsembleJobsReconciler;
 import dev.quorate.operator.reconcile.EnsembleReconciler;
+import dev.quorate.operator.reconcile.backup.BackupReconciler;
+import dev.quorate.operator.reconcile.backup.EnsembleJobsReconciler;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.javaoperatorsdk.operator.RegisteredController;

@@ -119,7 +119,7 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
         poller.stop();
     }
 
-    OperatorMetrics metrics() {
+    public OperatorMetrics metrics() {
         return metrics;
     }
 

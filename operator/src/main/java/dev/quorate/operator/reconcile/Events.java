@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * Publishes condition transitions as Kubernetes Events. A repeated transition increments the count of the existing
  * Event. A failure to write an Event is only logged.
  */
-final class Events {
+public final class Events {
     private static final Logger LOG = LoggerFactory.getLogger(Events.class);
     private static final Set<String> EXPECTED_REASONS = Stream.concat(
                     Stream.of(Reason.values()).filter(reason -> reason.severity() == Severity.PLANNED),
@@ -50,7 +50,7 @@ final class Events {
 
     private final KubernetesClient client;
 
-    Events(KubernetesClient client) {
+    public Events(KubernetesClient client) {
         this.client = client;
     }
 
@@ -84,12 +84,12 @@ final class Events {
     }
 
     /** Writes a Normal Event for a condition of any kind of resource. */
-    void inform(HasMetadata subject, Condition condition, Instant now) {
+    public void inform(HasMetadata subject, Condition condition, Instant now) {
         write(subject, condition, "Normal", now);
     }
 
     /** Writes a Warning for a condition of any kind of resource. */
-    void warn(HasMetadata subject, Condition condition, Instant now) {
+    public void warn(HasMetadata subject, Condition condition, Instant now) {
         write(subject, condition, "Warning", now);
     }
 

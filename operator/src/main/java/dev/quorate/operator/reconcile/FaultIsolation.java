@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param <P> the kind of resource
  */
-final class FaultIsolation<P extends QuorateResource<?, ?>> {
+public final class FaultIsolation<P extends QuorateResource<?, ?>> {
     /** A resource with an undecodable spec is visited this often, so that the error metric keeps rising. */
     private static final Duration REVISIT = Duration.ofSeconds(30);
 
@@ -52,7 +52,7 @@ final class FaultIsolation<P extends QuorateResource<?, ?>> {
      *     reconciler must write them all again when it succeeds
      * @param onFault drops what the operator still exports about the resource
      */
-    FaultIsolation(
+    public FaultIsolation(
             KubernetesClient client,
             OperatorMetrics metrics,
             Map<String, Status> failedConditions,
@@ -65,7 +65,7 @@ final class FaultIsolation<P extends QuorateResource<?, ?>> {
     }
 
     /** Runs a reconciliation if the resource was decoded. Its exceptions are rethrown, so that it is retried. */
-    UpdateControl<P> run(P resource, Context<P> context, Supplier<UpdateControl<P>> reconciliation) {
+    public UpdateControl<P> run(P resource, Context<P> context, Supplier<UpdateControl<P>> reconciliation) {
         try {
             if (resource.statusError().isPresent()) {
                 discardStatus(resource, resource.statusError().get());

@@ -2,6 +2,7 @@ package dev.quorate.operator.reconcile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.operator.reconcile.backup.BackupMetrics;
 import io.prometheus.client.CollectorRegistry;
 import io.prometheus.client.exporter.common.TextFormat;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package dev.quorate.operator.reconcile;
+package dev.quorate.operator.reconcile.backup;
 
 import dev.quorate.crds.BackupSpec;
 import dev.quorate.crds.Ensemble;

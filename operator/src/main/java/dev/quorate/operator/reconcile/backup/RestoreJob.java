@@ -1,4 +1,4 @@
-package dev.quorate.operator.reconcile;
+package dev.quorate.operator.reconcile.backup;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.quorate.crds.BackupSource;

@@ -1,4 +1,4 @@
-package dev.quorate.operator.reconcile;
+package dev.quorate.operator.reconcile.backup;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.quorate.crds.Condition;
@@ -8,6 +8,7 @@ import dev.quorate.crds.EnsembleBackupStatus;
 import dev.quorate.crds.EnsembleBackupStatus.Phase;
 import dev.quorate.operator.desired.BackupJobs;
 import dev.quorate.operator.desired.Labels;
+import dev.quorate.operator.reconcile.StatusReason;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

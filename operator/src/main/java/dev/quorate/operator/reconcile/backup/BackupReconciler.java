@@ -1,4 +1,4 @@
-package dev.quorate.operator.reconcile;
+package dev.quorate.operator.reconcile.backup;
 
 import dev.quorate.crds.BackupSpec;
 import dev.quorate.crds.BackupStorage;
@@ -11,6 +11,9 @@ import dev.quorate.operator.act.Actuator;
 import dev.quorate.operator.desired.BackupJobs;
 import dev.quorate.operator.desired.Labels;
 import dev.quorate.operator.desired.ResourceNames;
+import dev.quorate.operator.reconcile.EnsembleReconciler;
+import dev.quorate.operator.reconcile.Events;
+import dev.quorate.operator.reconcile.FaultIsolation;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;

@@ -1,4 +1,4 @@
-package dev.quorate.operator.reconcile;
+package dev.quorate.operator.reconcile.backup;
 
 import dev.quorate.crds.BackupSpec;
 import dev.quorate.crds.Condition;
@@ -10,6 +10,9 @@ import dev.quorate.operator.desired.CommonMetadata;
 import dev.quorate.operator.desired.Labels;
 import dev.quorate.operator.desired.Owner;
 import dev.quorate.operator.desired.ResourceNames;
+import dev.quorate.operator.reconcile.EnsembleReconciler;
+import dev.quorate.operator.reconcile.Events;
+import dev.quorate.operator.reconcile.StatusReason;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;

@@ -1,4 +1,4 @@
-package dev.quorate.operator.reconcile;
+package dev.quorate.operator.reconcile.backup;
 
 import dev.quorate.crds.EnsembleBackup;
 import dev.quorate.crds.EnsembleBackupStatus.Phase;
@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Exports how old each ensemble's last good backup is, and how old it may be. */
-final class BackupMetrics extends Collector {
+public final class BackupMetrics extends Collector {
     private static final List<String> LABELS = List.of("namespace", "ensemble");
 
     private record Freshness(Instant since, @Nullable Duration maxAge) {}
@@ -30,7 +30,7 @@ final class BackupMetrics extends Collector {
     private final Predicate<ResourceNames> exists;
 
     /** @param exists whether the Ensemble of these names still exists */
-    BackupMetrics(InstantSource clock, Predicate<ResourceNames> exists) {
+    public BackupMetrics(InstantSource clock, Predicate<ResourceNames> exists) {
         this.clock = clock;
         this.exists = exists;
     }
