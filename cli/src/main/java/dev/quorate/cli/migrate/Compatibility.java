@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.server.DataNode;
@@ -26,6 +27,9 @@ public final class Compatibility {
 
     /** The default size limit of the tree is a quarter of the heap. */
     private static final int HEAP_PER_TREE = 4;
+
+    /** Any member has this much heap, so advice to provide less is noise. */
+    private static final long SMALL_HEAP_BYTES = 64L << 20;
 
     private final Map<Finding, Affected> affected = new LinkedHashMap<>();
     private int largestZnodeBytes;
@@ -48,10 +52,7 @@ public final class Compatibility {
                     "jute.maxbuffer=" + (check.largestZnodeBytes + REQUEST_OVERHEAD_BYTES)
                             + " or more, to write the largest znode"));
         }
-        findings.add(new Finding(
-                Kind.SETTING,
-                "a heap above " + Units.bytes(HEAP_PER_TREE * converted.sizeBytes()) + ", because the tree counts as "
-                        + Units.bytes(converted.sizeBytes()) + " and may fill a quarter of it"));
+        heapAdvice(converted.sizeBytes()).ifPresent(findings::add);
         long hurried = state.sessions().values().stream()
                 .filter(timeoutMs -> timeoutMs < SHORT_TIMEOUT_MS)
                 .count();
@@ -62,6 +63,17 @@ public final class Compatibility {
                             + " the move"));
         }
         return findings;
+    }
+
+    static Optional<Finding> heapAdvice(long treeBytes) {
+        long heapBytes = HEAP_PER_TREE * treeBytes;
+        if (heapBytes <= SMALL_HEAP_BYTES) {
+            return Optional.empty();
+        }
+        return Optional.of(new Finding(
+                Kind.SETTING,
+                "a heap above " + Units.bytes(heapBytes) + ", because the tree counts as " + Units.bytes(treeBytes)
+                        + " and may fill a quarter of it"));
     }
 
     private void visit(ZooKeeperState state, String path, DataNode node) {

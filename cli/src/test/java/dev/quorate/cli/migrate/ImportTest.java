@@ -56,6 +56,12 @@ class ImportTest {
     }
 
     @Test
+    void heapAdviceIsGivenOnlyForLargeTrees() throws IOException {
+        assertThat(check(server("zk").create("/a").stop()).toString()).doesNotContain("heap");
+        assertThat(Compatibility.heapAdvice(1L << 30).orElseThrow().text()).startsWith("a heap above 4");
+    }
+
+    @Test
     void tornLastRecordIsIgnored() throws IOException {
         var server = server("zk").create("/a", "/b").stop();
         assertThat(znodes(server)).isEqualTo(2);
