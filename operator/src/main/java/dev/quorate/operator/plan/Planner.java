@@ -62,7 +62,8 @@ public final class Planner {
 
     /** The PVCs carry the ensemble's identity, and the mark must be set before a Pod could bootstrap a second time. */
     private static final List<Rule<Rule.Input>> IDENTITY = List.of(
-            rule("bootstrap", BootstrapRules::bootstrap), rule("mark-founded", BootstrapRules::markBootstrapped));
+            rule("bootstrap", BootstrapRules::bootstrap),
+            rule("mark-founded", BootstrapRules::markBootstrapped).alsoInHibernation());
 
     /**
      * Bringing members back comes before any change. Each rule up to "start-members" prepares what a Pod needs. Quorum
@@ -85,17 +86,22 @@ public final class Planner {
      */
     private static final List<Rule<Rule.Input>> SAFEGUARDS = List.of(
             rule("budget", ObjectRules::budget).independent().alsoOnInvalidSpec(),
-            rule("objects", ObjectRules::drift).dispensable().independent().alsoOnInvalidSpec(),
+            rule("objects", ObjectRules::drift)
+                    .dispensable()
+                    .independent()
+                    .alsoOnInvalidSpec()
+                    .alsoInHibernation(),
             rule("binding", ObjectRules::binding).dispensable().independent(),
             rule("network-policy", OptionalObjects::networkPolicy).dispensable().independent(),
             rule("claim-owners", BootstrapRules::ownPvcs)
                     .dispensable()
                     .independent()
                     .alsoOnInvalidSpec()
-                    .alsoWithoutCredentials(),
+                    .alsoWithoutCredentials()
+                    .alsoInHibernation(),
             rule("labels", MemberRules::labels).alsoOnInvalidSpec(),
             rule("note-requirements", UpgradeGate::recordOpen),
-            rule("note-inputs", StartupSpecSelector::recordInputs).dispensable());
+            rule("note-inputs", StartupSpecSelector::recordInputs).dispensable().alsoInHibernation());
 
     /** Restarting a member that is not serving costs nothing, and may unblock the changes below. */
     private static final List<Rule<Rule.Input>> REPAIR =
@@ -125,17 +131,13 @@ public final class Planner {
     private static final List<Rule<Rule.Input>> HOUSEKEEPING = List.of(
             rule("rotate-credentials", CredentialRotation::next).dispensable(),
             rule("prune-config", ObjectRules::pruneConfig).dispensable(),
-            rule("metadata", MetadataRules::update).dispensable(),
+            rule("metadata", MetadataRules::update).dispensable().alsoInHibernation(),
             rule("grow-volumes", VolumeRules::grow));
 
     private static final List<Rule<Rule.Input>> RULES = Stream.of(
                     IDENTITY, AVAILABILITY, SAFEGUARDS, REPAIR, MEMBERSHIP, UPDATE, HOUSEKEEPING)
             .flatMap(List::stream)
             .toList();
-
-    /** What must be recorded before the members stop, and what must stay current while they are stopped. */
-    private static final Set<String> ALSO_IN_HIBERNATION =
-            Set.of("mark-founded", "note-inputs", "claim-owners", "objects", "metadata");
 
     /** A named check for a problem that stops the rules. */
     private record Blocker(String name, Function<ObservedState, Optional<Problem>> check) {}
@@ -196,7 +198,7 @@ public final class Planner {
         }
         Optional<Decision> upkeep = blockingProblem(observed).isPresent()
                 ? Optional.empty()
-                : evaluate(observed, refused, rule -> ALSO_IN_HIBERNATION.contains(rule.name()));
+                : evaluate(observed, refused, Rule::runsInHibernation);
         return upkeep.or(() -> Hibernation.stop(observed).map(step -> new Decision("hibernate", step)))
                 .or(() -> Optional.of(waitOrDone(observed)));
     }

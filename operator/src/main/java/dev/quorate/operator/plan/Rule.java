@@ -19,6 +19,8 @@ import java.util.function.Function;
  * @param isIndependent whether the rule depends on no other, so that it runs whichever steps were refused
  * @param runsOnInvalidSpec whether the rule runs, with the last valid spec, while the current spec is invalid
  * @param runsWithoutCredentials whether the rule runs while the credentials Secret is missing or incomplete
+ * @param runsInHibernation whether the rule runs during hibernation, because it records something before the members
+ *     stop or keeps an object current while they are stopped
  */
 record Rule<I>(
         String name,
@@ -26,7 +28,8 @@ record Rule<I>(
         boolean isDispensable,
         boolean isIndependent,
         boolean runsOnInvalidSpec,
-        boolean runsWithoutCredentials) {
+        boolean runsWithoutCredentials,
+        boolean runsInHibernation) {
     /** The input of a rule that needs to know the ensemble's identity. */
     record Input(ObservedState observed, DesiredState desired, Membership membership) {}
 
@@ -44,28 +47,37 @@ record Rule<I>(
                 false,
                 false,
                 false,
+                false,
                 false);
     }
 
     /** Creates a rule that needs neither the desired state nor the membership. */
     static Rule<ObservedState> podRule(String name, Function<ObservedState, Optional<? extends Step>> function) {
-        return new Rule<>(name, function, false, false, false, false);
+        return new Rule<>(name, function, false, false, false, false, false);
     }
 
     Rule<I> dispensable() {
-        return new Rule<>(name, function, true, isIndependent, runsOnInvalidSpec, runsWithoutCredentials);
+        return new Rule<>(
+                name, function, true, isIndependent, runsOnInvalidSpec, runsWithoutCredentials, runsInHibernation);
     }
 
     Rule<I> independent() {
-        return new Rule<>(name, function, isDispensable, true, runsOnInvalidSpec, runsWithoutCredentials);
+        return new Rule<>(
+                name, function, isDispensable, true, runsOnInvalidSpec, runsWithoutCredentials, runsInHibernation);
     }
 
     Rule<I> alsoOnInvalidSpec() {
-        return new Rule<>(name, function, isDispensable, isIndependent, true, runsWithoutCredentials);
+        return new Rule<>(
+                name, function, isDispensable, isIndependent, true, runsWithoutCredentials, runsInHibernation);
     }
 
     Rule<I> alsoWithoutCredentials() {
-        return new Rule<>(name, function, isDispensable, isIndependent, runsOnInvalidSpec, true);
+        return new Rule<>(name, function, isDispensable, isIndependent, runsOnInvalidSpec, true, runsInHibernation);
+    }
+
+    Rule<I> alsoInHibernation() {
+        return new Rule<>(
+                name, function, isDispensable, isIndependent, runsOnInvalidSpec, runsWithoutCredentials, true);
     }
 
     Optional<Decision> decide(I input) {
