@@ -434,7 +434,7 @@ spec:
                   heapPercent:
                     description: "The maximum heap, as a percentage of the memory\
                       \ limit. Network and disk buffers live outside the heap, so\
-                      \ leave room for them. If omitted, it is 45."
+                      \ leave memory for them. If omitted, it is 45."
                     maximum: 80.0
                     minimum: 10.0
                     type: "integer"

@@ -312,7 +312,7 @@ spec:
     - name: "QUORATE_CLUSTER_ID"
       value: "cluster"
     - name: "QUORATE_CLAIM_UID"
-      value: "uid-of-claim"
+      value: "uid-of-pvc"
     - name: "QUORATE_FOUNDED"
       valueFrom:
         fieldRef:

@@ -30,7 +30,7 @@ class MonitorsTest {
     @Test
     void podMonitorSelectsMembersByAnExistingPort() {
         var monitor = members("PodMonitor");
-        var pod = DESIRED.pod(1, "claim", true, List.of());
+        var pod = DESIRED.pod(1, "pvc-uid", true, List.of());
         assertThat(pod.getMetadata().getLabels()).containsAllEntriesOf(selector(monitor));
         assertThat(pod.getSpec().getContainers().getFirst().getPorts())
                 .extracting(port -> port.getName())

@@ -12,6 +12,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests the tool's help, and its errors for bad arguments and unreachable servers. */
 class MainTest {
     private final Cli cli = new Cli();
 

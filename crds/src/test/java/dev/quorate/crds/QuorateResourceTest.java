@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests that a resource which does not fit the Java model fails alone. */
+/** Tests that one undecodable custom resource does not prevent the decoding of the others in a list. */
 class QuorateResourceTest {
     private static final KubernetesSerialization SERIALIZATION = new KubernetesSerialization();
 

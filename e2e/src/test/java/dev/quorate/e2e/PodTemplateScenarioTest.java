@@ -33,7 +33,7 @@ class PodTemplateScenarioTest {
             KubernetesNodes.running().makeRootFolder(node, "/var/lib/fresh-disk");
             apply(cluster, manifest(cluster, "run-as-non-root.yaml").replace("node2", node));
             apply(cluster, manifest(cluster, "security-context-with-group.yaml"));
-            String emptyTemplate = manifest(cluster, "empty-pod-template-rolls.yaml");
+            String emptyTemplate = manifest(cluster, "empty-pod-template.yaml");
             apply(cluster, emptyTemplate.replace("  podTemplate: {}\n", ""));
             List.of("scv", "scg", "zk").forEach(name -> awaitReady(cluster, name));
 

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the server as a process, because its logging is configured once per JVM. */
+/** Tests the start-up log of the server. It runs as a process, because logging is configured once per JVM. */
 class MainTest {
     /** Fails if a logger is created while the configuration is read, which is before logging is configured. */
     @Test

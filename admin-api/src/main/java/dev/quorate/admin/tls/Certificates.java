@@ -14,7 +14,7 @@ import java.util.Locale;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Answers questions about one certificate. Nothing here uses the network. */
+/** Reads a certificate's fingerprint and host names, and matches it with a host or key. It uses no network. */
 public final class Certificates {
     private static final int DNS_NAME = 2;
     private static final int IP_ADDRESS = 7;

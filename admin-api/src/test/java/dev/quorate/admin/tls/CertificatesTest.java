@@ -7,6 +7,7 @@ import java.security.cert.X509Certificate;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Tests which hosts a certificate's subject alternative names match. */
 class CertificatesTest {
     private static final X509Certificate CERTIFICATE = new TestCa("ca")
             .issue("CN=common.test", "Exact.test", "*.members.test", "127.0.0.1", "::1")

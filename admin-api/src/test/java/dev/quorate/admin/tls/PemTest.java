@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Tests reading keys and certificates in PEM, including encrypted keys and truncated files. */
 class PemTest {
     private static final char[] NO_PASSWORD = {};
 

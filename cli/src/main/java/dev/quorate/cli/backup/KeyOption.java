@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The mixin for {@code --key-file}. */
+/** The mixin for {@code --key-file}, which names the encryption key of backups. */
 public final class KeyOption {
     private static final String NAME = "--key-file";
 

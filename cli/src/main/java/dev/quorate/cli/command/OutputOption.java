@@ -4,7 +4,7 @@ import dev.quorate.cli.terminal.Terminal;
 import java.util.Locale;
 import picocli.CommandLine.Option;
 
-/** The mixin for {@code -o}. */
+/** The mixin for {@code -o}, which selects a table or JSON as the output format. */
 public final class OutputOption {
     @Option(
             names = {"-o", "--output"},

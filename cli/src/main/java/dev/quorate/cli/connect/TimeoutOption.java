@@ -3,7 +3,7 @@ package dev.quorate.cli.connect;
 import java.time.Duration;
 import picocli.CommandLine.Option;
 
-/** The mixin for {@code --timeout}. */
+/** The mixin for {@code --timeout}, which limits the wait for a response from a server. */
 public final class TimeoutOption {
     @Option(
             names = "--timeout",

@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code kubectl quorate recover}. */
+/** {@code kubectl quorate recover}: authorizes a forced recovery by setting {@code spec.recovery.lostMembers}. */
 @Command(
         name = "recover",
         description = {

@@ -17,7 +17,7 @@ import java.util.Objects;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code kubectl quorate status}. */
+/** {@code kubectl quorate status}: shows an Ensemble's conditions, members and next step. */
 @Command(
         name = "status",
         description = {

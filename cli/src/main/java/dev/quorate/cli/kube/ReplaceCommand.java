@@ -12,7 +12,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code kubectl quorate replace}. */
+/** {@code kubectl quorate replace}: asks the operator, through an annotation, to replace a member. */
 @Command(
         name = "replace",
         description = {

@@ -11,7 +11,7 @@ import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code kubectl quorate restart}. */
+/** {@code kubectl quorate restart}: requests a rolling restart by setting {@code spec.restartedAt}. */
 @Command(
         name = "restart",
         description = {

@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code quorate members}. */
+/** {@code quorate members}: lists the members, or adds and removes members in one reconfig. */
 @Command(
         name = "members",
         description = {

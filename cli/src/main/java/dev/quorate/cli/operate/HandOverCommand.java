@@ -12,7 +12,7 @@ import java.time.Duration;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code quorate handover}. */
+/** {@code quorate handover}: hands leadership over to another voter, and waits until it leads. */
 @Command(
         name = "handover",
         description = {"Hand leadership over to another voter, and wait until it leads.", "No client is disconnected."})

@@ -10,15 +10,15 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code quorate level}. */
-@Command(name = "level", description = "Show the feature level and each member's release, or raise the level.")
+/** {@code quorate level}: shows or raises the feature level. */
+@Command(name = "level", description = "Show the feature level and each member's release, or raise the feature level.")
 @Examples({"quorate level", "quorate level --raise 2 --token-file /etc/quorate/admin.token"})
 public final class RaiseLevelCommand extends LevelCommand {
     @Option(
             names = "--raise",
             paramLabel = "LEVEL",
             converter = Positive.class,
-            description = "Activate this level, which must be the next one. It cannot be undone.")
+            description = "Activate this feature level, which must be the next one. It cannot be undone.")
     private @Nullable Integer level;
 
     @Mixin

@@ -23,7 +23,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code quorate recover}. */
+/** {@code quorate recover}: forces a recovery from the newest survivor after a permanent loss of quorum. */
 @Command(
         name = "recover",
         description = {

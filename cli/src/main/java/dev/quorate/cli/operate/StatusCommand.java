@@ -12,7 +12,7 @@ import java.time.Duration;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code quorate status}. */
+/** {@code quorate status}: shows the state of each member, and compares their trees. */
 @Command(
         name = "status",
         description = {

@@ -26,7 +26,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code quorate top}. */
+/** {@code quorate top}: samples the requests on all members, and shows the busiest clients and paths. */
 @Command(
         name = "top",
         description = {

@@ -21,7 +21,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code quorate acl}. */
+/** {@code quorate acl}: shows the ACL of a znode, or replaces it on a znode or a subtree. */
 @Command(
         name = "acl",
         description = {

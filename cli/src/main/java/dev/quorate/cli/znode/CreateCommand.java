@@ -23,7 +23,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code quorate create}. */
+/** {@code quorate create}: creates a znode, and prints its path. */
 @Command(name = "create", description = "Create a znode, and print its path.")
 @Connects(Connects.Port.CLIENT)
 @Examples({

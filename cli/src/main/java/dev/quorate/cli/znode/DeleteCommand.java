@@ -19,7 +19,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code quorate delete}. */
+/** {@code quorate delete}: deletes a znode, or a subtree from the bottom up. */
 @Command(
         name = "delete",
         description = {

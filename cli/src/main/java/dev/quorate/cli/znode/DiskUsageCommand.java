@@ -16,7 +16,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code quorate du}. */
+/** {@code quorate du}: shows which subtrees hold the most znodes and bytes of data. */
 @Command(name = "du", description = "Show which subtrees hold the most znodes and bytes of data.")
 @Connects(Connects.Port.CLIENT)
 @Examples({"quorate du /", "quorate du /app --depth 2 --sort znodes --limit 10"})

@@ -15,7 +15,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code quorate get}. */
+/** {@code quorate get}: prints the data of a znode. */
 @Command(
         name = "get",
         description = {

@@ -14,7 +14,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code quorate ls}. */
+/** {@code quorate ls}: lists the children of a znode. */
 @Command(name = "ls", description = "List the children of a znode, sorted by name.")
 @Connects(Connects.Port.CLIENT)
 @Examples({"quorate ls /", "quorate ls /app --long", "quorate ls /app --server zk1:2181,zk2:2181 -o json"})

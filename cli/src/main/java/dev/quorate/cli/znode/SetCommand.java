@@ -14,7 +14,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code quorate set}. */
+/** {@code quorate set}: replaces the data of a znode. */
 @Command(name = "set", description = "Replace the data of a znode.")
 @Connects(Connects.Port.CLIENT)
 @Examples({"quorate set /app/mode active", "quorate set /app/config --file config.json --if-version 7"})

@@ -11,7 +11,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code quorate stat}. */
+/** {@code quorate stat}: prints the metadata of a znode. */
 @Command(name = "stat", description = "Print the metadata of a znode.")
 @Connects(Connects.Port.CLIENT)
 @Examples({"quorate stat /app", "quorate stat /app -o json"})

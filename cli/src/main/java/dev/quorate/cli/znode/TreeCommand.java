@@ -17,7 +17,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code quorate tree}. */
+/** {@code quorate tree}: prints a subtree. */
 @Command(name = "tree", description = "Print a subtree.")
 @Connects(Connects.Port.CLIENT)
 @Examples({"quorate tree /app", "quorate tree / --depth 2"})

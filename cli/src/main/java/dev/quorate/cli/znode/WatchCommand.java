@@ -20,7 +20,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code quorate watch}. */
+/** {@code quorate watch}: prints the changes of a znode or a subtree until it is interrupted. */
 @Command(name = "watch", description = "Print the changes of a znode or a subtree until interrupted.")
 @Connects(Connects.Port.CLIENT)
 @Examples({"quorate watch /app --recursive", "quorate watch /app/leader --count 1 -o json"})

@@ -19,7 +19,7 @@ import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 
-/** What the tests of backups do with ZooKeeper's client and with files. */
+/** Helpers for the backup tests that use ZooKeeper's client and files. */
 final class Clients {
     static final Duration LIMIT = Duration.ofSeconds(60);
 

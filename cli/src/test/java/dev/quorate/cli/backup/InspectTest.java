@@ -25,6 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests {@code quorate inspect}, backups from damaged or partial files, and the retention of backups. */
 class InspectTest {
     private final Cli cli = new Cli();
 

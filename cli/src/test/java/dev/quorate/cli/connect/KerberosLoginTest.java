@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
+/** Tests that the tool logs in with a Kerberos keytab. */
 @Isolated("replaces the JVM's login and Kerberos configuration")
 class KerberosLoginTest {
     private static final String SERVICE = "zookeeper/localhost@EXAMPLE.COM";

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests that the tool logs in by SASL, with a user from its options or from a JAAS file. */
 class LoginTest {
     @Test
     void saslUserFromOptionsOrFromAJaasFile(@TempDir Path folder) throws Exception {

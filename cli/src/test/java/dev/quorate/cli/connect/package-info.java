@@ -1,3 +1,3 @@
-/** Tests of the connections. */
+/** Tests of TLS and SASL logins by the tool. */
 @org.jspecify.annotations.NullMarked
 package dev.quorate.cli.connect;

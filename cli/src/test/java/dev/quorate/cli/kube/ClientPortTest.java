@@ -9,6 +9,7 @@ import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Tests when the plugin uses TLS on an Ensemble's client port. */
 class ClientPortTest {
     private static TlsSpec spec(String yaml) {
         return new KubernetesSerialization().unmarshal(yaml, TlsSpec.class);

@@ -1,3 +1,3 @@
-/** Tests of the connections. */
+/** Tests of the kubectl plugin that need no cluster. */
 @org.jspecify.annotations.NullMarked
 package dev.quorate.cli.kube;

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
+/** Tests that the members' trees are compared at their newest common zxid. */
 class DigestComparisonTest {
     @Test
     void membersAreComparedAtTheirNewestCommonZxid() {

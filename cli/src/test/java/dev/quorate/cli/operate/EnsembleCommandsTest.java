@@ -20,6 +20,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Runs the commands that use the admin API, such as status, members and recover, against real members. */
 class EnsembleCommandsTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 

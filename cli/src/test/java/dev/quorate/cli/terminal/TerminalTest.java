@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
+/** Tests how binary data is escaped, and that progress bars appear only on a terminal. */
 class TerminalTest {
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
 

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Runs the tests of the znode commands against Apache ZooKeeper. */
 class ApacheZnodeCommandsTest extends ZnodeCommandsContract {
     private @Nullable ServerCnxnFactory server;
 

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Runs the tests of the znode commands against Quorate. */
 class QuorateZnodeCommandsTest extends ZnodeCommandsContract {
     private @Nullable InProcessEnsemble ensemble;
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the znode commands do. A subclass runs these tests against one kind of server. */
+/** The tests of the znode commands. A subclass runs them against one kind of server. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class ZnodeCommandsContract {
     private static final String ESCAPE = "\033";

@@ -13,7 +13,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The check of write gaps fails when it should. */
+/** Tests that {@link ScenarioTimeline} fails a scenario whose writes pause too long or are too slow. */
 @Tag("smoke")
 class ScenarioTimelineTest {
     @Test

@@ -92,7 +92,7 @@ class FeatureLevelTest {
             }
         }
         awaitAgreement(2);
-        // The previous release meets level 2 in a snapshot: first on its own disk, then in the leader's.
+        // The previous release meets feature level 2 in a snapshot: first on its own disk, then in the leader's.
         assertPreviousReleaseExitsAndDamagesNothing();
         emptyDiskOfLast();
         assertPreviousReleaseExitsAndDamagesNothing();

@@ -15,7 +15,7 @@ import java.util.Map;
  */
 final class BootstrapLevel {
     private final int ownLevel;
-    /** The highest supported level of each initial member, as of its last link. */
+    /** The highest supported feature level of each initial member, as of its last link. */
     private final Map<Integer, Integer> levels = new HashMap<>();
 
     BootstrapLevel(int id, int ownLevel, List<ConfigMember> initialMembers) {

@@ -1,6 +1,9 @@
 package dev.quorate.ensemble.metrics;
 
-/** A series of counts, of which the latest may still grow. Any thread may record and read. */
+/**
+ * The number, sum, minimum and maximum of a series of counts. The latest count may still grow. Any thread may record
+ * and read.
+ */
 public final class Tally {
     private long samples;
     private long sum;

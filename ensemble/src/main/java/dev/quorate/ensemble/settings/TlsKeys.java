@@ -36,7 +36,7 @@ public record TlsKeys(
      * Declares the settings with one prefix.
      *
      * @param holder whose certificate they configure, for the descriptions
-     * @param remote who is verified, for the descriptions
+     * @param remote the side that is verified, for the descriptions
      * @param verifiesClientHost the default of {@code clientHostnameVerification}
      */
     static TlsKeys declare(String prefix, String holder, String remote, boolean verifiesClientHost) {

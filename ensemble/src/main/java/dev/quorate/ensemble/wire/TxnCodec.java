@@ -211,7 +211,7 @@ public final class TxnCodec {
      * Returns the configuration that a log entry sets, or null. Only the leader's own transactions (origin 0) can set
      * one, so no others are decoded.
      *
-     * @throws IllegalStateException if the entry cannot be decoded
+     * @throws IllegalStateException if the log entry cannot be decoded
      */
     public static @Nullable Configuration configuration(Entry entry) {
         if (originId(entry.payload()) != 0) {

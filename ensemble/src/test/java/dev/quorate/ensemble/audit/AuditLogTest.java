@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests the audit log when its output stalls, fails or is renamed. */
 class AuditLogTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 

@@ -7,6 +7,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Tests that Kerberos principals map to {@code sasl} ids as in ZooKeeper. */
 class PrincipalRulesTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """

@@ -15,6 +15,7 @@ import javax.security.sasl.RealmCallback;
 import javax.security.sasl.Sasl;
 import org.junit.jupiter.api.Test;
 
+/** Tests that SASL evaluation rejects bad tokens and unproved identities, and never blocks its caller. */
 class SaslServiceTest {
     private static final Bytes EMPTY = Bytes.utf8("");
 

@@ -220,11 +220,11 @@ final class PodRunner {
         }
         if (!closed) {
             deadlineMs = Long.MAX_VALUE;
-            var ended = PodStatuses.terminated(running.exitCode(), startedAt);
+            var terminated = PodStatuses.terminated(running.exitCode(), startedAt);
             report(
                     isDeleted() || mayRestart() ? "Running" : phase(running.exitCode()),
-                    observe(container, ended, false, false));
-            last = ended;
+                    observe(container, terminated, false, false));
+            last = terminated;
         }
     }
 

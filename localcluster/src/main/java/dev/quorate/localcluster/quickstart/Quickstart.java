@@ -49,7 +49,7 @@ public final class Quickstart implements Callable<Integer> {
     private @Nullable Path data;
 
     private final Screen screen = new Screen(System.out, isTerminal());
-    private final CountDownLatch ended = new CountDownLatch(1);
+    private final CountDownLatch stopRequested = new CountDownLatch(1);
 
     private Quickstart() {}
 
@@ -90,7 +90,7 @@ public final class Quickstart implements Callable<Integer> {
             throws InterruptedException {
         var ensemble = first;
         var told = "";
-        while (!ended.await(REFRESH_MS, TimeUnit.MILLISECONDS)) {
+        while (!stopRequested.await(REFRESH_MS, TimeUnit.MILLISECONDS)) {
             if (source.hasChanged()) {
                 try {
                     ensemble = source.apply(cluster.client(), cluster.namespace());
@@ -183,7 +183,7 @@ public final class Quickstart implements Callable<Integer> {
     }
 
     private void shutDown(LocalCluster cluster, Path folder) {
-        ended.countDown();
+        stopRequested.countDown();
         cluster.close();
         if (data == null) {
             try (var paths = Files.walk(folder)) {

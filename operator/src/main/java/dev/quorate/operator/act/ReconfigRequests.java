@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Words a membership change as a request to the admin API. */
+/** Converts a membership change to a reconfig request of the admin API. */
 final class ReconfigRequests {
     private ReconfigRequests() {}
 

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** Builds the NetworkPolicy that limits who can connect to the members. It does not restrict their own connections. */
+/** Builds the NetworkPolicy that limits connections to the members. It does not restrict their own connections. */
 public final class NetworkPolicies {
     private NetworkPolicies() {}
 

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Keeps {@code spec.auth} from the members while one of its Secrets is unusable. A member that is restarted for it could
- * not start again. A new ensemble is not held back: its Pods wait for the Secret, instead of serving without it.
+ * Withholds {@code spec.auth} from the members while one of its Secrets is unusable. A member that is restarted for it
+ * could not start again. A new ensemble is not held back: its Pods wait for the Secret, instead of serving without it.
  */
 final class AuthSecretGate {
     private AuthSecretGate() {}

@@ -26,8 +26,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the source of the members' certificate filled, and checks it. The source is a Secret of the user, of
- * cert-manager or of the operator's CA. No member mounts it, so it may change at once: {@link CertificateUpdate} adds
+ * Issues or requests the members' certificate, and validates the Secret that is its source: the user's, cert-manager's
+ * or that of the operator's CA. No member mounts this Secret, so it may change at once: {@link CertificateUpdate} adds
  * the overlap.
  */
 final class CertificateSource {

@@ -44,7 +44,7 @@ final class FeatureLevelRules {
                 .allMatch(id -> observed.planningInputs().steadyMs(id) >= settleMs);
     }
 
-    /** Reports that the size of the tree keeps the operator from raising the level. */
+    /** Reports that the size of the tree keeps the operator from raising the feature level. */
     static Optional<Problem> blocked(ObservedState observed, Membership membership) {
         return supportsNextLevel(observed, membership)
                 ? TreeSizeRules.blocksNextLevel(observed, membership)

@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Keeps a spec from members that do not meet its {@link Requirement requirements}.
+ * Withholds a spec from members that do not meet its {@link Requirement requirements}.
  *
  * <p>While the gate is closed, the planner works with the Pod inputs with which the members were last Ready, so nothing
  * restarts for the spec, and scaling and repairs continue. Only a new image passes, because it may be the upgrade that

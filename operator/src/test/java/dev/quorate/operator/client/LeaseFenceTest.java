@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
-/** Tests when an operator may act. */
+/** Tests that an operator may act only until its Lease term expires, even if a clock jumps or stops. */
 class LeaseFenceTest {
     private Instant wall = Instant.parse("2026-01-01T00:00:00Z");
     private long monotonicNs = Long.MAX_VALUE - 1; // The clock's origin is arbitrary, so it may wrap.

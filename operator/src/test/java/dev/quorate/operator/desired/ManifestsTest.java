@@ -84,7 +84,7 @@ class ManifestsTest {
     private static Affinity affinity(Affinity own, @Nullable List<TopologySpreadConstraint> spread) {
         var template = new PodTemplate(null, null, own, null, null, spread, null, null, null, null);
         return desired(spec(3, null, null, template))
-                .pod(1, "claim", true, List.of())
+                .pod(1, "pvc-uid", true, List.of())
                 .getSpec()
                 .getAffinity();
     }
@@ -93,7 +93,7 @@ class ManifestsTest {
     @Test
     void defaultRequestsApplyToResourcesWithoutLimit() {
         var limited = desired(spec(3, null, new ResourceSpec(null, Map.of("memory", "1Gi")), null))
-                .pod(1, "claim", true, List.of());
+                .pod(1, "pvc-uid", true, List.of());
         var resources = limited.getSpec().getContainers().getFirst().getResources();
         assertThat(resources.getRequests()).isEqualTo(Map.of("cpu", new Quantity("100m")));
         assertThat(resources.getLimits()).isEqualTo(Map.of("memory", new Quantity("1Gi")));
@@ -108,7 +108,7 @@ class ManifestsTest {
 
     private static @Nullable Quantity memoryLimit(String requested) {
         var pod = desired(spec(3, null, new ResourceSpec(Map.of("memory", requested), null), null))
-                .pod(1, "claim", true, List.of());
+                .pod(1, "pvc-uid", true, List.of());
         return pod.getSpec()
                 .getContainers()
                 .getFirst()
@@ -188,7 +188,7 @@ class ManifestsTest {
                 desired.supportingObjects(desired.identity().initialMembers().size()));
         objects.add(desired.binding());
         objects.add(
-                DesiredState.withStartGate(desired.pod(1, "uid-of-claim", bootstrapped, List.of()), "zk-admission-1"));
+                DesiredState.withStartGate(desired.pod(1, "uid-of-pvc", bootstrapped, List.of()), "zk-admission-1"));
         objects.add(DesiredState.admission(NAMES, "zk-admission-1", NAMES.pod(1), "uid-of-pod"));
         objects.add(Credentials.secret(NAMES, OWNER, "key", "token"));
         String yaml = objects.stream().map(Serialization::asYaml).collect(Collectors.joining());

@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Decides which Pod carries which role label. */
+/** Tests which Pod gets which role label. */
 class RoleLabelPlannerTest {
     private final TreeMap<Integer, ObservedPod> pods = new TreeMap<>();
     private final TreeMap<Integer, MemberReport> reports = new TreeMap<>();

@@ -79,7 +79,7 @@ public final class UpgradeFaults {
         return raising;
     }
 
-    /** Checks that a request in a quiet phase succeeded if all members support the level, and was refused otherwise. */
+    /** Checks that a request in a quiet phase succeeded if all members support the feature level, and only then. */
     public void checkAnswer(Configuration before, Outcome outcome) {
         boolean refused = outcome instanceof Outcome.Failed failed
                 && failed.error()

@@ -293,13 +293,13 @@ public final class SimMember {
      * @param power true for a power loss, which can lose data that was not durable; false keeps the page cache
      */
     public void crash(boolean power) {
-        SimProcess ended = process;
-        if (ended == null) {
+        SimProcess stopping = process;
+        if (stopping == null) {
             return;
         }
         context.trace().event(context.scheduler().nowNs(), id, power ? "power loss" : "kill", 0, null);
         process = null;
-        ended.stop();
+        stopping.stop();
         context.network().detach(id, power);
         if (power) {
             disk.losePower();

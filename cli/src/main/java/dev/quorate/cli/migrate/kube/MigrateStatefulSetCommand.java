@@ -33,7 +33,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code kubectl quorate migrate}. */
+/** {@code kubectl quorate migrate}: moves a running ZooKeeper StatefulSet to an Ensemble, through a Job. */
 @Command(
         name = "migrate",
         header = "Move a running ZooKeeper StatefulSet into an empty Ensemble, with its sessions.",

@@ -88,12 +88,12 @@ final class StatefulSetControl implements SourceControl {
         if (pod == null) {
             return stoppedUid == null ? State.UNKNOWN : State.STOPPED;
         }
-        boolean ended = pod.isMarkedForDeletion()
+        boolean terminated = pod.isMarkedForDeletion()
                 && pod.getMetadata().getUid().equals(stoppedUid)
                 && pod.getStatus().getContainerStatuses().stream()
                         .anyMatch(status -> status.getName().equals(container)
                                 && status.getState().getTerminated() != null);
-        return ended ? State.STOPPED : State.RUNNING;
+        return terminated ? State.STOPPED : State.RUNNING;
     }
 
     @Override

@@ -13,8 +13,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Takes ZooKeeper's quorum away while its leader lives, and lets that leader show where its history ends. The steps and
- * the safety argument are in docs/internals/migration.md.
+ * Performs the cut-over of a live migration. It stops ZooKeeper's followers until the leader has no quorum, copies the
+ * leader's last transactions, and stops the leader. The steps and the safety argument are in
+ * docs/internals/migration.md.
  */
 final class CutOver {
     private static final Duration STEP_LIMIT = Duration.ofSeconds(60);

@@ -260,12 +260,12 @@ final class HostControl implements SourceControl {
 
     private boolean run(String option, String command, SourceServer server) throws IOException, InterruptedException {
         Process process = start(command, server);
-        boolean ended = process.waitFor(STOP_LIMIT);
-        if (!ended || process.exitValue() != 0) {
-            terminal.note("Warning: " + option + (ended ? " exited with code " + process.exitValue() : " still runs")
+        boolean exited = process.waitFor(STOP_LIMIT);
+        if (!exited || process.exitValue() != 0) {
+            terminal.note("Warning: " + option + (exited ? " exited with code " + process.exitValue() : " still runs")
                     + " for " + server);
         }
-        return ended && process.exitValue() == 0;
+        return exited && process.exitValue() == 0;
     }
 
     /** The server's name reaches the shell only as a variable, so it cannot become a part of the command. */

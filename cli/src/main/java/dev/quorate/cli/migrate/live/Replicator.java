@@ -61,7 +61,7 @@ final class Replicator implements Closeable {
         thread.start();
     }
 
-    /** Ends after the seal, so that the destination is then free for the commit. */
+    /** Returns after the seal, so that the destination is then free for the commit. */
     private void replicate() {
         try {
             while (true) {

@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests that released backups stay readable, and that damaged or newer ones are refused. */
 class BackupFormatTest {
     private static DataTree tree() {
         var tree = new DataTree(event -> {}, FeatureLevels.SUPPORTED);

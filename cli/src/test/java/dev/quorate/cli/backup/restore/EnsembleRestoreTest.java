@@ -7,6 +7,7 @@ import dev.quorate.ensemble.zab.Zxid;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Tests the epoch in which a restored ensemble starts. */
 class EnsembleRestoreTest {
     @Test
     void epochSkipsForcedRecoveriesAndKeepsZxidsPositiveOverManyRestores() {

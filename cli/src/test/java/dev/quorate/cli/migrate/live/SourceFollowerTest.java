@@ -35,7 +35,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Plays ZooKeeper's leader, to send the packets in orders that a real one produces only rarely. */
+/**
+ * Tests which transactions {@link SourceFollower} copies. The test acts as ZooKeeper's leader, to send packets in
+ * orders that a real one produces only rarely.
+ */
 class SourceFollowerTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final int LEADERINFO = 17;

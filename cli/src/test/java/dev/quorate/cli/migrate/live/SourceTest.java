@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests reading the configuration of the ZooKeeper to migrate, and which ensembles are refused. */
 class SourceTest {
     private static final String SERVERS = """
             server.0=zk0:2888:3888

@@ -17,8 +17,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sees every request of an established session first. It answers auth and SASL requests ahead of the queued ones, and
- * disconnects a client that sends anything else before it has authenticated as {@code enforce.auth.schemes} demands.
+ * Authenticates clients, and so sees each request of a session first. It answers auth and SASL requests ahead of the
+ * queued ones, and disconnects a client that sends anything else before it has authenticated as
+ * {@code enforce.auth.schemes} demands.
  *
  * <p>A SASL token is evaluated on another thread. The client's later requests wait for the result, so they run with
  * the identity that it proves. The limit on a connection's outstanding requests bounds their number.

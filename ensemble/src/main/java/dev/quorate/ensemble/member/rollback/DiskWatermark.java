@@ -46,6 +46,6 @@ public record DiskWatermark(int id, long incarnation, long boot, long nonce, lon
         }
         return start.boot > boot
                 ? null
-                : "it had come to start " + boot + " before, and counts this one as " + start.boot;
+                : "it had reached boot number " + boot + ", but restarted as number " + start.boot;
     }
 }

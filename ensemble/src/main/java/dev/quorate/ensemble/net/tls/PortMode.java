@@ -1,6 +1,6 @@
 package dev.quorate.ensemble.net.tls;
 
-/** What a port accepts. */
+/** Whether a port accepts plain text, TLS or both. */
 public enum PortMode {
     PLAIN,
     /** The first bytes of a connection decide. ZooKeeper calls this port unification. */

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
+/** Tests what a request sample counts, and its limits on memory and concurrent samples. */
 class RequestSampleTest {
     private static final RequestSample.Sender SENDER = new RequestSample.Sender(7, "10.0.0.1");
 

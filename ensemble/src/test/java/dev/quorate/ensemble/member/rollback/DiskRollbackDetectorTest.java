@@ -41,9 +41,9 @@ class DiskRollbackDetectorTest {
     @Test
     void reusedBootNumberIsDetected() {
         assertThat(detector.evidenceAgainst(new DiskWatermark(2, DISK, 7, 80, 0x50)))
-                .contains("start 7", "as 7");
+                .contains("boot number 7", "as number 7");
         assertThat(detector.evidenceAgainst(new DiskWatermark(2, DISK, 6, 80, 0x50)))
-                .contains("start 7", "as 6");
+                .contains("boot number 7", "as number 6");
     }
 
     @Test
