@@ -17,7 +17,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The command line of {@code bin/benchmark}. */
-@Command(name = "benchmark", mixinStandardHelpOptions = true, sortOptions = false, description = Benchmark.DESCRIPTION)
+@Command(name = "benchmark", sortOptions = false, description = Benchmark.DESCRIPTION)
 public final class Benchmark implements Callable<Integer> {
     static final String DESCRIPTION =
             "Runs the same workloads against Quorate, Apache ZooKeeper and etcd, and prints a table.";
@@ -69,7 +69,7 @@ public final class Benchmark implements Callable<Integer> {
     @Mixin
     private SideOptions sideOptions = new SideOptions();
 
-    @Option(names = "--heap", paramLabel = "SIZE", description = "heap of each Java member (default: 1g)")
+    @Option(names = "--heap", paramLabel = "SIZE", description = "member heap, except with the big tree (default: 1g)")
     private String heap = "1g";
 
     @Option(names = "--jvm-flag", paramLabel = "FLAG", description = "an extra JVM flag for all Java members")
@@ -91,6 +91,13 @@ public final class Benchmark implements Callable<Integer> {
     @SuppressWarnings("unused") // bin/benchmark reads it
     private boolean noBuild;
 
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "show this help")
+    @SuppressWarnings("unused") // picocli reads it
+    private boolean help;
+
     Benchmark() {}
 
     /** Exits with 0 if all rows were measured, 1 if a row failed, and 2 for invalid arguments. */
@@ -106,15 +113,19 @@ public final class Benchmark implements Callable<Integer> {
                 Duration.ofSeconds(valueOrDefault(seconds, 3, 1)),
                 quick ? 1 : 3);
         List<Row> rows = rows(SideOptions.onPath("cc").isPresent());
+        if (!heap.matches("[1-9][0-9]*[mMgG]")) {
+            throw usage("--heap takes a size such as 512m or 2g, not '" + heap + "'.");
+        }
+        checkMemory(rows, Machine.memoryBytes());
         ResultsPage page = out == null ? null : new ResultsPage(out);
         if (page != null && !page.hasMarkers()) {
             throw usage(out + " needs the lines '" + ResultsPage.BEGIN + "' and '" + ResultsPage.END + "'.");
         }
-        List<Side> sides = sideOptions.sides(rows, this::usage);
-        Files.createDirectories(data);
         if (recordings != null) {
-            Files.createDirectories(recordings);
+            createDirectory("--jfr", recordings);
         }
+        createDirectory("--data", data);
+        List<Side> sides = sideOptions.sides(rows, this::usage);
         var results = new Results(rows, sides);
         var settings = new ProcessSettings(data, heap, jvmFlags, recordings, null, null);
         var contenders = new Contenders(settings, plan, treeSize());
@@ -126,6 +137,26 @@ public final class Benchmark implements Callable<Integer> {
             page.write(results, conditions);
         }
         return complete ? CommandLine.ExitCode.OK : CommandLine.ExitCode.SOFTWARE;
+    }
+
+    /** Refuses a tree whose heaps exceed the memory, because the kernel would otherwise kill processes much later. */
+    void checkMemory(List<Row> rows, long memoryBytes) {
+        for (Row row : rows) {
+            int count = row.stage() == Stage.LARGE_TREE ? treeSize() * Row.LARGE_TREE_FACTOR : treeSize();
+            long neededBytes = TreeContender.ensembleHeapBytes(count);
+            if ((row.stage() == Stage.TREE || row.stage() == Stage.LARGE_TREE) && neededBytes > memoryBytes) {
+                throw usage("The row '" + row.name() + "' needs " + (neededBytes >> 20) + " MiB for its heaps, but this"
+                        + " machine has " + (memoryBytes >> 20) + " MiB. Lower --znodes.");
+            }
+        }
+    }
+
+    private void createDirectory(String option, Path directory) {
+        try {
+            Files.createDirectories(directory);
+        } catch (IOException e) {
+            throw usage(option + " needs a directory, but " + directory + " is none and cannot be created.");
+        }
     }
 
     private int treeSize() {

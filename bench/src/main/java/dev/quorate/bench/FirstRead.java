@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Waits for a starting member to serve a read in a new session. */
 final class FirstRead {
-    private static final long LIMIT_NANOS = TimeUnit.MINUTES.toNanos(5);
+    private static final long LIMIT_NANOS = TimeUnit.MINUTES.toNanos(15);
     /** The pause between attempts is this fraction of the time so far, which bounds both the error and the load. */
     private static final int PAUSE_DIVISOR = 100;
 
@@ -28,7 +28,7 @@ final class FirstRead {
             member.checkAlive();
             long elapsedNanos = System.nanoTime() - startNanos;
             if (elapsedNanos > LIMIT_NANOS) {
-                throw new IOException("Member " + member.id() + " has not returned " + path + " after 5 minutes.");
+                throw new IOException("Member " + member.id() + " has not returned " + path + " after 15 minutes.");
             }
             TimeUnit.NANOSECONDS.sleep(elapsedNanos / PAUSE_DIVISOR);
         }

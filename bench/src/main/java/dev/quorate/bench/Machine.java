@@ -24,12 +24,12 @@ final class Machine {
         var system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
         return """
                 Measured on %s: %d × %s, %d GiB memory, %s %s, data on %s, TCP with %s, Java %s.
-                %d interleaved run(s), windows of %d s, %d s of warm-up for each ensemble and %d s for each workload, heap %s for every member%s.
+                %d interleaved run(s), windows of %d s, %d s of warm-up for each ensemble and %d s for each workload, heap %s except with the big tree%s.
                 """.formatted(
                         LocalDate.now(ZoneOffset.UTC),
                         system.getAvailableProcessors(),
                         cpuModel(),
-                        Math.round(system.getTotalMemorySize() / (double) (1 << 30)),
+                        Math.round(memoryBytes() / (double) (1 << 30)),
                         system.getName(),
                         system.getVersion(),
                         Files.getFileStore(data).type().toUpperCase(Locale.ROOT),
@@ -41,6 +41,11 @@ final class Machine {
                         plan.warmUp().toSeconds(),
                         heap,
                         jvmFlags.isEmpty() ? "" : ", " + String.join(" ", jvmFlags));
+    }
+
+    /** Returns the memory of the machine, or the limit of the container. */
+    static long memoryBytes() {
+        return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
     }
 
     /** Returns a line with etcd's version, or nothing if etcd is not a side. */

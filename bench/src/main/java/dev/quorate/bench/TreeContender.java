@@ -27,6 +27,10 @@ final class TreeContender implements Contender {
 
     private static final long HEAP_RESERVE_BYTES = 512L << 20;
     private static final long SNAPSHOT_LIMIT_NANOS = TimeUnit.MINUTES.toNanos(15);
+    /** Quorate limits its tree to a quarter of the heap, which two million znodes exceed. ZooKeeper has no limit. */
+    private static final String NO_TREE_LIMIT = "-Dzookeeper.quorate.treeBytesLimit=0";
+
+    private static final int MEMBERS = 3;
 
     private final Members members;
     private final int znodes;
@@ -35,10 +39,23 @@ final class TreeContender implements Contender {
     private int addedZnodes;
 
     TreeContender(Side side, ProcessSettings settings, int znodes) throws IOException, InterruptedException {
-        long heapMiB = (HEAP_RESERVE_BYTES + HEAP_BYTES_PER_ZNODE * znodes) >> 20;
-        this.members = Members.start(side, 3, settings.withHeap(heapMiB + "m"));
+        this.members = Members.start(side, MEMBERS, settingsFor(settings, znodes));
         this.znodes = znodes;
         this.follower = members.processes().get(members.leader().id() == 1 ? 1 : 0);
+    }
+
+    /** Returns the settings with which a member can hold this many znodes. */
+    static ProcessSettings settingsFor(ProcessSettings settings, int znodes) {
+        return settings.withHeap((heapBytes(znodes) >> 20) + "m").withFlag(NO_TREE_LIMIT);
+    }
+
+    /** Returns the sum of the members' heaps. */
+    static long ensembleHeapBytes(int znodes) {
+        return MEMBERS * heapBytes(znodes);
+    }
+
+    private static long heapBytes(int znodes) {
+        return HEAP_RESERVE_BYTES + HEAP_BYTES_PER_ZNODE * znodes;
     }
 
     @Override
@@ -56,7 +73,7 @@ final class TreeContender implements Contender {
         catchUp();
     }
 
-    /** The multis of the fill are too few transactions to trigger a snapshot. */
+    /** The fill consists of multis, which are too few transactions to trigger a snapshot of the whole tree. */
     private void writeUntilAllHaveNewSnapshots() throws IOException, InterruptedException {
         Map<MemberProcess, Set<String>> old = new HashMap<>();
         members.processes().forEach(member -> old.put(member, member.data().snapshots()));

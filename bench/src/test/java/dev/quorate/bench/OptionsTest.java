@@ -1,6 +1,7 @@
 package dev.quorate.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
@@ -28,6 +29,10 @@ class OptionsTest {
             --etcd pom.xml          | --etcd needs an executable file
             --out pom.xml           | pom.xml needs the lines '<!-- results -->'
             --out missing.md        | missing.md needs the lines
+            --heap 2gb              | --heap takes a size such as 512m or 2g, not '2gb'
+            --data pom.xml          | --data needs a directory
+            --jfr pom.xml/jfr       | --jfr needs a directory
+            --large --znodes 100000000 | MiB. Lower --znodes
             """)
     void invalidOptionExitsWithTwo(String arguments, String message) {
         var errors = new StringWriter();
@@ -45,6 +50,15 @@ class OptionsTest {
         assertThat(rows(true)).contains("restart", "heap").doesNotContain("restart-large", "heap-large");
         assertThat(rows(true, "--large")).contains("restart", "restart-large", "heap-large");
         assertThat(rows(true, "--rows", "heap-large")).containsExactly("heap-large");
+    }
+
+    @Test
+    void largeTreeIsRefusedIfItsHeapsExceedTheMemory() {
+        Benchmark benchmark = CommandLine.populateCommand(new Benchmark(), "--large");
+        List<Row> rows = benchmark.rows(true);
+        assertThatCode(() -> benchmark.checkMemory(rows, 20L << 30)).doesNotThrowAnyException();
+        assertThatThrownBy(() -> benchmark.checkMemory(rows, 16L << 30))
+                .hasMessageContaining("'restart-large' needs 17557 MiB");
     }
 
     @Test

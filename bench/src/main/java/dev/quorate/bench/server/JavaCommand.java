@@ -58,7 +58,7 @@ final class JavaCommand {
         var config = new ArrayList<>(List.of(
                 "tickTime=2000",
                 // A learner may need this many ticks to load ten million znodes.
-                "initLimit=150",
+                "initLimit=450",
                 "syncLimit=5",
                 "dataDir=" + data,
                 "clientPort=" + ports.get(id - 1).client(),
