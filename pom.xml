@@ -446,6 +446,8 @@
             <goals><goal>select-jdk-toolchain</goal></goals>
             <configuration>
               <version>[25,)</version>
+              <!-- Also when Maven itself runs on JDK 25. Without a toolchain, exec:exec starts the java on PATH. -->
+              <useJdk>Never</useJdk>
             </configuration>
           </execution>
         </executions>
