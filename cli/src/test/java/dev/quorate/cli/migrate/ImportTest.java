@@ -186,6 +186,24 @@ class ImportTest {
     }
 
     @Test
+    void ensembleOnSeveralHostsPassesTheCheckAndIsToldAboutThePeerKey() throws IOException {
+        var server = server("zk").create("/a").stop();
+        Path config = Files.writeString(folder.resolve("zoo.cfg"), """
+                dataDir=%s
+                clientPort=2181
+                server.1=zk1.invalid:2888:3888
+                server.2=zk2.invalid:2888:3888
+                server.3=zk3.invalid:2888:3888
+                """.formatted(server.dataDir));
+
+        assertThat(new Cli()
+                        .ok(line("import", "--check", "--zookeeper-config", config))
+                        .out())
+                .contains("setting: quorate.peerKeyFile")
+                .doesNotContain("problem:", "DO NOT AUTHENTICATE");
+    }
+
+    @Test
     @EnabledOnOs(OS.LINUX)
     void idleServerIsRefusedButChecked() throws Exception {
         Path data = folder.resolve("zk/data");

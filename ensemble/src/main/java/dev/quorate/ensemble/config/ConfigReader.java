@@ -27,6 +27,8 @@ final class ConfigReader {
     private final List<ServerLine> servers;
     private final SettingValues values;
     private final SecretFiles secrets;
+    private boolean peerAuthRequired = true;
+    private boolean lacksPeerAuth;
 
     ConfigReader(ConfigFile file, Map<String, String> environment, @Nullable String bind) {
         this.file = file;
@@ -35,6 +37,17 @@ final class ConfigReader {
         this.servers = file.servers();
         this.values = resolveDefaults(parseSettings());
         this.secrets = new SecretFiles(file);
+    }
+
+    /** Reads the file of a ZooKeeper server, which cannot be expected to name a peer key. */
+    void review() throws ConfigException {
+        peerAuthRequired = false;
+        read();
+    }
+
+    /** Returns whether the file, once read, names remote peers and no way to authenticate them. */
+    boolean lacksPeerAuth() {
+        return lacksPeerAuth;
     }
 
     Config read() throws ConfigException {
@@ -362,12 +375,13 @@ final class ConfigReader {
         if (tls.authenticatesPeers()) {
             return null;
         }
-        if (!authDisabled && !members.stream().allMatch(ServerLine::isLoopback)) {
+        lacksPeerAuth = !authDisabled && !members.stream().allMatch(ServerLine::isLoopback);
+        if (lacksPeerAuth && peerAuthRequired) {
             file.problem("Peer authentication is not configured: give all members the same secret (head -c 32"
                     + " /dev/urandom | base64 > peer.key) and set quorate.peerKeyFile to that file, use mutual TLS"
                     + " (sslQuorum=true without portUnification), or set"
                     + " quorate.peerAuth=none if only members can reach the peer ports");
-        } else if (members.size() > 1 || (own == null && !members.isEmpty())) {
+        } else if (!lacksPeerAuth && (members.size() > 1 || (own == null && !members.isEmpty()))) {
             file.warning("MEMBERS DO NOT AUTHENTICATE EACH OTHER"
                     + (authDisabled ? " (quorate.peerAuth=none)" : ", since every server.N is a loopback address")
                     + ": any process that reaches a peer port can change the data");

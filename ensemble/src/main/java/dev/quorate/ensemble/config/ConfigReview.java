@@ -5,9 +5,11 @@ import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.tree.model.ServerLine;
 import dev.quorate.ensemble.zab.MemberIds;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param dataDir null if the file sets none
  * @param dataLogDir null if the file sets none
  * @param problems what would prevent a start
- * @param settings the lines that take effect here, without the directories and without the values of secrets
+ * @param settings the lines that take effect here or are needed here, without the directories and without the values of secrets
  */
 public record ConfigReview(
         @Nullable Path dataDir,
@@ -37,8 +39,9 @@ public record ConfigReview(
         // The review does not depend on a myid file.
         int id = servers.isEmpty() ? 1 : MemberIds.number(servers.getFirst().id());
         List<String> problems = List.of();
+        var reader = new ConfigReader(file, Map.of("QUORATE_ID", Integer.toString(id)), null);
         try {
-            new ConfigReader(file, Map.of("QUORATE_ID", Integer.toString(id)), null).read();
+            reader.review();
         } catch (ConfigException e) {
             problems = String.valueOf(e.getMessage()).lines().toList();
         }
@@ -46,13 +49,16 @@ public record ConfigReview(
                 .filter(setting -> file.has(setting) && !setting.is(Setting.Trait.IGNORED))
                 .filter(setting -> !setting.equals(Settings.DATA_DIR) && !setting.equals(Settings.DATA_LOG_DIR))
                 .map(setting -> setting.key() + "=" + (setting.is(Setting.Trait.SECRET) ? "..." : file.text(setting)))
-                .toList();
+                .collect(Collectors.toCollection(ArrayList::new));
+        if (reader.lacksPeerAuth()) {
+            settings.add(Settings.PEER_KEY_FILE.key() + " on plain hosts, because members authenticate each other");
+        }
         return new ConfigReview(
                 file.has(Settings.DATA_DIR) ? file.parse(Settings.DATA_DIR) : null,
                 file.has(Settings.DATA_LOG_DIR) ? file.parse(Settings.DATA_LOG_DIR) : null,
                 problems,
                 file.warnings(),
                 file.ignoredKeys(),
-                settings);
+                List.copyOf(settings));
     }
 }
