@@ -13,6 +13,7 @@ import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.logging.LogManager;
 import org.apache.zookeeper.KeeperException;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
@@ -28,6 +29,8 @@ public final class Main {
         } else {
             System.setProperty("slf4j.provider", "org.slf4j.helpers.NOP_FallbackServiceProvider");
             System.setProperty("slf4j.internal.verbosity", "WARN");
+            // Without an SLF4J provider, Netty falls back to java.util.logging, which prints to standard error.
+            LogManager.getLogManager().reset();
         }
         System.exit(run(Terminal.system(), Boolean.getBoolean("quorate.cli.plugin"), args));
     }

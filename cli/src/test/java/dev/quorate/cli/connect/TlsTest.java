@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.admin.tls.Pem;
 import dev.quorate.cli.Cli;
+import dev.quorate.cli.Main;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.ensemble.InProcessEnsemble;
 import dev.quorate.testca.TestCa;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -67,6 +69,31 @@ class TlsTest {
 
         String caFile = folder.resolve("member/ca.crt").toString();
         ensemble.cli().fails(ExitCode.UNREACHABLE, "status", "--cacert", caFile);
+    }
+
+    /** Needs its own JVM, because Netty logs when its classes are initialized. */
+    @Test
+    void librariesPrintNothingWithoutVerbose() throws Exception {
+        Path own = folder.resolve("my keys");
+        Process process = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "--enable-native-access=ALL-UNNAMED",
+                        "--sun-misc-unsafe-memory-access=allow",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        Main.class.getName(),
+                        "ls",
+                        "--server=127.0.0.1:" + securePort,
+                        "--timeout=60s",
+                        "--cacert=" + own.resolve("ca.crt"),
+                        "--cert=" + own.resolve("tls.crt"),
+                        "--key=" + own.resolve("tls.key"))
+                .redirectErrorStream(true)
+                .start();
+
+        assertThat(process.inputReader(StandardCharsets.UTF_8).lines().toList()).containsExactly("zookeeper");
+        assertThat(process.waitFor()).isZero();
     }
 
     @Test
