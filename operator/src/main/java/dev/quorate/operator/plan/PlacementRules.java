@@ -20,23 +20,40 @@ import java.util.stream.Stream;
 final class PlacementRules {
     private PlacementRules() {}
 
-    /** Returns the members next to which a Pod may run: removed members, and those that a joining member replaces. */
+    /**
+     * Returns the members next to which a Pod may run: removed members, those that a joining member replaces, and the
+     * joining members that may have taken a current member's place.
+     */
     static List<Integer> predecessors(ObservedState observed, Membership membership, int id) {
         Stream<Integer> replaced = membership.joining().contains(id)
                 ? Replacements.of(observed, membership).keySet().stream()
-                : Stream.empty();
+                : intruders(observed, membership, id);
         // The Pod of a removed member stays on a lost node, and the scheduler still counts it.
         Stream<Integer> removed = observed.pods().keySet().stream()
                 .filter(other -> membership.known() && !membership.running().contains(other));
         return Stream.concat(replaced, removed)
                 .filter(other -> other != id)
+                .distinct()
                 .sorted()
                 .toList();
     }
 
+    /**
+     * The scheduler may give a member's zone to a joining member while the member has no Pod. The member must get it
+     * back, also without a quorum. {@link Replacements} then discards the joining member.
+     */
+    private static Stream<Integer> intruders(ObservedState observed, Membership membership, int id) {
+        return observed.pods().values().stream()
+                .filter(pod -> !membership.isGuess() && pod.id() > membership.highestId())
+                .filter(pod -> pod.node() != null
+                        && pod.placement().exclusive()
+                        && !pod.placement().replaces().contains(id))
+                .map(ObservedPod::id);
+    }
+
     /** Recreates a Pod that anti-affinity keeps pending, or stops the predecessor whose own terms repel it. */
     static Optional<Step> unblock(ObservedState observed, DesiredState desired, Membership membership) {
-        if (!membership.known() || membership.changing() || observed.spec().paused()) {
+        if (membership.changing() || observed.spec().paused()) {
             return Optional.empty();
         }
         return observed.pods().values().stream()
@@ -60,13 +77,10 @@ final class PlacementRules {
                 .anyMatch(pod -> !pending.placement().replaces().contains(pod.id())
                         || pending.createdAt().isBefore(pod.createdAt()))) {
             return Optional.of(new Step.DeleteObject(
-                    "Pod",
-                    pending.name(),
-                    pending.uid(),
-                    "it is recreated to run next to the member that it replaces"));
+                    "Pod", pending.name(), pending.uid(), "it is recreated to run next to a member that is leaving"));
         }
         return predecessors.stream()
-                .filter(pod -> pod.placement().repelsSuccessor())
+                .filter(pod -> membership.known() && pod.placement().repelsSuccessor())
                 .flatMap(pod -> stop(observed, membership, pod).stream())
                 .findFirst();
     }

@@ -49,12 +49,14 @@ final class Replacements {
         for (int id : membership.joining()) {
             if (isMisplaced(observed, membership, id, replaced.keySet())) {
                 replaced.put(id, "it may run next to a member that is no longer being replaced");
+            } else if (isDisplaced(observed, membership, id)) {
+                replaced.put(id, "a member that was restarted may run next to it");
             }
         }
         return replaced;
     }
 
-    /** Whether a joining member is exempt from required anti-affinity toward a member that stays after all. */
+    /** Whether a joining member is exempt from required anti-affinity toward a member that stays for now. */
     private static boolean isMisplaced(ObservedState observed, Membership membership, int id, Set<Integer> replaced) {
         ObservedPod pod = observed.pods().get(id);
         return pod != null
@@ -63,8 +65,16 @@ final class Replacements {
                 && pod.placement().replaces().stream()
                         .anyMatch(other -> membership.all().contains(other)
                                 && Diagnosis.serves(observed, other)
-                                && !replaced.contains(other)
-                                && !isRequested(observed, other));
+                                && !replaced.contains(other));
+    }
+
+    /** Whether a member was scheduled with an exemption from required anti-affinity toward this joining member. */
+    private static boolean isDisplaced(ObservedState observed, Membership membership, int id) {
+        return !membership.changing()
+                && membership.all().stream()
+                        .flatMap(member -> Stream.ofNullable(observed.pods().get(member)))
+                        .anyMatch(pod ->
+                                pod.node() != null && pod.placement().replaces().contains(id));
     }
 
     /** Returns a joining member whose Pod was created to replace this member. */

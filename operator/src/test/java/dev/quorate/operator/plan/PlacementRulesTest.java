@@ -91,6 +91,51 @@ class PlacementRulesTest {
         assertOnePerZone(1, 2, 5);
     }
 
+    @Test
+    void successorDoesNotReplaceAMemberOfAnotherZoneThatIsLostMeanwhile() {
+        cluster.replace.add(2);
+        for (int round = 0; round < 20 && !cluster.runs(4); round++) {
+            operator.round();
+            cluster.settle();
+        }
+        cluster.nodeFails(0);
+        cluster.replace.add(3);
+        operator.rounds();
+        assertThat(cluster.voters).doesNotContain(4);
+    }
+
+    @Test
+    void memberGetsItsZoneBackFromAMemberThatWaitedForCapacity() {
+        cluster.spec = cluster.spec.toBuilder().replicas(5).build();
+        operator.rounds();
+        cluster.deletePod(2);
+        cluster.settle();
+        assertThat(Objects.requireNonNull(cluster.pods.get(4)).node).isEqualTo("node2");
+
+        operator.rounds();
+        assertThat(cluster.serving()).containsExactly(1, 2, 3).isEqualTo(cluster.voters);
+        assertThat(cluster.pods.values().stream().map(member -> member.node).filter(Objects::nonNull))
+                .containsExactlyInAnyOrder("node0", "node1", "node2");
+    }
+
+    @Test
+    void memberGetsItsZoneBackFromASuccessorWithoutAQuorum() {
+        cluster.pvcDeleted(3);
+        cluster.deletePod(3);
+        cluster.replace.add(3);
+        for (int round = 0; round < 20 && !cluster.pods.containsKey(4); round++) {
+            cluster.settle();
+            operator.round();
+        }
+        cluster.deletePod(1);
+        cluster.settle();
+        assertThat(Objects.requireNonNull(cluster.pods.get(4)).node).isEqualTo("node1");
+        assertThat(cluster.quorumRuns()).isFalse();
+
+        operator.rounds();
+        assertOnePerZone(1, 2, 5);
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void memberWithoutItsPvcIsReplacedWhicheverWasDeletedFirst(boolean podFirst) {
