@@ -78,7 +78,8 @@ final class Blockers {
                         Reason.DataLost,
                         "All PVCs of cluster " + bootstrapped + " are gone, and its "
                                 + "data with them. Restore them from a backup with their labels and annotations; this message "
-                                + "then gives the next step. Or authorize a new, empty ensemble: "
+                                + "then gives the next step. To restore a backup file instead, recreate the Ensemble with "
+                                + "spec.bootstrap.fromBackup. Or authorize a new, empty ensemble: "
                                 + observed.names().kubectl()
                                 + "annotate ensemble " + observed.names().ensemble()
                                 + " --overwrite quorate.dev/found-again=<a word not used before>"))
