@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ExpectedDowntime {
     /** Twice the grace period of a member's Pod. */
-    private static final long STOP_MS = 60_000;
+    static final long STOP_MS = 60_000;
 
     /** How long a starting member may report that it is excluded from the quorum. */
     private static final long EXCLUDED_MS = 30_000;

@@ -198,7 +198,8 @@ final class ModelObserver {
         Role role = !inSync
                 ? Role.LOOKING
                 : id == cluster.leader ? Role.LEADER : cluster.voters.contains(id) ? Role.FOLLOWER : Role.OBSERVER;
-        Committed committed = cluster.isMember(id) && pvc.diskOf != null
+        // A joining member learns the configuration with the data.
+        Committed committed = (cluster.isMember(id) || id > cluster.highestId) && pvc.diskOf != null
                 ? new Committed(
                         cluster.configVersion,
                         cluster.level,

@@ -27,9 +27,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.function.Executable;
 
 /**
  * Runs the planner against seeded random faults and stale observations. No step may stop a serving member unsafely,
@@ -60,9 +58,7 @@ class PlannerPropertyTest {
 
     @Test
     void stepsAreSafeAndConverge() {
-        LongStream.range(FIRST_SEED, FIRST_SEED + SEEDS)
-                .parallel()
-                .forEach(seed -> replayable(seed, () -> play(new Random(seed))));
+        Seeds.playAll(FIRST_SEED, SEEDS, seed -> play(new Random(seed)));
         assertThat(observations.sum()).isGreaterThan(MIN_OBSERVATIONS);
         assertThat(recoveries.sum()).as("recoveries from permanent quorum loss").isPositive();
     }
@@ -70,9 +66,7 @@ class PlannerPropertyTest {
     /** Three members in three zones leave no place for a fourth Pod. Half of the seeds start from an older operator. */
     @Test
     void replacementsFinishUnderRequiredAntiAffinity() {
-        LongStream.range(0, SEEDS / 5)
-                .parallel()
-                .forEach(seed -> replayable(seed, () -> playOnePerZone(new Random(seed))));
+        Seeds.playAll(0, SEEDS / 5, seed -> playOnePerZone(new Random(seed)));
     }
 
     private void playOnePerZone(Random random) {
@@ -130,17 +124,7 @@ class PlannerPropertyTest {
 
     @Test
     void stepsAreSafeAndConvergeWhileOptionalFieldsChange() {
-        LongStream.range(0, SEEDS / 2)
-                .parallel()
-                .forEach(seed -> replayable(seed, () -> play(new Random(seed), SpecOptions::change)));
-    }
-
-    private static void replayable(long seed, Executable play) {
-        try {
-            play.execute();
-        } catch (Throwable e) {
-            throw new AssertionError("seed " + seed + ": " + e.getMessage(), e);
-        }
+        Seeds.playAll(0, SEEDS / 2, seed -> play(new Random(seed), SpecOptions::change));
     }
 
     private void play(Random random) {
@@ -354,6 +338,9 @@ class PlannerPropertyTest {
             quiet = last instanceof Step.Wait || last instanceof Step.Done || isRefused(cluster, last) ? quiet + 1 : 0;
             if (quiet == 1 && (cluster.anyPvcLost() || anyPvcTerminating(cluster))) {
                 cluster.nowMs += Replacements.PVC_GRACE_SECONDS * 1000L;
+            }
+            if (quiet == 1 && cluster.pods.values().stream().anyMatch(member -> member.terminating)) {
+                cluster.nowMs += ExpectedDowntime.STOP_MS;
             }
         }
         return last;

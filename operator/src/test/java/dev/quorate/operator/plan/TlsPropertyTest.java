@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -32,13 +31,7 @@ class TlsPropertyTest {
 
     @Test
     void membersAlwaysConnectAndTheSpecIsReached() {
-        LongStream.range(0, SEEDS).parallel().forEach(seed -> {
-            try {
-                play(new Random(seed * 7919));
-            } catch (RuntimeException | AssertionError e) {
-                throw new AssertionError("seed " + seed + ": " + e.getMessage(), e);
-            }
-        });
+        Seeds.playAll(0, SEEDS, seed -> play(new Random(seed * 7919)));
         assertThat(reached).containsExactlyInAnyOrder(PeerMode.values());
     }
 
