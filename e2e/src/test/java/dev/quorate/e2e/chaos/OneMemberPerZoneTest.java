@@ -173,6 +173,36 @@ class OneMemberPerZoneTest {
         ensemble.awaitSettled(3);
     }
 
+    @Test
+    @Order(8)
+    void memberGetsItsZoneBackFromAMemberThatWaitedForCapacity() {
+        List<Integer> voters = ensemble.voters();
+        String member = NAME + "-" + voters.getFirst();
+        String node = ensemble.pod(member).require().getSpec().getNodeName();
+        ensemble.scenario("a member's zone taken", () -> {
+            ensemble.change("{\"replicas\":5}");
+            await().atMost(LoadedEnsemble.LIMIT).until(() -> ensemble.pods().size() == 5);
+            // Otherwise the operator may recreate the Pod before the scheduler retries the pending ones.
+            cluster.stopOperator();
+            ensemble.pod(member).delete();
+            await().atMost(LoadedEnsemble.LIMIT)
+                    .until(() -> podsOn(node).size() == 1 && !podsOn(node).contains(member));
+            cluster.startOperator();
+            await().atMost(LoadedEnsemble.LIMIT)
+                    .until(() ->
+                            podsOn(node).equals(List.of(member)) && endpoints().contains(member));
+            ensemble.scale(3);
+        });
+        assertThat(ensemble.voters()).isEqualTo(voters);
+    }
+
+    private List<String> podsOn(String node) {
+        return ensemble.pods().stream()
+                .filter(pod -> node.equals(pod.getSpec().getNodeName()))
+                .map(pod -> pod.getMetadata().getName())
+                .toList();
+    }
+
     private void assertWithdrawn(String what, Consumer<String> fail, Consumer<String> repair) {
         String node = spareNodeWithoutActiveOperator();
         String pod = ensemble.pods().stream()
