@@ -179,12 +179,20 @@ final class KubernetesNodes {
         });
     }
 
-    /** Adds a tag to a loaded image. */
+    /** Adds a tag to a loaded image. An earlier test may have added the same one. */
     void tag(String image, String other) {
         if (server != null) {
             Stream.concat(Stream.of(server), agents.values().stream())
                     .forEach(node -> run(
-                            node, "ctr", "-n", "k8s.io", "images", "tag", "docker.io/" + image, "docker.io/" + other));
+                            node,
+                            "ctr",
+                            "-n",
+                            "k8s.io",
+                            "images",
+                            "tag",
+                            "--force",
+                            "docker.io/" + image,
+                            "docker.io/" + other));
         }
     }
 
