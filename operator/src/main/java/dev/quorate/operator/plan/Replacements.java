@@ -56,7 +56,7 @@ final class Replacements {
         return replaced;
     }
 
-    /** Whether a joining member is exempt from required anti-affinity toward a member that stays for now. */
+    /** Whether a joining member is exempt from required anti-affinity toward a member not being replaced. */
     private static boolean isMisplaced(ObservedState observed, Membership membership, int id, Set<Integer> replaced) {
         ObservedPod pod = observed.pods().get(id);
         return pod != null
