@@ -16,6 +16,8 @@ import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -48,6 +50,7 @@ final class ModelKubelet implements AutoCloseable {
     private final List<String> bootstraps = new CopyOnWriteArrayList<>();
     private final ModelMembers members = new ModelMembers();
     private volatile CountDownLatch recoveryMayBeAnswered = new CountDownLatch(0);
+    private final Map<Integer, Long> polledAtNs = new ConcurrentHashMap<>();
 
     /** @param network the first three octets of this kubelet's Pod addresses */
     ModelKubelet(KubernetesClient client, String network) {
@@ -87,6 +90,11 @@ final class ModelKubelet implements AutoCloseable {
     /** The cluster id of each bootstrap so far. */
     List<String> bootstraps() {
         return List.copyOf(bootstraps);
+    }
+
+    /** How long the least recently polled member has not been asked for its status. */
+    Duration longestUnpolled() {
+        return Duration.ofNanos(System.nanoTime() - Collections.min(polledAtNs.values()));
     }
 
     /** The model ensemble. */
@@ -224,7 +232,10 @@ final class ModelKubelet implements AutoCloseable {
         try {
             var server = HttpServer.create(new InetSocketAddress(address, ADMIN_PORT), 0);
             int id = Integer.parseInt(env(pod).get("QUORATE_ID"));
-            answer(server, "/v1/status", body -> new ModelMembers.Response(200, status(env(pod))));
+            answer(server, "/v1/status", body -> {
+                polledAtNs.put(id, System.nanoTime());
+                return new ModelMembers.Response(200, status(env(pod)));
+            });
             answer(server, "/v1/reconfig", members::reconfig);
             answer(server, "/v1/level", members::raiseLevel);
             answer(server, "/v1/handover", body -> members.handOver(id));

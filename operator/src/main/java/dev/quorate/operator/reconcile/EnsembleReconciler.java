@@ -60,6 +60,9 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
     /** The delay before a failed role label is retried. */
     private static final Duration LABEL_RETRY = Duration.ofSeconds(1);
 
+    /** The delay that gives the members time to answer a poll. */
+    private static final Duration POLL_DELAY = Duration.ofSeconds(1);
+
     /** The conditions of an Ensemble that cannot be reconciled. Its members may still be serving. */
     private static final Map<String, Status> FAILED = Map.of(
             "Available", Status.Unknown, "Ready", Status.False, "Progressing", Status.False, "Degraded", Status.True);
@@ -201,6 +204,10 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
                 throw new ReportedFailureException(outcome.failure());
             }
             Duration next = labeled ? outcome.next() : min(outcome.next(), LABEL_RETRY);
+            if (hasAgingReport(observed)) {
+                poller.pollSoon(id);
+                next = min(next, POLL_DELAY);
+            }
             return UpdateControl.<Ensemble>noUpdate().rescheduleAfter(written ? next : min(next, CACHE_DELAY));
         } finally {
             timer.observeDuration();
@@ -223,6 +230,15 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
                 || (step instanceof Step.Wait wait
                         && (wait.until().severity() == Problem.Severity.DEFERRED
                                 || wait.until().severity() == Problem.Severity.NEEDS_ACTION));
+    }
+
+    /**
+     * Returns whether a report was too old for the steps that need recent ones, as is common in a settled ensemble. Such
+     * a step may be due, and an unchanged report triggers no reconciliation.
+     */
+    private static boolean hasAgingReport(ObservedState observed) {
+        return observed.pods().keySet().stream()
+                .anyMatch(id -> observed.report(id).isPresent() && !observed.hasRecentReport(id));
     }
 
     private static Duration min(Duration one, Duration other) {

@@ -134,6 +134,14 @@ final class MemberPoller extends AbstractEventSource<MemberReport, Ensemble> imp
         polled.settled = settled;
     }
 
+    /** Polls all members of an ensemble next time, whether or not they are due. */
+    void pollSoon(ResourceID ensemble) {
+        PolledEnsemble polled = ensembles.get(ensemble);
+        if (polled != null) {
+            polled.polledAtMs = LONG_AGO_MS;
+        }
+    }
+
     private void pollDue() {
         try {
             long nowMs = clockMs.getAsLong();
