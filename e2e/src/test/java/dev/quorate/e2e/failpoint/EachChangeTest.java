@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.quorate.operator.Operator;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
@@ -26,6 +27,9 @@ class EachChangeTest {
     /** Shorter than the operator's periodic resync. */
     private static final Duration SOON = Duration.ofSeconds(20);
 
+    /** The operator's longest delay before it retries. */
+    private static final Duration MAX_BACKOFF = Duration.ofSeconds(10);
+
     /** Gives each test its own range of Pod addresses. */
     private static final AtomicInteger NETWORKS = new AtomicInteger();
 
@@ -39,17 +43,29 @@ class EachChangeTest {
                 var connection = ModelCluster.connect(proxy.url());
                 var operator = Operator.start(connection, ModelCluster.SETTINGS, lost -> {})) {
             assertThat(operator.httpPort()).isEmpty();
-            new LifecycleScenarios(cluster).runAll((what, isDone) -> reach(proxy, what, isDone));
+            new LifecycleScenarios(cluster).runAll((what, isDone) -> reach(proxy, failure, what, isDone));
             assertThat(proxy.slowestStatusRetry()).isLessThan(SOON);
             assertThat(proxy.slowestStatusRetry().isPositive())
                     .isEqualTo(failure != FaultInjectingProxy.Failure.UNREADABLE);
         }
     }
 
-    private static void reach(FaultInjectingProxy proxy, String what, BooleanSupplier reached) {
+    /**
+     * A reconcile stops at the first read that fails, so each unreadable object can cost one backoff. Each fails only
+     * once, which bounds the extra time.
+     */
+    private static void reach(
+            FaultInjectingProxy proxy, FaultInjectingProxy.Failure failure, String what, BooleanSupplier reached) {
         int before = proxy.failures();
         proxy.resetFailures();
-        await(what).atMost(ModelCluster.SETTLED_WITHIN).until(reached::getAsBoolean);
+        Instant deadline = Instant.now().plus(ModelCluster.SETTLED_WITHIN);
+        Duration perFailure = failure == FaultInjectingProxy.Failure.UNREADABLE ? MAX_BACKOFF : Duration.ZERO;
+        await(what)
+                .forever()
+                .failFast(
+                        "Not in time: " + what,
+                        () -> Instant.now().isAfter(deadline.plus(perFailure.multipliedBy(proxy.failures() - before))))
+                .until(reached::getAsBoolean);
         assertThat(proxy.failures()).as("failures until " + what).isGreaterThan(before + 5);
     }
 
