@@ -51,6 +51,9 @@ final class ClassArchive {
                 "-XX:SharedArchiveFile=" + staged.archive(),
                 "-Xmx256m",
                 "-Xms256m"));
+        // A collection clears weak references, which changes the code that runs and thus the archive. Its timing
+        // varies, so there must be room to load all classes without one.
+        command.addAll(List.of("-Xmn192m", "-XX:MetaspaceSize=256m", "-Xlog:gc"));
         command.addAll(List.of("-Xlog:cds*=off", "-Xlog:aot*=off", "-cp", staged.classPathHere()));
         var dump = new ProcessBuilder(command)
                 .directory(staged.root().toFile())

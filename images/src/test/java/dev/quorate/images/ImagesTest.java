@@ -27,6 +27,17 @@ class ImagesTest {
         }
     }
 
+    /** A collection changes the archive only now and then, so comparing two builds would seldom reveal it. */
+    @Test
+    void jvmLoadsTheArchivedClassesWithoutCollectingGarbage() throws IOException {
+        for (var product : Product.ALL) {
+            assertThat(Files.readAllLines(BUILT.resolve(product.id()).resolve("dump.log")))
+                    .as(product.id())
+                    .isNotEmpty()
+                    .noneMatch(line -> line.contains("Pause") && !line.contains("System.gc()"));
+        }
+    }
+
     @Test
     void secondBuildProducesIdenticalImages(@TempDir Path elsewhere) throws Exception {
         Main.main(new String[] {
