@@ -114,6 +114,15 @@ class ApiConformanceTest {
                 .containsExactlyInAnyOrder(80, 81);
     }
 
+    /** Otherwise the operator would find its conditions changed, and write the status in every reconciliation. */
+    @Test
+    void keyedListTakesTheAppliedOrder() {
+        apply("operator", service(List.of(82, 81)));
+        assertThat(apply("operator", service(List.of(80, 81, 82))).getSpec().getPorts())
+                .extracting(port -> port.getPort())
+                .containsExactly(80, 81, 82);
+    }
+
     @Test
     void listItemThatItsManagerOmitsIsRemoved() {
         apply("operator", service(List.of(80, 81)));

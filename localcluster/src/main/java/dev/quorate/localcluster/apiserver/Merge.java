@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * Applies patches: JSON merge patch (RFC 7386), and the merge by list keys that strategic merge patches and server-side
@@ -64,21 +65,35 @@ final class Merge {
         return change.deepCopy();
     }
 
+    /** The patch's items come in the patch's order, and the other items keep their places among them. */
     private static ArrayNode mergedItems(
             ArrayNode old, ArrayNode changes, List<String> path, List<String> fields, ListKeys keys) {
-        var result = old.arrayNode();
-        var open = new ArrayList<JsonNode>();
-        changes.forEach(open::add);
-        for (var item : old) {
-            var key = ListKeys.keyOf(item, fields);
-            var change = open.stream()
-                    .filter(candidate -> ListKeys.keyOf(candidate, fields).equals(key))
-                    .findFirst();
-            change.ifPresent(open::remove);
-            result.add(change.isPresent() ? merged(item, change.get(), path, keys) : item);
+        var patched = new ArrayList<JsonNode>();
+        for (var change : changes) {
+            int index = indexOf(old, change, fields);
+            patched.add(index < 0 ? change.deepCopy() : merged(old.get(index), change, path, keys));
         }
-        open.forEach(added -> result.add(added.<JsonNode>deepCopy()));
-        return result;
+        var result = old.arrayNode();
+        int next = 0;
+        for (var item : old) {
+            int index = indexOf(changes, item, fields);
+            if (index < 0) {
+                result.add(item);
+            }
+            while (next <= index) {
+                result.add(patched.get(next++));
+            }
+        }
+        return result.addAll(patched.subList(next, patched.size()));
+    }
+
+    /** Returns the position of the item with the same key, or -1. */
+    private static int indexOf(ArrayNode list, JsonNode item, List<String> fields) {
+        var key = ListKeys.keyOf(item, fields);
+        return IntStream.range(0, list.size())
+                .filter(index -> ListKeys.keyOf(list.get(index), fields).equals(key))
+                .findFirst()
+                .orElse(-1);
     }
 
     private static ArrayNode union(ArrayNode old, ArrayNode changes) {
