@@ -110,6 +110,13 @@ public final class TlsProgress {
                                     .map(pod -> ". Not loaded by " + pod.name() + reloadError(observed, pod))
                                     .collect(Collectors.joining())));
         }
+        // CaOverlap tells users to distribute the binding's CA bundle, so that must hold the new CA by then.
+        if (phase == Phase.TrustingNewCa && !isNewCaPublished(observed, current)) {
+            return Optional.of(new Problem(
+                    Reason.LoadingCertificates,
+                    "Adding the new CA to Secrets " + observed.names().memberCertificates() + " and "
+                            + observed.names().binding()));
+        }
         String end = CertificateUpdate.overlapEnd(
                         observed, ObservedTls.mounted(observed).orElseThrow())
                 .toString();
@@ -120,6 +127,12 @@ public final class TlsProgress {
                                 + " at the latest. Before then, clients must load ca.crt from Secret "
                                 + observed.names().binding()
                         : "Members use a certificate from the new CA, and trust the old CA until " + end));
+    }
+
+    private static boolean isNewCaPublished(ObservedState observed, CertificateBundle current) {
+        CertificateBundle source = CertificateSource.usable(observed).orElse(current);
+        return current.authorities().containsAll(source.authorities())
+                && CertificateUpdate.publish(observed).isEmpty();
     }
 
     private static String reloadError(ObservedState observed, ObservedPod pod) {

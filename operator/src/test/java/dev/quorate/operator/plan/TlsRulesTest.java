@@ -239,6 +239,22 @@ class TlsRulesTest {
     }
 
     @Test
+    void overlapIsReportedOnlyWhenClientsCanLoadTheNewCa() {
+        var cluster = running(3, TlsSpec.defaults());
+        String oldCa = binding(cluster).get("ca.crt");
+        cluster.annotations.put(TlsAnnotations.ROTATE_CA, "now");
+
+        for (int steps = 0; binding(cluster).get("ca.crt").equals(oldCa); steps++) {
+            assertThat(steps).isLessThan(10);
+            var observed = cluster.observe();
+            assertThat(Diagnosis.of(observed)).extracting(Problem::reason).doesNotContain(Reason.CaOverlap);
+            new ModelActuator(cluster).perform(Planner.plan(observed).step(), observed.owner());
+        }
+
+        assertThat(problem(after(cluster, Duration.ZERO)).reason()).isEqualTo(Reason.CaOverlap);
+    }
+
+    @Test
     void overlapIsCutShortBeforeTheCertificateExpires() {
         var cluster = running(3, tls("{certificateValidityDays: 3}"));
         CertificateBundle first = cluster.tls.loaded(1);
