@@ -244,7 +244,7 @@ class TlsRulesTest {
         String oldCa = binding(cluster).get("ca.crt");
         cluster.annotations.put(TlsAnnotations.ROTATE_CA, "now");
 
-        for (int steps = 0; binding(cluster).get("ca.crt").equals(oldCa); steps++) {
+        for (int steps = 0; Objects.equals(binding(cluster).get("ca.crt"), oldCa); steps++) {
             assertThat(steps).isLessThan(10);
             var observed = cluster.observe();
             assertThat(Diagnosis.of(observed)).extracting(Problem::reason).doesNotContain(Reason.CaOverlap);
