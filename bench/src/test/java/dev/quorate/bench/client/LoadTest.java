@@ -99,19 +99,20 @@ class LoadTest {
     @Test
     void writeWorkloadCommitsTransactions() throws IOException {
         long before = server.getZKDatabase().getDataTreeLastProcessedZxid();
+        long digestBefore = treeDigest();
         Measurement measured = Generator.run(Load.pipelined(Mix.WRITES, 100), target);
         assertPlausible(measured);
+        assertThat(treeDigest()).isNotEqualTo(digestBefore);
         assertThat(server.getZKDatabase().getDataTreeLastProcessedZxid() - before)
                 .isGreaterThan(measured.operations());
     }
 
     @Test
     void readWorkloadDoesNotWrite() throws IOException {
-        long before = server.getZKDatabase().getDataTreeLastProcessedZxid();
+        // The zxid cannot tell: it also counts the sessions of earlier tests, which may still be closing.
+        long before = treeDigest();
         assertPlausible(Generator.run(Load.pipelined(Mix.READS, 100), target));
-        long opensAndClosesOfSessions = 20;
-        assertThat(server.getZKDatabase().getDataTreeLastProcessedZxid() - before)
-                .isLessThanOrEqualTo(opensAndClosesOfSessions);
+        assertThat(treeDigest()).isEqualTo(before);
     }
 
     @Test
@@ -133,6 +134,10 @@ class LoadTest {
         assertThat(Mix.values())
                 .extracting(mix -> IntStream.range(0, 300).filter(mix::isRead).count())
                 .containsExactly(0L, 0L, 300L, 210L, 200L);
+    }
+
+    private static long treeDigest() {
+        return server.getZKDatabase().getDataTree().getTreeDigest();
     }
 
     private void assertPlausible(Measurement measured) {
