@@ -2,9 +2,12 @@ package dev.quorate.ensemble.net;
 
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.IoEventLoop;
+import io.netty.channel.IoEventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
+import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
@@ -14,6 +17,7 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
@@ -37,7 +41,12 @@ public final class Network implements AutoCloseable {
 
     private EventLoopGroup group(int threads, String name) {
         IoHandlerFactory handlers = epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
-        return new MultiThreadIoEventLoopGroup(threads, new DefaultThreadFactory(name), handlers);
+        return new MultiThreadIoEventLoopGroup(threads, new DefaultThreadFactory(name), handlers) {
+            @Override
+            protected IoEventLoop newChild(Executor executor, IoHandlerFactory factory, Object... args) {
+                return new ClosingEventLoop(this, executor, factory);
+            }
+        };
     }
 
     /** Returns the thread that the loop shares with the peer links. */
@@ -67,5 +76,24 @@ public final class Network implements AutoCloseable {
         var clientsStopped = clients.shutdownGracefully(0, 500, TimeUnit.MILLISECONDS);
         loopGroup.shutdownGracefully(0, 500, TimeUnit.MILLISECONDS).awaitUninterruptibly(1, TimeUnit.SECONDS);
         clientsStopped.awaitUninterruptibly(1, TimeUnit.SECONDS);
+    }
+
+    /**
+     * Closes its channels before it ends. Netty skips that if the shutdown begins during a task, and a member that
+     * restarts inside its process would then leave connections open that nothing reads.
+     */
+    private static final class ClosingEventLoop extends SingleThreadIoEventLoop {
+        ClosingEventLoop(IoEventLoopGroup parent, Executor executor, IoHandlerFactory handlers) {
+            super(parent, executor, handlers);
+        }
+
+        @Override
+        protected boolean confirmShutdown() {
+            boolean confirmed = super.confirmShutdown();
+            if (confirmed) {
+                ioHandler().prepareToDestroy();
+            }
+            return confirmed;
+        }
     }
 }
