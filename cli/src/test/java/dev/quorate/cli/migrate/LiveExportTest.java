@@ -8,6 +8,7 @@ import dev.quorate.admin.MigrationStatus.Phase;
 import dev.quorate.cli.Cli;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.ensemble.InProcessEnsemble;
+import dev.quorate.testca.CuttingRelay;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -43,8 +44,11 @@ class LiveExportTest {
     void clientKeepsItsSessionItsWatchAndEveryAcknowledgedWrite() throws Exception {
         String zooKeeperAddress = "127.0.0.1:" + InProcessEnsemble.freePort();
         Path data = folder.resolve("zookeeper/data");
+        var zooKeeperServes = new AtomicBoolean();
+        // The relay turns the client away while ZooKeeper starts; see ZooKeeperProcess.
         try (var quorate = new InProcessEnsemble(folder.resolve("quorate"), 3, LONG_SESSIONS);
-                var client = Trees.connect(quorate.clientAddress(2) + "," + zooKeeperAddress)) {
+                var relay = new CuttingRelay(zooKeeperAddress, 0, () -> !zooKeeperServes.get());
+                var client = Trees.connect(quorate.clientAddress(2) + "," + relay.address())) {
             var events = new CopyOnWriteArrayList<WatchedEvent>();
             create(client, "/ephemeral", CreateMode.EPHEMERAL);
             create(client, "/queue", CreateMode.PERSISTENT);
@@ -71,6 +75,7 @@ class LiveExportTest {
             await().atMost(Trees.LIMIT).until(() -> !client.getState().isConnected());
             int beforeMove = acknowledged.size();
             try (var zooKeeper = new ZooKeeperProcess(ZooKeeperProcess.CURRENT, data, data, zooKeeperAddress, "")) {
+                zooKeeperServes.set(true);
                 await().atMost(Trees.LIMIT).until(() -> acknowledged.size() > beforeMove + 20 || writer.isDone());
                 stop.set(true);
                 assertThat(writer.get()).isTrue();

@@ -11,6 +11,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.client.FourLetterWordMain;
+import org.apache.zookeeper.common.X509Exception.SSLContextException;
+import org.awaitility.core.ConditionTimeoutException;
 
 /** A standalone server of a release of Apache ZooKeeper, in a process of its own. */
 final class ZooKeeperProcess implements AutoCloseable {
@@ -18,13 +21,18 @@ final class ZooKeeperProcess implements AutoCloseable {
     static final String CURRENT = "3.9";
 
     private static final Path RELEASES = Path.of("target", "zookeeper-releases");
+    private static final int PROBE_TIMEOUT_MS = 2_000;
 
     private final Process process;
-    private final Path output;
     private final String address;
 
+    /**
+     * Starts the server, and waits until it serves. No client may connect earlier: a starting standalone server can
+     * leave a connection unanswered and open, and the client then waits for up to its session timeout.
+     */
     ZooKeeperProcess(String release, Path dataDir, Path logDir, String address, String compression) throws IOException {
         this.address = address;
+        int port = Integer.parseInt(address.substring(address.indexOf(':') + 1));
         Files.createDirectories(dataDir);
         Path config = Files.writeString(dataDir.resolveSibling("zookeeper.cfg"), """
                 dataDir=%s
@@ -33,9 +41,8 @@ final class ZooKeeperProcess implements AutoCloseable {
                 clientPort=%s
                 tickTime=2000
                 maxSessionTimeout=600000
-                """.formatted(
-                        dataDir, logDir, address.substring(address.indexOf(':') + 1)));
-        output = dataDir.resolveSibling("zookeeper.out");
+                """.formatted(dataDir, logDir, port));
+        Path output = dataDir.resolveSibling("zookeeper.out");
         process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:+UseSerialGC",
@@ -56,17 +63,26 @@ final class ZooKeeperProcess implements AutoCloseable {
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())
                 .start();
+        try {
+            await().atMost(Trees.LIMIT).until(() -> serves(port) || !process.isAlive());
+            assertThat(process.isAlive()).as("ZooKeeper runs").isTrue();
+        } catch (ConditionTimeoutException | AssertionError notServing) {
+            close();
+            throw new AssertionError("ZooKeeper does not serve:\n" + Files.readString(output), notServing);
+        }
     }
 
-    /** Connects a client, and fails with the server's output if the server exits first. */
-    ZooKeeper connect() throws Exception {
-        var client = new ZooKeeper(address, Trees.SESSION_TIMEOUT_MS, event -> {});
-        await().atMost(Trees.LIMIT).until(() -> client.getState().isConnected() || !process.isAlive());
-        if (!process.isAlive()) {
-            client.close();
-            throw new AssertionError("ZooKeeper has exited:\n" + Files.readString(output));
+    private static boolean serves(int port) throws SSLContextException {
+        try {
+            return FourLetterWordMain.send4LetterWord("127.0.0.1", port, "srvr", false, PROBE_TIMEOUT_MS)
+                    .contains("Mode: standalone");
+        } catch (IOException starting) {
+            return false;
         }
-        return client;
+    }
+
+    ZooKeeper connect() throws IOException {
+        return Trees.connect(address);
     }
 
     private static String classPath(String release) {
