@@ -3,8 +3,12 @@ package dev.quorate.e2e.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.admin.LevelRequest;
+import dev.quorate.admin.ReconfigRequest;
+import dev.quorate.admin.RequestRefusedException;
 import dev.quorate.e2e.process.MemberProcess;
-import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 
@@ -23,16 +27,12 @@ class AdminReconfigTest extends MembershipTestBase {
                 .orElseThrow();
         try (var client = new ZooKeeperAdminClient(follower)) {
             var joiner = ensemble.join();
-            var swap = "{\"add\":[\"" + joiner.serverLine() + "\"],\"remove\":[" + leader.id() + "]}";
-            assertThat(post(follower, "/v1/reconfig", swap, "wrong").statusCode())
-                    .isEqualTo(401);
+            var swap = ReconfigRequest.incremental(List.of(joiner.serverLine()), List.of(leader.id()));
+            refusal(401, () -> answer(admin.reconfig(follower.adminAddress(), "wrong", swap)));
             await().atMost(ZooKeeperAdminClient.LIMIT)
-                    .pollInterval(Duration.ofMillis(100))
-                    .until(() -> {
-                        var answer = post(follower, "/v1/reconfig", swap, TOKEN);
-                        assertThat(answer.statusCode()).as(answer.body()).isIn(200, 409);
-                        return answer.statusCode() == 200;
-                    });
+                    .ignoreExceptionsMatching(
+                            thrown -> thrown instanceof RequestRefusedException refusal && refusal.status() == 409)
+                    .until(() -> reconfig(follower, swap), Objects::nonNull);
             await().atMost(ZooKeeperAdminClient.LIMIT)
                     .until(() -> follower.status().orElse("").contains("\"change\":null"));
             assertThat(follower.status().orElseThrow())
@@ -41,8 +41,7 @@ class AdminReconfigTest extends MembershipTestBase {
             await().atMost(ZooKeeperAdminClient.LIMIT)
                     .ignoreExceptions()
                     .until(() -> !leaderOtherThan(leader).equals(leader));
-            var handedOver = post(leaderOtherThan(leader), "/v1/handover", "", TOKEN);
-            assertThat(handedOver.statusCode()).as(handedOver.body()).isEqualTo(202);
+            answer(admin.handOver(leaderOtherThan(leader).adminAddress(), TOKEN));
             await().atMost(ZooKeeperAdminClient.LIMIT)
                     .ignoreExceptions()
                     .until(() -> client.client
@@ -61,17 +60,11 @@ class AdminReconfigTest extends MembershipTestBase {
         ensemble = start(1);
         var lone = ensemble.member(1);
         try (var client = new ZooKeeperAdminClient(lone)) {
-            var early = post(lone, "/v1/reconfig", "{\"add\":\"server.2=127.0.0.1:1:2;3\"}", TOKEN);
-            assertThat(early.statusCode()).as(early.body()).isEqualTo(400);
-            assertThat(early.body()).contains("has no address yet");
-            var named = post(lone, "/v1/reconfig", "{\"members\":\"" + lone.serverLine() + "\"}", TOKEN);
-            assertThat(named.statusCode()).as(named.body()).isEqualTo(200);
-            var lines = ensemble.join().serverLine() + "\",\"" + ensemble.join().serverLine();
-            await().atMost(ZooKeeperAdminClient.LIMIT)
-                    .pollInterval(Duration.ofMillis(100))
-                    .until(() -> post(lone, "/v1/reconfig", "{\"add\":[\"" + lines + "\"]}", TOKEN)
-                                    .statusCode()
-                            == 200);
+            assertThat(refusal(400, () -> reconfig(lone, adding("server.2=127.0.0.1:1:2;3")))
+                            .error())
+                    .contains("has no address yet");
+            reconfig(lone, ReconfigRequest.replacing(List.of(lone.serverLine())));
+            awaitAdded(lone, ensemble.join().serverLine(), ensemble.join().serverLine());
             ensemble.awaitServing(ZooKeeperAdminClient.LIMIT);
             assertThat(lone.status().orElseThrow()).contains("\"voters\":[1,2,3]");
             assertThat(client.wasDisconnected()).isFalse();
@@ -81,16 +74,17 @@ class AdminReconfigTest extends MembershipTestBase {
     @Test
     void invalidRequestsAreRefusedWithAnExplanation() throws Exception {
         var any = ensemble.member(2);
-        assertThat(post(any, "/v1/reconfig", "{\"remove\":[3],\"fromVersion\":7}", TOKEN)
-                        .body())
-                .contains("\"code\":\"BadVersion\"")
-                .contains("read configVersion at /v1/status");
-        assertThat(post(any, "/v1/reconfig", "{\"remove\":[1,2,3]}", TOKEN).body())
+        var stale = refusal(409, () -> reconfig(any, removing(3).onlyFrom(7)));
+        assertThat(stale.code()).isEqualTo("BadVersion");
+        assertThat(stale.error()).contains("read configVersion at /v1/status");
+        assertThat(refusal(400, () -> reconfig(any, removing(1, 2, 3))).error())
                 .contains("no participant would be left");
-        assertThat(post(any, "/v1/reconfig", "{\"add\":\"server.9=127.0.0.1:1:2;3\"}", TOKEN)
-                        .body())
-                .contains("\"code\":\"NewConfigNoQuorum\"");
-        assertThat(post(any, "/v1/level", "{\"level\":5}", TOKEN).body()).contains("raised by one");
+        assertThat(refusal(409, () -> reconfig(any, adding("server.9=127.0.0.1:1:2;3")))
+                        .code())
+                .isEqualTo("NewConfigNoQuorum");
+        assertThat(refusal(400, () -> answer(admin.raiseLevel(any.adminAddress(), TOKEN, new LevelRequest(5))))
+                        .error())
+                .contains("raised by one");
     }
 
     /** The current leader, other than the removed member. */

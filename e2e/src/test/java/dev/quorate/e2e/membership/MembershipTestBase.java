@@ -1,22 +1,30 @@
 package dev.quorate.e2e.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.admin.AdminClient;
+import dev.quorate.admin.ErrorResponse;
+import dev.quorate.admin.ReconfigRequest;
+import dev.quorate.admin.ReconfigResponse;
+import dev.quorate.admin.RecoverRequest;
+import dev.quorate.admin.RecoverResponse;
+import dev.quorate.admin.RequestRefusedException;
 import dev.quorate.e2e.process.EnsembleProcesses;
 import dev.quorate.e2e.process.MemberProcess;
 import dev.quorate.e2e.process.ServerKind;
 import java.io.IOException;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
@@ -26,7 +34,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 240, unit = TimeUnit.SECONDS)
 abstract class MembershipTestBase {
     static final String TOKEN = "the token of this ensemble";
-    private static final HttpClient HTTP = HttpClient.newHttpClient();
+
+    final AdminClient admin = new AdminClient(Duration.ofSeconds(2), Duration.ofSeconds(40));
 
     @TempDir
     private Path folder;
@@ -40,6 +49,7 @@ abstract class MembershipTestBase {
 
     @AfterEach
     void stop() {
+        admin.close();
         ensemble.close();
     }
 
@@ -68,20 +78,50 @@ abstract class MembershipTestBase {
                         assertThat(ensemble.member(id).status().orElse("")).containsPattern(pattern));
     }
 
-    /** Requests a recovery, and returns the HTTP status and body. */
-    static String recover(MemberProcess member, String lost) throws Exception {
-        var answer = post(member, "/v1/recover", "{\"lost\":" + lost + "}", TOKEN);
-        return answer.statusCode() + " " + answer.body();
+    static ReconfigRequest adding(String... serverLines) {
+        return ReconfigRequest.incremental(List.of(serverLines), List.of());
     }
 
-    /** Posts raw JSON to the admin API, so that tests can check the wire format and send invalid bodies. */
-    static HttpResponse<String> post(MemberProcess member, String path, String body, String token) throws Exception {
-        return HTTP.send(
-                HttpRequest.newBuilder(member.adminAddress().resolve(path))
-                        .timeout(Duration.ofSeconds(40))
-                        .header("Authorization", "Bearer " + token)
-                        .POST(BodyPublishers.ofString(body))
-                        .build(),
-                BodyHandlers.ofString());
+    static ReconfigRequest removing(Integer... ids) {
+        return ReconfigRequest.incremental(List.of(), List.of(ids));
+    }
+
+    ReconfigResponse reconfig(MemberProcess member, ReconfigRequest request) {
+        return answer(admin.reconfig(member.adminAddress(), TOKEN, request));
+    }
+
+    /** Adds members, and repeats the request while they catch up. */
+    void awaitAdded(MemberProcess member, String... serverLines) {
+        await().atMost(ZooKeeperAdminClient.LIMIT)
+                .ignoreExceptionsInstanceOf(RequestRefusedException.class)
+                .until(() -> reconfig(member, adding(serverLines)), Objects::nonNull);
+    }
+
+    RecoverResponse recover(MemberProcess member, Integer... lost) {
+        return answer(admin.recover(member.adminAddress(), TOKEN, RecoverRequest.of(List.of(lost))));
+    }
+
+    RecoverResponse.Recovered awaitRecovered(MemberProcess member, Integer... lost) {
+        return (RecoverResponse.Recovered) await().atMost(ZooKeeperAdminClient.LIMIT)
+                .ignoreExceptionsInstanceOf(RequestRefusedException.class)
+                .until(() -> recover(member, lost), RecoverResponse.Recovered.class::isInstance);
+    }
+
+    /** Waits for the response, and throws a refusal unwrapped. */
+    static <T> T answer(CompletableFuture<T> response) {
+        try {
+            return response.join();
+        } catch (CompletionException failed) {
+            throw failed.getCause() instanceof RequestRefusedException refusal ? refusal : failed;
+        }
+    }
+
+    /** Requires that the command is refused with this HTTP status, and returns the member's explanation. */
+    static ErrorResponse refusal(int status, ThrowingCallable command) {
+        var refusal = assertThatExceptionOfType(RequestRefusedException.class)
+                .isThrownBy(command)
+                .actual();
+        assertThat(refusal.status()).as(refusal.getMessage()).isEqualTo(status);
+        return refusal.response();
     }
 }

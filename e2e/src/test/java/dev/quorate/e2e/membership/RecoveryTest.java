@@ -4,13 +4,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.admin.RecoverResponse;
+import dev.quorate.admin.RequestRefusedException;
 import dev.quorate.e2e.process.DataFolders;
 import dev.quorate.e2e.process.MemberProcess;
 import java.io.IOException;
-import java.time.Duration;
+import java.util.Objects;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooDefs.Ids;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -27,26 +30,20 @@ class RecoveryTest extends MembershipTestBase {
         var last = ensemble.member(3);
         try (var client = new ZooKeeperAdminClient(last)) {
             create(client, "/kept", "1");
-            assertRefused(last, "[1,2]", "QuorumLeft", "Use /v1/reconfig to change the members");
+            assertRefused(() -> recover(last, 1, 2), "QuorumLeft", "Use /v1/reconfig to change the members");
             lose(ensemble.member(1));
             lose(ensemble.member(2));
-            assertThat(recover(last, "[3]")).startsWith("400").contains("Member 3 received this request");
-            assertThat(recover(last, "[4]")).startsWith("400").contains("Member 4 has never existed");
-            await().atMost(ZooKeeperAdminClient.LIMIT)
-                    .until(() -> !recover(last, "[1]").contains("leads it"));
-            assertRefused(last, "[1]", "QuorumLeft", "not declared lost are enough for a quorum");
+            assertThat(refusal(400, () -> recover(last, 3)).error()).contains("Member 3 received this request");
+            assertThat(refusal(400, () -> recover(last, 4)).error()).contains("Member 4 has never existed");
+            awaitLeaderLoss(last, 1);
+            assertRefused(() -> recover(last, 1), "QuorumLeft", "not declared lost are enough for a quorum");
 
-            var done = recover(last, "[1,2]");
-            assertThat(done).startsWith("200").contains(last.serverLine()).doesNotContain("server.1=", "server.2=");
-            assertThat(recover(last, "[1,2]")).as("a repeated request").isEqualTo(done);
+            var done = (RecoverResponse.Recovered) recover(last, 1, 2);
+            assertThat(done.config()).contains(last.serverLine()).doesNotContain("server.1=", "server.2=");
+            assertThat(recover(last, 1, 2)).as("a repeated request").isEqualTo(done);
             assertThat(client.client.getData("/kept", false, null)).isEqualTo("1".getBytes(UTF_8));
 
-            var lines = ensemble.join().serverLine() + "\",\"" + ensemble.join().serverLine();
-            await().atMost(ZooKeeperAdminClient.LIMIT)
-                    .pollInterval(Duration.ofMillis(100))
-                    .until(() -> post(last, "/v1/reconfig", "{\"add\":[\"" + lines + "\"]}", TOKEN)
-                                    .statusCode()
-                            == 200);
+            awaitAdded(last, ensemble.join().serverLine(), ensemble.join().serverLine());
             assertThat(last.status().orElseThrow()).contains("\"voters\":[3,4,5]");
             create(client, "/after", "2");
         }
@@ -85,9 +82,7 @@ class RecoveryTest extends MembershipTestBase {
                 other.pause();
             }
             last.resume();
-            var lost = others.stream().map(MemberProcess::id).toList();
-            await().atMost(ZooKeeperAdminClient.LIMIT)
-                    .until(() -> recover(last, lost.toString()).startsWith("200"));
+            awaitRecovered(last, others.stream().map(MemberProcess::id).toArray(Integer[]::new));
             try (var client = new ZooKeeperAdminClient(last)) {
                 create(client, "/ours", "3");
                 for (var other : others) {
@@ -114,23 +109,20 @@ class RecoveryTest extends MembershipTestBase {
         var last = ensemble.member(3);
         var observer = ensemble.join();
         var line = observer.serverLine().replace(":participant", ":observer");
-        await().atMost(ZooKeeperAdminClient.LIMIT)
-                .pollInterval(Duration.ofMillis(100))
-                .until(() -> post(last, "/v1/reconfig", "{\"add\":[\"" + line + "\"]}", TOKEN)
-                                .statusCode()
-                        == 200);
+        awaitAdded(last, line);
         observer.kill();
         lose(ensemble.member(1));
         lose(ensemble.member(2));
-        await().atMost(ZooKeeperAdminClient.LIMIT)
-                .until(() -> !recover(last, "[1,2]").contains("leads it"));
-        assertRefused(last, "[1,2]", "MemberMissing", "Members [4] are not connected");
+        awaitLeaderLoss(last, 1, 2);
+        assertRefused(() -> recover(last, 1, 2), "MemberMissing", "Members [4] are not connected");
         observer.start();
         await().atMost(ZooKeeperAdminClient.LIMIT)
                 .until(() -> observer.status().orElse("").contains("\"role\":\"looking\""));
-        await().atMost(ZooKeeperAdminClient.LIMIT)
-                .until(() -> !recover(last, "[1,2]").contains("MemberMissing"));
-        assertThat(recover(last, "[1,2]")).startsWith("200").contains(line);
+        var done = await().atMost(ZooKeeperAdminClient.LIMIT)
+                .ignoreExceptionsMatching(thrown -> thrown instanceof RequestRefusedException refusal
+                        && "MemberMissing".equals(refusal.response().code()))
+                .until(() -> (RecoverResponse.Recovered) recover(last, 1, 2), Objects::nonNull);
+        assertThat(done.config()).contains(line);
         await().atMost(ZooKeeperAdminClient.LIMIT)
                 .until(() -> observer.role().filter("observer"::equals).isPresent());
         try (var client = new ZooKeeperAdminClient(observer)) {
@@ -142,18 +134,13 @@ class RecoveryTest extends MembershipTestBase {
     void observerRecoversWhenNoVoterIsLeft() throws Exception {
         var observer = ensemble.join();
         var line = observer.serverLine().replace(":participant", ":observer");
-        await().atMost(ZooKeeperAdminClient.LIMIT)
-                .pollInterval(Duration.ofMillis(100))
-                .until(() -> post(ensemble.member(1), "/v1/reconfig", "{\"add\":[\"" + line + "\"]}", TOKEN)
-                                .statusCode()
-                        == 200);
+        awaitAdded(ensemble.member(1), line);
         try (var client = new ZooKeeperAdminClient(observer)) {
             create(client, "/kept", "1");
             for (int id = 1; id <= 3; id++) {
                 lose(ensemble.member(id));
             }
-            await().atMost(ZooKeeperAdminClient.LIMIT)
-                    .until(() -> recover(observer, "[1,2,3]").startsWith("200"));
+            awaitRecovered(observer, 1, 2, 3);
             assertThat(observer.status().orElseThrow()).contains("\"voters\":[4]");
             create(client, "/after", "2");
             assertThat(client.client.getChildren("/", false)).contains("kept", "after");
@@ -174,10 +161,15 @@ class RecoveryTest extends MembershipTestBase {
         DataFolders.delete(member.folder());
     }
 
-    private static void assertRefused(MemberProcess member, String lost, String code, String message) throws Exception {
-        assertThat(recover(member, lost))
-                .startsWith("409")
-                .contains("\"code\":\"" + code + "\"")
-                .contains(message);
+    /** Waits until the member refuses this recovery for another reason than that it has a leader. */
+    private void awaitLeaderLoss(MemberProcess member, Integer... lost) {
+        await().atMost(ZooKeeperAdminClient.LIMIT)
+                .until(() -> !refusal(409, () -> recover(member, lost)).error().contains("leads it"));
+    }
+
+    private static void assertRefused(ThrowingCallable recovery, String code, String message) {
+        var refusal = refusal(409, recovery);
+        assertThat(refusal.code()).isEqualTo(code);
+        assertThat(refusal.error()).contains(message);
     }
 }

@@ -2,15 +2,15 @@ package dev.quorate.e2e.membership;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.admin.RecoverResponse;
 import dev.quorate.e2e.process.DataFolders;
 import dev.quorate.e2e.process.MemberProcess;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.junit.jupiter.api.BeforeEach;
@@ -45,22 +45,17 @@ class RestoreTest extends MembershipTestBase {
             awaitStatus(member.id(), "\"setAside\":\\{");
             assertThat(status(member)).contains("\"role\":\"founding\"", "\"damage\":null");
         }
-        assertThat(recover(chosen, "[]")).startsWith("202").contains("repeat the request");
+        assertThat(recover(chosen))
+                .isInstanceOfSatisfying(
+                        RecoverResponse.Restarting.class,
+                        restarting -> assertThat(restarting.result()).contains("repeat the request"));
         await().atMost(ZooKeeperAdminClient.LIMIT)
                 .ignoreExceptions()
-                .until(() -> recover(chosen, "[]").startsWith("200"));
+                .until(() -> recover(chosen) instanceof RecoverResponse.Recovered);
         chosen.checkAlive();
         assertThat(status(chosen)).contains("\"voters\":[2]", "\"observers\":[1,3]", "\"setAside\":null");
 
-        var lines = ensemble.members().stream()
-                .filter(member -> !member.equals(chosen))
-                .map(MemberProcess::serverLine)
-                .collect(Collectors.joining("\",\""));
-        await().atMost(ZooKeeperAdminClient.LIMIT)
-                .pollInterval(Duration.ofMillis(100))
-                .until(() -> post(chosen, "/v1/reconfig", "{\"add\":[\"" + lines + "\"]}", TOKEN)
-                                .statusCode()
-                        == 200);
+        awaitAdded(chosen, ensemble.member(1).serverLine(), ensemble.member(3).serverLine());
         assertThat(status(chosen)).contains("\"voters\":[1,2,3]");
         chosen.kill();
         try (var client = new ZooKeeperAdminClient(ensemble.member(3))) {
@@ -75,10 +70,9 @@ class RestoreTest extends MembershipTestBase {
         restartOnPvcs("second", 2, 3);
         var survivor = ensemble.member(1);
         await().atMost(ZooKeeperAdminClient.LIMIT)
-                .ignoreExceptions()
-                .until(() -> recover(ensemble.member(2), "[]").contains("member 1 has data"));
-        await().atMost(ZooKeeperAdminClient.LIMIT)
-                .until(() -> recover(survivor, "[]").startsWith("200"));
+                .untilAsserted(() -> assertThatThrownBy(() -> recover(ensemble.member(2)))
+                        .hasMessageContaining("member 1 has data"));
+        awaitRecovered(survivor);
         assertThat(status(survivor)).contains("\"voters\":[1]", "\"observers\":[2,3]");
         await().atMost(ZooKeeperAdminClient.LIMIT)
                 .until(() ->
@@ -91,7 +85,7 @@ class RestoreTest extends MembershipTestBase {
         restartOnPvcs("second", 2);
         var restored = ensemble.member(2);
         awaitStatus(restored.id(), "\"inSync\":true");
-        assertThat(recover(restored, "[1]")).startsWith("409").contains("QuorumLeft");
+        assertThat(refusal(409, () -> recover(restored, 1)).code()).isEqualTo("QuorumLeft");
         assertThat(status(restored)).contains("\"setAside\":null");
         // Once it is in sync, the leader readmits it.
         awaitStatus(restored.id(), "\"stayOutReason\":null");

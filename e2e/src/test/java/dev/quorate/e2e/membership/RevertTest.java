@@ -51,8 +51,7 @@ class RevertTest extends MembershipTestBase {
         ensemble.member(3).start();
         awaitStatus(1, "\"setAside\":\\{");
         awaitStatus(2, "\"setAside\":\\{");
-        await().atMost(ZooKeeperAdminClient.LIMIT)
-                .until(() -> recover(ensemble.member(3), "[]").startsWith("200"));
+        awaitRecovered(ensemble.member(3));
         assertThat(children(1)).contains("seen").doesNotContain("apart");
     }
 
@@ -60,9 +59,7 @@ class RevertTest extends MembershipTestBase {
     @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
     void rollbackReportFromARemovedMemberIsIgnored() throws Exception {
         revertTwoBehindTheThird();
-        assertThat(post(ensemble.member(1), "/v1/reconfig", "{\"remove\":[3]}", TOKEN)
-                        .statusCode())
-                .isEqualTo(200);
+        reconfig(ensemble.member(1), removing(3));
         ensemble.member(3).start();
         await().atMost(ZooKeeperAdminClient.LIMIT)
                 .untilAsserted(
