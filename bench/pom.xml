@@ -46,6 +46,11 @@
       <groupId>dev.quorate</groupId>
       <artifactId>testca</artifactId>
     </dependency>
+    <dependency>
+      <groupId>com.tngtech.archunit</groupId>
+      <artifactId>archunit</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
