@@ -11,6 +11,7 @@ import dev.quorate.cli.Cli;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.ensemble.InProcessEnsemble;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,10 +42,14 @@ class InspectTest {
             data = ensemble.dataDir(1);
             try (var client = Clients.connect(ensemble.clientAddress(1))) {
                 Clients.createZnode(client, "/app", "hidden value");
-                await().atMost(Clients.LIMIT).pollInterval(Duration.ofMillis(1)).until(() -> {
-                    client.setData("/app", Clients.bytes("hidden value"), -1);
-                    return files(data).stream().anyMatch(name -> name.contains("snapshot-"));
-                });
+                // The listing fails if the member renames a file meanwhile.
+                await().atMost(Clients.LIMIT)
+                        .pollInterval(Duration.ofMillis(1))
+                        .ignoreExceptionsInstanceOf(UncheckedIOException.class)
+                        .until(() -> {
+                            client.setData("/app", Clients.bytes("hidden value"), -1);
+                            return files(data).stream().anyMatch(name -> name.contains("snapshot-"));
+                        });
                 assertThatThrownBy(() -> client.delete("/app/\u202emissing", -1))
                         .isInstanceOf(KeeperException.class);
                 client.delete("/app", -1);
