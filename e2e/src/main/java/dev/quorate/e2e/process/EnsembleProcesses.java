@@ -19,12 +19,10 @@ import java.util.stream.Collectors;
  */
 public final class EnsembleProcesses implements AutoCloseable {
     private final Options options;
-    private final FreePorts ports;
     private final List<MemberProcess> members;
 
-    private EnsembleProcesses(Options options, FreePorts ports, List<MemberProcess> members) {
+    private EnsembleProcesses(Options options, List<MemberProcess> members) {
         this.options = options;
-        this.ports = ports;
         this.members = new CopyOnWriteArrayList<>(members);
     }
 
@@ -74,21 +72,20 @@ public final class EnsembleProcesses implements AutoCloseable {
 
     /** Writes the members' directories, with fresh ports, and starts no process. */
     public static EnsembleProcesses prepare(Options options) throws IOException {
-        var ports = new FreePorts();
         var clientPorts = new ArrayList<Integer>();
         var servers = new LinkedHashMap<String, String>();
         for (int id = 1; id <= options.size(); id++) {
-            clientPorts.add(ports.next());
-            servers.put("server." + id, server(ports, clientPorts.get(id - 1)));
+            clientPorts.add(FreePorts.next());
+            servers.put("server." + id, server(clientPorts.get(id - 1)));
         }
         var members = new ArrayList<MemberProcess>();
         for (int id = 1; id <= options.size(); id++) {
             var lines = options.size() > 1 ? servers : Map.<String, String>of();
-            var member = member(options, id, clientPorts.get(id - 1), ports.next(), lines);
+            var member = member(options, id, clientPorts.get(id - 1), FreePorts.next(), lines);
             member.serverLine(servers.getOrDefault("server." + id, ""));
             members.add(member);
         }
-        return new EnsembleProcesses(options, ports, members);
+        return new EnsembleProcesses(options, members);
     }
 
     /**
@@ -97,8 +94,8 @@ public final class EnsembleProcesses implements AutoCloseable {
      */
     public MemberProcess join() throws IOException {
         int id = members.getLast().id() + 1;
-        int clientPort = ports.next();
-        var own = server(ports, clientPort);
+        int clientPort = FreePorts.next();
+        var own = server(clientPort);
         var servers = new LinkedHashMap<String, String>();
         for (var running : members.stream().filter(MemberProcess::isAlive).toList()) {
             var line = running.serverLine().split("=", 2);
@@ -109,7 +106,7 @@ public final class EnsembleProcesses implements AutoCloseable {
         servers.put(
                 "server." + id,
                 options.kind() == ServerKind.ZOOKEEPER ? own : own.replace(":participant", ":observer"));
-        var member = member(options, id, clientPort, ports.next(), servers);
+        var member = member(options, id, clientPort, FreePorts.next(), servers);
         member.serverLine(own);
         members.add(member);
         member.start();
@@ -179,14 +176,15 @@ public final class EnsembleProcesses implements AutoCloseable {
     /**
      * Waits until every member serves clients.
      *
-     * @throws IllegalStateException with the member's last log lines, if it exited or does not serve within the limit
+     * @throws IllegalStateException with a member's last log lines, if it exited or does not serve within the limit
      */
     public void awaitServing(Duration limit) throws InterruptedException {
         long end = System.nanoTime() + limit.toNanos();
         for (var member : members) {
             while (member.role().isEmpty()) {
                 if (!member.isAlive() || System.nanoTime() > end) {
-                    member.checkAlive();
+                    // A member that has exited is the likely reason why this one does not serve.
+                    members.forEach(MemberProcess::checkAlive);
                     throw new IllegalStateException(
                             "Member " + member.id() + " does not serve:\n" + member.lastLines());
                 }
@@ -225,8 +223,8 @@ public final class EnsembleProcesses implements AutoCloseable {
                 classPath -> command(options.runFrom(classPath), config));
     }
 
-    private static String server(FreePorts ports, int clientPort) throws IOException {
-        return "127.0.0.1:" + ports.next() + ":" + ports.next() + ":participant;127.0.0.1:" + clientPort;
+    private static String server(int clientPort) throws IOException {
+        return "127.0.0.1:" + FreePorts.next() + ":" + FreePorts.next() + ":participant;127.0.0.1:" + clientPort;
     }
 
     private static Map<String, String> settings(ServerKind kind, Path data, int clientPort, int adminPort) {

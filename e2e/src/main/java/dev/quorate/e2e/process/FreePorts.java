@@ -17,10 +17,13 @@ public final class FreePorts {
 
     private static final int LAST = FIRST + 9_999;
 
-    private int next = ThreadLocalRandom.current().nextInt(FIRST, LAST);
+    /** One sequence for the JVM, because a port that was handed out looks free until its server starts. */
+    private static int next = ThreadLocalRandom.current().nextInt(FIRST, LAST);
 
-    /** Returns a free port that this instance has not returned before. */
-    public int next() throws IOException {
+    private FreePorts() {}
+
+    /** Returns a free port. No port is returned again before all others of the range were tried. */
+    public static synchronized int next() throws IOException {
         for (int tried = 0; tried < LAST - FIRST; tried++) {
             next = next == LAST ? FIRST : next + 1;
             if (isFree(next)) {

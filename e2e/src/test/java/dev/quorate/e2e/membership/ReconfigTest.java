@@ -133,7 +133,7 @@ class ReconfigTest extends MembershipTestBase {
         var moved = follower(leader);
         try (var admin = ZooKeeperAdminClient.superuser(leader);
                 var before = new ZooKeeperAdminClient(moved)) {
-            var address = "127.0.0.1:" + new FreePorts().next();
+            var address = "127.0.0.1:" + FreePorts.next();
             var line = moved.serverLine().replaceFirst(";.*", ";" + address);
             assertThat(admin.change(line, null).lines()).contains(line);
             try (var after = new ZooKeeperAdminClient(address)) {

@@ -3,8 +3,10 @@ package dev.quorate.e2e.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +36,16 @@ class EnsembleProcessesTest {
 
             assertThat(first.stop(Duration.ofSeconds(10))).isIn(0, 143);
         }
+    }
+
+    @Test
+    void ensemblesThatHaveNotStartedShareNoPort() throws IOException {
+        var ports = new ArrayList<Integer>();
+        for (int i = 0; i < 200; i++) {
+            var options = new EnsembleProcesses.Options(ServerKind.chosen(), folder.resolve("ensemble-" + i), 3);
+            EnsembleProcesses.prepare(options).members().forEach(member -> ports.add(member.clientPort()));
+        }
+        assertThat(ports).doesNotHaveDuplicates();
     }
 
     private static boolean otherLeads(EnsembleProcesses ensemble, MemberProcess old) {

@@ -28,7 +28,7 @@ class ServerScriptTest {
     @Test
     void memberServesAndExitsCleanlyWithinTwoSeconds() throws Exception {
         assumeTrue(Files.isDirectory(ROOT.resolve("ensemble/target/lib")), "skipped: the server is not packaged");
-        int port = new FreePorts().next();
+        int port = FreePorts.next();
         Path file = Files.writeString(folder.resolve("zoo.cfg"), """
                 dataDir=%s
                 clientPort=%d

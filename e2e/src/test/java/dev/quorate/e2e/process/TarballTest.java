@@ -54,17 +54,16 @@ class TarballTest {
     void exampleConfigurationRunsThreeMembersThatTheCliCanUse() throws Exception {
         Files.writeString(folder.resolve("peer.key"), "k".repeat(64) + "\n");
         Files.writeString(folder.resolve("admin.token"), "t".repeat(64) + "\n");
-        var ports = new FreePorts();
         String config = Files.readString(home.resolve("conf/zoo.cfg")).replace("/etc/quorate", folder.toString());
         List<String> servers = new ArrayList<>();
         List<String> endpoints = new ArrayList<>();
         for (int id = 1; id <= 3; id++) {
-            servers.add("127.0.0.1:" + ports.next());
+            servers.add("127.0.0.1:" + FreePorts.next());
             config = config.replace(
-                    "zk" + id + ":2888:3888;2181", "127.0.0.1:" + ports.next() + ":3888;" + servers.getLast());
+                    "zk" + id + ":2888:3888;2181", "127.0.0.1:" + FreePorts.next() + ":3888;" + servers.getLast());
         }
         for (int id = 1; id <= 3; id++) {
-            int adminPort = ports.next();
+            int adminPort = FreePorts.next();
             endpoints.add("127.0.0.1:" + adminPort);
             startMember(id, config + "admin.serverAddress=127.0.0.1\nadmin.serverPort=" + adminPort + "\n");
         }
