@@ -17,7 +17,6 @@ class ApacheZnodeCommandsTest extends ZnodeCommandsContract {
 
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
-        System.setProperty("zookeeper.enforceQuota", "true");
         System.setProperty("zookeeper.forceSync", "no");
         server = ServerCnxnFactory.createFactory(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 100);
         server.startup(new ZooKeeperServer(folder.toFile(), folder.toFile(), 3000));
