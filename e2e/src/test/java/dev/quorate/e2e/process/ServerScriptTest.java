@@ -21,13 +21,15 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("smoke")
 class ServerScriptTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+    private static final Path BUILD = ROOT.resolve("ensemble/target");
 
     @TempDir
     Path folder;
 
     @Test
     void memberServesAndExitsCleanlyWithinTwoSeconds() throws Exception {
-        assumeTrue(Files.isDirectory(ROOT.resolve("ensemble/target/lib")), "skipped: the server is not packaged");
+        assumeTrue(Files.isDirectory(BUILD.resolve("lib")), "skipped: the server is not packaged");
+        var builtAt = Files.getLastModifiedTime(BUILD);
         int port = FreePorts.next();
         Path file = Files.writeString(folder.resolve("zoo.cfg"), """
                 dataDir=%s
@@ -48,6 +50,9 @@ class ServerScriptTest {
                     .as("exited within 2 s")
                     .isTrue();
             assertThat(server.exitValue()).isZero();
+            assertThat(Files.getLastModifiedTime(BUILD))
+                    .as("wrote no file beside the jar, such as a class archive, which delays the exit")
+                    .isEqualTo(builtAt);
         } finally {
             server.destroyForcibly();
         }
