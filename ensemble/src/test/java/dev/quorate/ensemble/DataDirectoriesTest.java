@@ -20,7 +20,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Starts a member on directories as volumes and scripts leave them. */
+/**
+ * Tests which data directories a member accepts at startup. It uses directories that a volume or a script has prepared,
+ * and refuses those that hold ZooKeeper's data, are broken links or are not writable.
+ */
 class DataDirectoriesTest {
     private static final String ANY_PORT = "clientPort=0";
 

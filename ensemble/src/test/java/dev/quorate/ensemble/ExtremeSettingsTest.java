@@ -8,7 +8,7 @@ import org.apache.zookeeper.ZooDefs;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs a member with the most extreme values that ZooKeeper's settings accept. */
+/** Tests that a member serves clients and restarts with extreme values that ZooKeeper's settings accept. */
 class ExtremeSettingsTest {
     /** The session lasts 6 days. From about 6.2 days, the Java client overflows an int and expires it at once. */
     @Test

@@ -15,7 +15,10 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Replaces the peer key and the admin token of running members, as the manual describes it for plain hosts. */
+/**
+ * Tests that running members reload the peer key and the admin token from their files, and accept both the old and the
+ * new secret during a rotation. The steps are those of the manual for hosts without Kubernetes.
+ */
 class SecretRotationTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final String OLD_KEY = "the old key of the ensemble";

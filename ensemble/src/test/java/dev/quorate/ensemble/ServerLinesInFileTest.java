@@ -11,7 +11,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs members whose file has a single server line, or a line for {@code server.0}. */
+/**
+ * Tests startup, the published configuration and reconfig for members whose zoo.cfg has a single server line, or a line
+ * for {@code server.0}.
+ */
 class ServerLinesInFileTest {
     private ConfiguredServers servers;
 

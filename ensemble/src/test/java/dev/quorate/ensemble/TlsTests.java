@@ -21,7 +21,10 @@ import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/** What the TLS tests share: settings, probes, and the warnings that the members in this process log. */
+/**
+ * Helpers for the TLS tests. They build PEM settings, open plain and TLS sockets, and capture the warnings that the
+ * members in this process log.
+ */
 final class TlsTests implements AutoCloseable {
     static final Duration LIMIT = Duration.ofSeconds(60);
     static final String HOST = "127.0.0.1";

@@ -52,7 +52,7 @@ final class ClassArchive {
                 "-Xmx256m",
                 "-Xms256m"));
         // A collection clears weak references, which changes the code that runs and thus the archive. Its timing
-        // varies, so there must be room to load all classes without one.
+        // varies, so the heap must be large enough to load all classes without one.
         command.addAll(List.of("-Xmn192m", "-XX:MetaspaceSize=256m", "-Xlog:gc"));
         command.addAll(List.of("-Xlog:cds*=off", "-Xlog:aot*=off", "-cp", staged.classPathHere()));
         var dump = new ProcessBuilder(command)

@@ -31,7 +31,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Tests the GET routes of the admin port and the four-letter words. */
+/** Tests the GET routes of the admin port: status, readiness, liveness and metrics. */
 class AdminPagesTest {
     private long votingIncarnation = 0xff;
     private static final Executor HUNG = input -> {};

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests the reconfig and feature level commands against a fake replication layer. */
+/** Tests the admin commands for reconfig, feature level and migration against a fake replication layer. */
 class MembershipCommandsTest {
     private static final String ADD = "{\"add\":[\"server.5=e:1:2;3\"]}";
 

@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 
-/** Reads any bytes as a zoo.cfg. It must load, or be refused with a message. */
+/** A fuzz target that loads its input as a zoo.cfg. The file must load, or be refused with a message. */
 public final class ConfigFuzzer {
     private ConfigFuzzer() {}
 

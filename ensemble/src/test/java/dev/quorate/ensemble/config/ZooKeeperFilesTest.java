@@ -18,7 +18,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Reads files as the users of ZooKeeper, their editors and their templates write them. */
+/**
+ * Tests that configuration files written for ZooKeeper load correctly, with various encodings, quotes, trailing
+ * comments, misspelled or unsupported keys, and forms of server lines.
+ */
 class ZooKeeperFilesTest {
     private static final String TWO = "server.0=127.0.0.1:2800:3800;2180\nserver.1=127.0.0.1:2801:3801;2181\n";
 

@@ -15,7 +15,10 @@ import java.lang.reflect.Proxy;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests the resynchronization state and the slow-fsync warning of the write path. */
+/**
+ * Tests when {@link LogWriter} warns of a slow fsync, and that a received snapshot cancels the resynchronization of a
+ * damaged log.
+ */
 class LogWriterTest {
     private static final int GENERATION = 7;
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Binding and closing a listening port. */
+/** Tests that an open listening port can move to the wildcard address or to another port number. */
 class ListeningPortTest {
     private final Network network = new Network(1);
     private final ExecutorService loop = Executors.newSingleThreadExecutor();

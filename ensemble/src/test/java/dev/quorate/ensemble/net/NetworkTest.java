@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Stopping the network threads. */
+/** Tests that stopping the network threads closes their sockets, even if a thread is busy. */
 class NetworkTest {
     private static final int TIMEOUT_MS = 10_000;
 

@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** Interrupts the filling of a data directory at every step. */
+/**
+ * Tests the import of a snapshot into an empty data directory. After a power loss or a disk failure at any step, the
+ * directory is either complete or can be imported again. An import never deletes another member's log.
+ */
 class DataDirImportTest {
     private static final long ZXID = Zxid.of(1 << 26, 3);
 

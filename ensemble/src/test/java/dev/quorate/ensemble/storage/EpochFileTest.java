@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** The two copies of the epoch file survive crashes and damage. */
+/**
+ * Tests that the epoch file, which is kept in two copies, survives crashes and damage. Also tests startup on a data
+ * directory that is foreign, locked, empty or copied, or whose log directory is missing or stale.
+ */
 class EpochFileTest {
     private static final List<String> COPIES = List.of("data/epoch.0", "data/epoch.1");
     private static final List<InitialMember> INITIAL_MEMBERS =

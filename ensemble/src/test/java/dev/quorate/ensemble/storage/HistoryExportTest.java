@@ -15,7 +15,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Exports ranges of a history while it is purged. The time of entry N is 1000 + N. */
+/**
+ * Tests that purging keeps the snapshots and log that an open export or the retention period needs, and that low disk
+ * space overrides the retention period. Log entry N has the timestamp 1000 + N.
+ */
 class HistoryExportTest {
     private static final int ENTRIES_PER_SNAPSHOT = 10;
 

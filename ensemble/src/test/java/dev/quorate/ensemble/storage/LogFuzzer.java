@@ -13,8 +13,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Reads any bytes as a logged transaction, or as edits to the segments, the snapshot and the epoch file of a data
- * directory. The fuzzer can forge checksums, so recovery may return other records, but it must not fail unexpectedly.
+ * A fuzz target that reads its input as a logged transaction, or as edits to the log segments, the snapshot and the
+ * epoch file of a data directory. The fuzzer can forge checksums, so recovery may return other records, but it must not
+ * fail unexpectedly.
  */
 public final class LogFuzzer {
     private static final int EDIT_HEADER_BYTES = 4;

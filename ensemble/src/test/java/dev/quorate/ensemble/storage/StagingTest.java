@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** Tests that a history received as a snapshot replaces the old history atomically. */
+/**
+ * Tests that a snapshot from the leader and the log after it are staged on disk, and then replace the member's old
+ * snapshots and log atomically.
+ */
 class StagingTest {
     private static StorageRig withOldHistory(FakeDisk disk) {
         StorageRig rig = StorageRig.open(disk).appendEach(StorageRig.entries(1, 1, 20));

@@ -19,7 +19,10 @@ import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Tests very wide and very deep trees: growth beyond one page, deletion and reuse of names. */
+/**
+ * Tests very wide and very deep trees: the znode index under many creates and deletes, long names, the limits on depth
+ * and on ephemerals per session, and the heap used per znode.
+ */
 class ManyZnodesTest {
     private static final int WIDE = Boolean.getBoolean("quorate.full") ? 1_000_000 : 60_000;
 

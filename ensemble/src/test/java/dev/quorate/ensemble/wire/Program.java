@@ -13,8 +13,11 @@ import org.apache.zookeeper.server.Request;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests of several sessions, in the order in which they are sent. A session connects, or resumes, at its first
- * step without a connection. In a setWatches, the relative zxid is the number of the step that saw that zxid.
+ * A random sequence of requests from several sessions, which {@link DifferentialTest} sends in order to both ZooKeeper
+ * and Quorate.
+ *
+ * <p>A session connects, or resumes, at its first step without a connection. In a setWatches, the relative zxid is the
+ * number of the step that saw that zxid.
  */
 record Program(long seed, boolean hasQuotas, List<Step> steps) {
     static final int SESSIONS = 3;

@@ -31,8 +31,9 @@ import org.apache.zookeeper.proto.SetWatches2;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs programs on one server, over sockets. After each program, a superuser reads and deletes all znodes that are
- * left, so the transcript includes the final tree and the next program starts with an empty one.
+ * Sends the requests of a {@link Program} to one server over sockets, and records the replies in a {@link Transcript}.
+ * After each program, a superuser reads and deletes all znodes that are left, so the transcript includes the final tree
+ * and the next program starts with an empty one.
  */
 final class ProgramRunner implements AutoCloseable {
     private static final int SESSION_TIMEOUT_MS = 600_000;

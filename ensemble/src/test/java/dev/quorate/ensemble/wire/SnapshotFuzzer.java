@@ -7,7 +7,10 @@ import dev.quorate.ensemble.tree.FeatureLevels;
 import dev.quorate.ensemble.tree.model.UnknownFeatureLevelException;
 import java.util.Arrays;
 
-/** Reads any bytes as the content of a snapshot. A tree that loads must survive another snapshot. */
+/**
+ * A fuzz target that loads its input as the content of a snapshot. If a tree loads, writing and reloading it must give
+ * the same digest.
+ */
 public final class SnapshotFuzzer {
     private static final int MAX_IDS = 10_000;
 

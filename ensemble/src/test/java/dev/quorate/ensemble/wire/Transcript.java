@@ -36,8 +36,8 @@ import org.apache.zookeeper.proto.WhoAmIResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one server sent during a program, as text that is comparable between servers. A zxid is named after the step
- * that produced it, a time after its zxid, and a session after the step that opened it.
+ * Records one server's replies and watch events during a {@link Program}, as text that is comparable between servers. A
+ * zxid is named after the step that produced it, a time after its zxid, and a session after the step that opened it.
  */
 final class Transcript {
     /** The errors of the writes that Quorate may reject without a transaction. */

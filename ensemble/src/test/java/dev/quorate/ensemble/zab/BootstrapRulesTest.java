@@ -6,7 +6,10 @@ import dev.quorate.ensemble.zab.PeerView.RoleName;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests that bootstrap is unanimous, and that no member votes before the initial members are durable. */
+/**
+ * Tests that a new ensemble bootstraps only if all voters propose the same list of initial members, and that no member
+ * votes before it has saved that list to disk.
+ */
 class BootstrapRulesTest {
     private static final RecoveredState EMPTY =
             new RecoveredState(0, 0, 0, 0, List.of(), 0, List.of(), List.of(), null);

@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Tests how roles end, and what a leader may do without a quorum. */
+/**
+ * Tests when a leader steps down or a follower leaves its leader, that late events of the old role are dropped, and
+ * what a leader may do without a quorum.
+ */
 class EndOfRoleRulesTest {
     private static final long E1 = Zxid.of(1, 5);
     private static final long FIRST = Zxid.of(2, 1);

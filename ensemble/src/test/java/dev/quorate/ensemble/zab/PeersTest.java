@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** Tests whole ensembles of peers, from bootstrap to failover. */
+/**
+ * Tests the Zab protocol on whole simulated ensembles: bootstrap, elections after crashes and partitions, hand-over and
+ * catch-up.
+ */
 class PeersTest {
     @Test
     void threeEmptyDisksBootstrapAndElectALeader() {

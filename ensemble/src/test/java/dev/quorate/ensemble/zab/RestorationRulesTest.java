@@ -6,7 +6,10 @@ import dev.quorate.ensemble.zab.ForcedRecoveryResult.Reason;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests that quarantined data is restored only if no connected peer has data, and yields to any voter's own data. */
+/**
+ * Tests when a member may restore its quarantined data: only if no connected peer has data. A forced recovery from the
+ * restored data is refused if a connected voter has its own data, even older data.
+ */
 class RestorationRulesTest {
     private static final RecoveredState QUARANTINED =
             new RecoveredState(0, 0, 0, 0, List.of(), 0, List.of(), List.of(), "it is a copy");

@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/** Drives a single {@link Peer} one event at a time. It is member 1 by default, and incarnations are 100 + id. */
+/**
+ * A test fixture that feeds events one at a time to a single {@link Peer}, the Zab state machine, and records its
+ * effects. The peer is member 1 by default, and each member's disk incarnation is 100 + id.
+ */
 final class Rig {
     static final PeerSettings SETTINGS = PeerSettings.defaults(1, 101);
 

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.ensemble.tree.model.Request;
 import org.junit.jupiter.api.Test;
 
-/** Tests how long a member keeps answering a session that the leader has not confirmed. */
+/**
+ * Tests that a member defers a client's pings, or disconnects the client, when the leader has not acknowledged the
+ * session's activity for two thirds of the session timeout.
+ */
 class ClientLeaseTest extends ClientRig {
     @Test
     void latePingIsAnsweredAfterTheLeaderAcknowledgesTheTouch() {

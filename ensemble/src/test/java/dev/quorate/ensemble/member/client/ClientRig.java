@@ -31,7 +31,10 @@ import java.util.ArrayDeque;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 
-/** A fixture with one member's client table. The test commits the writes one at a time. */
+/**
+ * The base class for tests of one member's {@link ClientTable}, which serves its clients. There is no network or
+ * leader: the test commits the submitted writes itself, one at a time.
+ */
 abstract class ClientRig {
     static final int TIMEOUT_MS = 6000;
     static final long MAX_BYTES = 4 << 20;

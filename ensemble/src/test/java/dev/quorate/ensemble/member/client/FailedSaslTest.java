@@ -14,7 +14,10 @@ import dev.quorate.ensemble.tree.model.Response;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests {@code allowSaslFailedClients}. */
+/**
+ * Tests that with {@code allowSaslFailedClients}, a client whose SASL login fails stays connected without a SASL
+ * identity.
+ */
 class FailedSaslTest extends ClientRig {
     @Override
     ClientSecurity security() {

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The lease that lets a member answer pings depends on the leader's acknowledgments. */
+/**
+ * Tests {@link Lease}, the time for which a member may answer a session's pings. It lasts two thirds of the session
+ * timeout from when the member sent the last report of that session that the leader acknowledged.
+ */
 class LeaseTest {
     private final Lease lease = new Lease(0);
 

@@ -16,7 +16,10 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What the clients of one member notice of a live migration. */
+/**
+ * Tests how a member treats clients during a live migration. It refuses them during an import from ZooKeeper, does not
+ * expire an imported session merely because it lags, and disconnects them gradually before an export.
+ */
 class MigrationClientsTest extends ClientRig {
     /** It is negative, like the ids of read-only sessions. */
     private static final long IMPORTED = 200L << 56 | 1;

@@ -16,7 +16,10 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Tests that each refusal by a limit logs one warning that names the client and the setting. */
+/**
+ * Tests the log lines for refused requests and disconnected clients. Each names the client and the cause, such as the
+ * setting of an exceeded limit. Repeats are suppressed, and ordinary errors are not logged.
+ */
 class RefusalLogTest extends ClientRig {
     private void assertWarned(RecordedConnection connection, String action, String limit) {
         String session = connection.sessionId == 0 ? "" : " (session 0x" + Long.toHexString(connection.sessionId) + ")";

@@ -9,7 +9,10 @@ import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** Tests what a request sample counts, and its limits on memory and concurrent samples. */
+/**
+ * Tests {@link RequestSample}, which counts reads and writes by client and by path: what it counts, and the limits on
+ * its memory and on concurrent samples.
+ */
 class RequestSampleTest {
     private static final RequestSample.Sender SENDER = new RequestSample.Sender(7, "10.0.0.1");
 

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tracks {@code sync} requests from the client's call to the leader's answer. */
+/**
+ * Tests that a client's {@code sync} is sent once to the leader, is resent to a new leader if unanswered, and completes
+ * when the member has applied the leader's commit.
+ */
 class SyncRequestsTest extends ClientRig {
     private final Client client = clients.newClient(new RecordedConnection());
 

@@ -1,3 +1,3 @@
-/** Tests of the client table and its parts. */
+/** Tests of how a member serves its clients: sessions, request order, authentication and limits. */
 @org.jspecify.annotations.NullMarked
 package dev.quorate.ensemble.member.client;

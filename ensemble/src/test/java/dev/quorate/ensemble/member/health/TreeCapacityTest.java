@@ -21,7 +21,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests what member 1, which can hold 5000 bytes, tells voter 2 and observer 3. */
+/**
+ * Tests how a member announces the largest tree that it can hold, and derives the size limit from the voters'
+ * capacities. Member 1 can hold 5000 bytes, member 2 is a voter, and member 3 is an observer.
+ */
 class TreeCapacityTest {
     private final Replica replica = new Replica(event -> {}, FeatureLevels.SUPPORTED);
     private final Forwarder forwarder = new Forwarder(new Origin(1, 1, 1));

@@ -18,7 +18,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests when the leader deletes containers, and how fast. */
+/** Tests when the leader deletes empty container znodes, and at what rate. */
 class ContainerReaperTest {
     private static final long CREATED_MS = 1_000_000;
 

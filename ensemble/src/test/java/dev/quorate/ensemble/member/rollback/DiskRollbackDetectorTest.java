@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Members exchange disk watermarks, and detect a disk that went back in time. */
+/**
+ * Tests the detection of a member's disk that was reverted to an earlier state. Members exchange watermarks, which
+ * record each disk's boot number and the zxid that its log has reached.
+ */
 class DiskRollbackDetectorTest {
     private static final long DISK = 22;
     private static final DiskWatermark SEEN = new DiskWatermark(2, DISK, 7, 70, 0x50);

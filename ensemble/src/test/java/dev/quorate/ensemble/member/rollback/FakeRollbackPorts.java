@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** An in-memory environment for a {@link DiskRollbackDetector}. */
+/**
+ * Fakes the watermark store and the replication state of a {@link DiskRollbackDetector}, and records the rollbacks that
+ * it reports.
+ */
 public final class FakeRollbackPorts implements WatermarkStore, ReplicationState {
     /** The reasons with which the detector reported a rollback. */
     public final List<String> rollbacks = new CopyOnWriteArrayList<>();

@@ -7,7 +7,10 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.DecoderException;
 
-/** Reads any bytes as a client's stream, and as one request. Only the declared errors may come out. */
+/**
+ * A fuzz target that decodes its input as a client's byte stream, and as one request. The decoders may reject it, but
+ * must throw no unexpected exception.
+ */
 public final class ClientFramesFuzzer {
     private static final int MAX_PACKET_BYTES = 1 << 20;
 

@@ -9,7 +9,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A client listener that grants every session and answers every request, at once or on demand. Runs on the test's loop.
+ * A fake for the member behind the client port. It grants or refuses sessions, and answers every request at once or on
+ * demand. Runs on the test's loop.
  */
 final class FakeClients implements ClientListener {
     final List<ClientConnection> connections = new CopyOnWriteArrayList<>();

@@ -10,7 +10,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** A client that does not read a long four-letter answer cannot hold its memory forever. */
+/**
+ * Tests that a client that does not read a long answer to a four-letter word is disconnected after a timeout. Until
+ * then, other long answers are refused, which bounds their memory.
+ */
 class WordAnswersTest {
     private static final int TIMEOUT_MS = 60_000;
     private static final String LONG_ANSWER = "x".repeat(20_000);

@@ -11,7 +11,10 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.CorruptedFrameException;
 import io.netty.handler.codec.TooLongFrameException;
 
-/** Reads any bytes as a peer's stream, and as the body of a frame with a valid checksum. */
+/**
+ * A fuzz target that decodes its input as a peer's byte stream, and as the body of a frame with a valid checksum. The
+ * decoders must throw no unexpected exception, and a decoded message must survive a round trip.
+ */
 public final class PeerFramesFuzzer {
     private PeerFramesFuzzer() {}
 

@@ -12,7 +12,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The file of peer watermarks is written, read back, and tolerates damage. */
+/**
+ * Tests that the file of peer watermarks reads back what was written, and that corruption drops only the affected
+ * records. A watermark records how far a peer's disk has advanced, so that a rollback can be detected.
+ */
 class PeerWatermarkFileTest {
     private static final DiskWatermark SECOND = new DiskWatermark(2, -22, 7, -70, 0x5_0000_0001L);
     private static final DiskWatermark THIRD = new DiskWatermark(3, 33, 1, 10, 0);
