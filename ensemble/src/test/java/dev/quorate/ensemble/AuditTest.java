@@ -19,7 +19,7 @@ import org.apache.zookeeper.admin.ZooKeeperAdmin;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests what the audit log of a running member holds. */
+/** Tests that a member's audit log records each write with its identity, address and result, but never znode data. */
 class AuditTest {
     private static final byte[] DATA = "confidential".getBytes(UTF_8);
 

@@ -10,7 +10,10 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/** Checks the allowed dependencies between the packages of the server. */
+/**
+ * Checks the architecture of the server with ArchUnit: packages are layered and have no cycles, {@code zab} and
+ * {@code tree} use no I/O, clock, thread or randomness, and only network code uses Netty channels.
+ */
 class BoundariesTest {
     private static final String ROOT = "dev.quorate.ensemble";
     private static final JavaClasses CLASSES = importClasses();

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.slf4j.LoggerFactory;
 
-/** Records the messages of all members in this process, at every level, until it is closed. */
+/** A test helper that records the log messages of all members in this process, at every level, until it is closed. */
 final class CapturedLog extends AppenderBase<ILoggingEvent> implements AutoCloseable {
     private final Logger logger = (Logger) LoggerFactory.getLogger("dev.quorate");
     private final ConcurrentLinkedQueue<String> messages = new ConcurrentLinkedQueue<>();

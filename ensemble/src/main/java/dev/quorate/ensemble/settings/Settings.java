@@ -25,7 +25,8 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Declares every key of zoo.cfg except {@code server.N}. {@link TlsKeys} holds those that exist with two prefixes.
+ * Declares every key of zoo.cfg except {@code server.N}. {@link TlsKeys} holds the TLS keys that exist under both
+ * {@code ssl.} and {@code ssl.quorum.}.
  *
  * <p>To add a setting, declare it here and read it with {@code get} on {@code Config}, {@code MemberSettings} or
  * {@code LiveSettings}. Parsing, validation, {@code conf}, {@code POST /v1/settings} and the table in

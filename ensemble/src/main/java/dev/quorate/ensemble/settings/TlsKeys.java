@@ -9,7 +9,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 
-/** The settings that exist twice: for the client ports under {@code ssl.}, and under {@code ssl.quorum.}. */
+/**
+ * The TLS setting definitions for one prefix: {@code ssl.} for the client ports, or {@code ssl.quorum.} for the peer
+ * and admin ports.
+ */
 public record TlsKeys(
         Setting<Path> certFile,
         Setting<Path> keyFile,

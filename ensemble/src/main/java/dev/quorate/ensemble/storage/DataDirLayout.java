@@ -9,8 +9,9 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * Maps histories to directories. Each history has a directory for its snapshots and one for its log. They are the same
- * directory if {@code dataLogDir} equals {@code dataDir}.
+ * Names, creates and deletes the directories of each history in a data directory. A history is a transaction log with
+ * its snapshots, and has a directory for each of the two. They are the same directory if {@code dataLogDir} equals
+ * {@code dataDir}.
  *
  * <pre>
  * dataDir/

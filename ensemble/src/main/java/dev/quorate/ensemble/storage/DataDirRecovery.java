@@ -30,7 +30,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Recovers a data directory at startup: checks that it belongs to this member, verifies the log and the snapshots, and
- * prepares the log for appends. Only the worse copy of the epoch file is rewritten before that check is complete.
+ * prepares the log for appends. Before the ownership check, it writes only to make the two copies of the epoch file
+ * equal and durable.
  *
  * <p>A damaged log is left untouched until it is repaired. If the accepted epoch or the last acknowledged zxid is no
  * longer known, the disk is reset: the member starts with a new incarnation and an empty history next to the old data.

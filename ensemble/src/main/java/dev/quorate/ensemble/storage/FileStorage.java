@@ -20,8 +20,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Implements the member's {@link Storage} port on files. It queues each request from the event loop for the log thread
- * and posts the result back to the loop.
+ * Implements the member's {@link Storage} interface on files. It queues each request from the event loop for the log
+ * thread and posts the result back to the loop.
  */
 public final class FileStorage implements Storage {
     /** Under load, the end of the log is recorded in the epoch file at this interval, about once a second. */

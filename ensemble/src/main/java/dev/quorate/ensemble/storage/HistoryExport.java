@@ -22,8 +22,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a range of a history in small pieces: one snapshot, and the log after it. The log may grow between two pieces.
- * In a running member it is confined to the log thread.
+ * Reads one snapshot and the log after it in small pieces, up to a given zxid or time, for example for a backup. The
+ * log may grow between two pieces. In a running member it is confined to the log thread.
  */
 final class HistoryExport implements HistorySource {
     /** Appends wait while a piece is read. */

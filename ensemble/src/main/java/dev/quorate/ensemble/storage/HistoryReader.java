@@ -22,8 +22,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a history in bounded pieces, to catch up learners, to repair other members' logs and to load the tree at
- * startup. Confined to the log thread.
+ * Reads this member's log and snapshots in bounded pieces, to catch up learners, to repair other members' logs and to
+ * load the tree at startup. Confined to the log thread.
  */
 final class HistoryReader implements Closeable {
     private static final int LOAD_BYTES = 1 << 20;

@@ -25,9 +25,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Performs all writes to an open data directory: the epoch file, the current history, and the staged data that will
- * replace that history or its damaged part. Changes are durable when a method returns, unless documented otherwise.
- * Confined to the log thread.
+ * Manages the writable state of an open data directory: it saves the epochs, truncates the log, and writes and purges
+ * snapshots. It also stages a history from the leader, or a repaired log, and switches to it atomically. Changes are
+ * durable when a method returns, unless documented otherwise. Confined to the log thread.
  */
 final class HistoryStore implements Closeable {
     private final Disk disk;

@@ -5,7 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a purge must leave, so that the tree can be rebuilt for any moment of the retention period.
+ * Selects the snapshots and the log that a purge must keep, so that the tree can be rebuilt for any moment of the
+ * retention period.
  *
  * @param snapshotZxids the snapshots to keep besides the newest ones
  * @param keepsWholeLog true while no snapshot is older than the period

@@ -11,8 +11,9 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Manages a history that may be outdated, because it was written to another PVC or other members have seen a later
- * state of this disk. The member restarts with an empty history next to it and never votes with it.
+ * Quarantines and restores a history (a log and its snapshots) that may be outdated, because it was copied from another
+ * PVC or other members have seen a later state of this disk. The member restarts with an empty history next to it and
+ * never votes with the quarantined one.
  *
  * <p>The old content of the epoch file is saved in the history's own directory. An administrator can therefore restore
  * the history if no member has newer data. The directory is deleted once the member has received a leader's history.

@@ -15,7 +15,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A data directory that has been locked and recovered. Closing it releases the locks.
+ * An open data directory: {@link #open} locks it and runs {@link DataDirRecovery}. Closing it releases the locks.
  *
  * @param identity the disk's identity and recovered state
  * @param quarantined describes the quarantined data; null if there is none

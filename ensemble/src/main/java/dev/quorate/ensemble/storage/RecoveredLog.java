@@ -11,8 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The readable runs of a recovered log, classified relative to the newest intact snapshot. The gaps between them are
- * the holes that must be repaired.
+ * The contiguous readable parts (runs) of the log found at startup, grouped by whether they precede, continue or follow
+ * the newest intact snapshot. The gaps between them are the holes that must be repaired.
  *
  * @param earlier runs that the snapshot already covers, kept because other members may need them for a repair
  * @param intact the run that continues from the snapshot without a gap

@@ -1,3 +1,6 @@
-/** Implements the clock and randomness ports with the facilities of the operating system. */
+/**
+ * Implements the member's {@code Clock} and {@code RandomSource} interfaces with the facilities of the operating
+ * system.
+ */
 @org.jspecify.annotations.NullMarked
 package dev.quorate.ensemble.system;

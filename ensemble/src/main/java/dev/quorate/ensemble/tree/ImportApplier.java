@@ -12,8 +12,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes the copy of a running ZooKeeper, and keeps the tree's invariants. No client is connected meanwhile, so no watch
- * fires. Znodes are encoded as a snapshot's are, which gives equal content an equal digest.
+ * Applies {@link ImportChange}s to the tree while it is being imported from a running Apache ZooKeeper, and rejects a
+ * change that would break the tree's invariants. No client is connected meanwhile, so no watch fires. Znodes are
+ * encoded as when a snapshot is loaded, so equal content has an equal digest.
  */
 final class ImportApplier {
     private static final int NO_MEMBER = 0;

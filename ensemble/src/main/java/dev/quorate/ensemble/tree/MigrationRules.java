@@ -10,7 +10,8 @@ import dev.quorate.ensemble.zab.RecoveryGeneration;
 import dev.quorate.ensemble.zab.Zxid;
 
 /**
- * Applies the steps of a live move from or to Apache ZooKeeper. Repeating a step changes nothing.
+ * Applies the transactions that drive a live migration from or to Apache ZooKeeper, through the phases below. Repeating
+ * a step changes nothing.
  *
  * <pre>
  * NONE           -begin-&gt;          IMPORTING   if the tree is empty

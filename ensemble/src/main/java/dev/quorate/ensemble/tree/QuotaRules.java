@@ -9,8 +9,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * ZooKeeper's quotas. The subtree at {@code /a} has a quota if {@code /zookeeper/quota/a/zookeeper_limits} exists. Its
- * usage is the data of the sibling {@code zookeeper_stats}. Only the deepest quota on a path applies.
+ * Enforces ZooKeeper's quotas and keeps their usage up to date. The subtree at {@code /a} has a quota if
+ * {@code /zookeeper/quota/a/zookeeper_limits} exists. Its usage is the data of the sibling {@code zookeeper_stats}.
+ * Only the deepest quota on a path applies.
  *
  * <p>Those znodes are the only state, so snapshots, the digest and the rollback of a multi cover quotas. Feature level 1
  * cannot create them.

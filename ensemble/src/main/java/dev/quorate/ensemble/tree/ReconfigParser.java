@@ -10,7 +10,10 @@ import dev.quorate.ensemble.zab.Configuration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Computes the members that a reconfig asks for. The result depends only on the request and the configuration. */
+/**
+ * Parses a reconfig request and computes the member list that it asks for. The result depends only on the request and
+ * the current configuration.
+ */
 public final class ReconfigParser {
     /** A new id makes all lower ids unusable, so the gap is limited to keep a typo from exhausting them. */
     private static final int MAX_IDS_SKIPPED = 1_000_000;

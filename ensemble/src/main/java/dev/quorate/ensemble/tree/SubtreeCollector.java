@@ -9,8 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the znodes that a RemoveRecursive deletes, within a budget for the whole transaction. The order of siblings
- * differs between members, so no result here may depend on it.
+ * Finds the znodes that a recursive delete ({@link Command.RemoveRecursive}) removes, within limits on znodes and path
+ * bytes for the whole transaction. The order of siblings differs between members, so no result here may depend on it.
  */
 final class SubtreeCollector {
     private final TreeState state;

@@ -14,8 +14,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicated state and its primitive mutations. Each mutation updates the digest, the indexes and any snapshot in
- * progress, and can be undone until {@link #commit}.
+ * Holds the replicated data behind {@link DataTree}, such as znodes, ACLs, sessions and membership, and provides its
+ * primitive mutations. Each mutation updates the digest, the indexes and any snapshot in progress. All but
+ * {@link #clearContent} can be undone until {@link #commit}.
  */
 final class TreeState {
     static final int SYSTEM_ZNODES = 4;

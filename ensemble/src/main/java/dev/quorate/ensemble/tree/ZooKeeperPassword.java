@@ -3,8 +3,9 @@ package dev.quorate.ensemble.tree;
 import dev.quorate.ensemble.tree.model.Bytes;
 
 /**
- * The session password of Apache ZooKeeper, in every release: the first 16 bytes of a {@code java.util.Random} that is
- * seeded with the session id. Anyone who knows the id can compute it.
+ * Computes the password that Apache ZooKeeper gives a session, so that sessions survive a migration. In every release
+ * it is the first 16 bytes of a {@code java.util.Random} that is seeded with the session id. Anyone who knows the id
+ * can compute it.
  */
 public final class ZooKeeperPassword {
     private static final long SEED = 0xB3415C00L;

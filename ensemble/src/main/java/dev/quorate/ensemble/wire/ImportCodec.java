@@ -5,7 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Encodes a batch of {@link ImportChange}s, in the primitive types of {@link ByteWriter}.
+ * Encodes and decodes a batch of {@link ImportChange}s for a live migration from Apache ZooKeeper, in the primitive
+ * types of {@link ByteWriter}.
  *
  * <pre>
  * batch  = list of change

@@ -3,7 +3,10 @@ package dev.quorate.ensemble.zab;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Collects the effects of the current step, and numbers the roles that request them. */
+/**
+ * Collects the {@link Effect}s of the current {@link Peer#step}. It also keeps the generation, a counter that rises
+ * with each change of role, so that storage completions for an earlier role can be ignored.
+ */
 final class Effects {
     private List<Effect> pending = new ArrayList<>();
     private List<Effect> deferred = new ArrayList<>();

@@ -1,7 +1,8 @@
 package dev.quorate.ensemble.zab;
 
 /**
- * The member's own epochs, and the latest epoch and recovery generation that it has heard of.
+ * Tracks the member's accepted and current epochs, and the latest epoch and {@link RecoveryGeneration} that it has
+ * heard of.
  *
  * <p>Invariant: {@code currentEpoch <= acceptedEpoch}, and neither ever decreases. Both are updated when their write is
  * requested, so a role must wait for {@link Event.EpochsSaved} before it acknowledges them to a peer.

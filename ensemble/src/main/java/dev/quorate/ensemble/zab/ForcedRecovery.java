@@ -7,7 +7,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a member without a leader may force a recovery, which makes it the only voter.
+ * Decides whether this member may force a recovery after the quorum is permanently lost, and appends the log entry that
+ * makes it the only voter. It also decides whether quarantined data may be restored for a recovery.
  *
  * <p>Recovery may discard only the data of members that were declared lost. All other members must therefore be
  * connected, and none may have a newer history. Among members with equal histories only the highest id qualifies, so

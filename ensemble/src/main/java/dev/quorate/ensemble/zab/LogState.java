@@ -3,7 +3,10 @@ package dev.quorate.ensemble.zab;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Holds the member's current {@link History}, commits in it, and replaces it after a resynchronization or a repair. */
+/**
+ * Holds the member's current {@link History}, advances its committed zxid, and replaces it after a resynchronization or
+ * a repair.
+ */
 final class LogState {
     private final PeerSettings settings;
     private final Effects effects;

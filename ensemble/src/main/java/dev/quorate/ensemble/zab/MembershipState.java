@@ -4,7 +4,10 @@ import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Determines the current configuration, and this member's place in it. */
+/**
+ * Determines which {@link Configuration} is in effect, and whether this member is a voter in it, may lead, or was
+ * removed.
+ */
 final class MembershipState {
     private final PeerSettings settings;
     private final LogState log;

@@ -7,7 +7,10 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
 
-/** Decides whether a trusted certificate may be used from an address. It runs on its own thread and may block. */
+/**
+ * Checks that the certificate of a connecting party, already verified against the CAs, may be used from that party's IP
+ * address. The check runs on its own thread and may block.
+ */
 public interface HostCheck {
     HostCheck NONE = (certificate, from) -> {};
 

@@ -11,7 +11,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The TLS of one member. It supplies each port's {@link PortTls}, and reloads the certificate files. */
+/**
+ * Sets up TLS for one member: supplies the {@link PortTls} of the client, peer and admin ports, reloads the certificate
+ * files every second, and reports the TLS status.
+ */
 public final class MemberTls implements AutoCloseable {
     private static final int RELOAD_INTERVAL_MS = 1000;
 

@@ -10,7 +10,8 @@ import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An engine that processes every incoming record of the handshake in a delegated task.
+ * Wraps the JDK's {@link SSLEngine} so that every incoming handshake record is processed in a delegated task, off the
+ * network thread.
  *
  * <p>The JDK's engine delegates most of the work, but processes a Finished message on the calling thread. On the dialing
  * side that step includes the signature with the private key, which takes milliseconds with RSA.

@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/** Puts TLS in front of the protocol of one port. */
+/** Adds the TLS handlers to the Netty pipeline of each connection that is accepted on one port, or dialed to a peer. */
 public final class PortTls {
     /** The content type of a handshake record and the major version. No protocol of a member starts like this. */
     public static final int HANDSHAKE_START = 0x1603;

@@ -30,8 +30,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The certificates that new connections use now, and the threads for their handshakes. An open connection keeps the
- * keys of its own handshake, so a reload does not affect it. Thread-safe.
+ * Creates the TLS engines for either the client or the quorum certificate, reloads its files, checks the other side's
+ * certificate for expiry and revocation, and owns the handshake threads. An open connection keeps the keys of its own
+ * handshake, so a reload does not affect it. Thread-safe.
  */
 public final class TlsContext {
     private static final Logger LOG = LoggerFactory.getLogger(TlsContext.class);

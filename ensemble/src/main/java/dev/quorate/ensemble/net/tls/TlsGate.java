@@ -31,8 +31,9 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hides a connection from the handlers behind it until its handshake is complete and its certificate is accepted. They
- * see it become active only then, or only see it close. The gate then leaves the pipeline.
+ * A Netty handler that holds back a new connection until the TLS handshake is complete and the other side's certificate
+ * is accepted. Later handlers see the connection become active only then, or only see it close. The gate then leaves
+ * the pipeline.
  *
  * <p>The key exchange and the signatures run on the context's handshake threads, and the checks that may wait for the
  * network run on a virtual thread. The channel's thread, which may be the loop's, only moves the records.

@@ -21,7 +21,10 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
-/** The keys, CAs and revocation lists that one reading of the {@link TlsFiles} gave. Immutable. */
+/**
+ * The keys, CAs and revocation lists parsed from one version of the {@link TlsFiles}, and the {@link SSLContext} built
+ * from them. Immutable.
+ */
 public final class TlsMaterial {
     private final TlsFiles.Contents source;
     /** Not empty. A key store may have one chain for each key algorithm. */

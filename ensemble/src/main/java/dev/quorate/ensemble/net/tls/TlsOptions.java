@@ -4,7 +4,7 @@ import dev.quorate.ensemble.settings.ClientAuth;
 import java.util.List;
 
 /**
- * The rules for handshakes, which do not change while the member runs.
+ * The TLS versions, cipher suites and certificate checks for handshakes. They do not change while the member runs.
  *
  * @param verifiesDialedHost whether the certificate of a dialed peer must be valid for its host
  * @param verifiesConnectingHost whether the certificate of a connecting party must be valid for its host

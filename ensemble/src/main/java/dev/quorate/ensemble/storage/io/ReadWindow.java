@@ -3,7 +3,10 @@ package dev.quorate.ensemble.storage.io;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** A read-ahead buffer over a range of a file. All log readers share one instance and use it one at a time. */
+/**
+ * A read-ahead buffer over a range of a file. The readers of a member's current log share one instance and use it one
+ * at a time.
+ */
 public final class ReadWindow {
     private static final int DEFAULT_BYTES = 128 << 10;
 

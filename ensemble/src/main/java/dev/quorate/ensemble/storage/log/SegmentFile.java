@@ -9,7 +9,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 
-/** Reads one segment file without the rest of its log. It may hold entries that were later truncated. */
+/**
+ * Reads and verifies one log segment file on its own, without the rest of its log. The file may therefore yield entries
+ * that were later truncated from the log.
+ */
 public final class SegmentFile {
     private static final int SMALLEST_SECTOR_BYTES = 512;
 

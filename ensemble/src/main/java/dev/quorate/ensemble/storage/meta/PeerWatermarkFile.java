@@ -11,9 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Persists the {@link DiskWatermark}s of the other members in the file {@code lives}. An old watermark remains true, so
- * the file is overwritten in place without an fsync, which would delay the log. Each record has its own checksum and
- * lies within one sector.
+ * Persists how far each other member's disk is known to have advanced (its {@link DiskWatermark}) in the file
+ * {@code lives}, so that a disk that was rolled back can be detected. An old watermark remains true, so the file is
+ * overwritten in place without an fsync, which would delay the log. Each record has its own checksum and lies within
+ * one sector.
  *
  * <p>The file is a sequence of 64-byte records. Numbers are big-endian, and sizes are in bytes. Readers skip records
  * with a wrong crc, including zeroed ones.

@@ -1,6 +1,9 @@
 package dev.quorate.ensemble.tree.model;
 
-/** Which children ClickHouse Keeper's FilteredList returns. */
+/**
+ * Selects all, persistent or ephemeral children in a FilteredList request, ClickHouse Keeper's extension of
+ * getChildren.
+ */
 public enum ChildFilter {
     ALL,
     /** Includes containers and TTL znodes. */

@@ -225,7 +225,7 @@ public sealed interface Command {
     /** Deletes an empty container, or an expired TTL znode without children. Only the leader proposes it. */
     record DeleteContainer(String path) implements Command {}
 
-    /** A step of a live move from or to Apache ZooKeeper. Only the admin API submits one. */
+    /** A step of a live migration from or to Apache ZooKeeper. Only the admin API submits one. */
     sealed interface MigrationStep extends Command {
         @Override
         default int requiredLevel() {

@@ -3,7 +3,10 @@ package dev.quorate.ensemble.tree.model;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One change to the copy of a running ZooKeeper. It states a result, so no ACL, version or quota is checked. */
+/**
+ * One change to a znode or session while the tree is being imported from a running Apache ZooKeeper. It states the
+ * resulting value, so no ACL, version or quota is checked.
+ */
 public sealed interface ImportChange {
     /**
      * Adds a znode below an existing parent, or overwrites it and keeps its children. The parent's pzxid and sequence

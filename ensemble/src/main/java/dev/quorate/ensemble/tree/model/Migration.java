@@ -1,7 +1,7 @@
 package dev.quorate.ensemble.tree.model;
 
 /**
- * The replicated state of a live move from or to Apache ZooKeeper.
+ * The replicated state of a live migration from or to Apache ZooKeeper.
  *
  * @param attempt the id of the import that is in progress or was adopted; 0 if there is none
  * @param batches how many batches that import has applied; while it is 0, an importing tree is empty

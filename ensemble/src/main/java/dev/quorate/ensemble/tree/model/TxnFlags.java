@@ -1,8 +1,8 @@
 package dev.quorate.ensemble.tree.model;
 
 /**
- * The bits of {@link Txn#flags}: settings of the origin that affect a write's outcome. They travel in the transaction,
- * so that members with different settings still decide alike. Any flag needs feature level 2.
+ * The bits of {@link Txn#flags}: settings of the submitting member that affect a write's outcome. They travel in the
+ * transaction, so that members with different settings still decide alike. Any flag needs feature level 2.
  */
 public final class TxnFlags {
     public static final int NONE = 0;

@@ -13,7 +13,8 @@ import java.util.OptionalLong;
 import java.util.zip.CRC32C;
 
 /**
- * Encodes the response to {@code POST /v1/history}. Numbers are big-endian, and sizes are in bytes.
+ * Encodes and decodes the response to {@code POST /v1/history}, which streams a member's snapshot and log for a backup.
+ * Numbers are big-endian, and sizes are in bytes.
  *
  * <pre>
  * frame = length 4 (of type and fields), CRC32C 4 (of type and fields), type 1, fields

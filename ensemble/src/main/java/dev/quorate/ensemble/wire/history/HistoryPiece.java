@@ -5,7 +5,10 @@ import dev.quorate.ensemble.zab.Payload;
 import java.util.List;
 import java.util.OptionalLong;
 
-/** One piece of a history. The pieces of the snapshot come first, if there is one, then the log, then the end. */
+/**
+ * One piece of the stream in which a member's snapshot and log are exported. The pieces of the snapshot come first, if
+ * there is one, then the log, then the end.
+ */
 public sealed interface HistoryPiece {
     /** A part of a snapshot's content, in the format of {@code SnapshotCodec}. */
     record Snapshot(Payload bytes) implements HistoryPiece {}

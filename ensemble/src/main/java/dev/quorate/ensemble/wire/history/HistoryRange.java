@@ -1,7 +1,8 @@
 package dev.quorate.ensemble.wire.history;
 
 /**
- * Selects a part of a history. Times are in milliseconds since 1970, and {@link #NO_LIMIT} leaves a limit open.
+ * Selects the snapshot and the log entries to export, by zxid and time. Times are in milliseconds since 1970, and
+ * {@link #NO_LIMIT} leaves a limit open.
  *
  * @param toZxid the highest zxid to include
  * @param toTimeMs the latest time to include
