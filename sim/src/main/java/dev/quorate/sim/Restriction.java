@@ -7,7 +7,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Limits on the options that a seed selects. All other options stay unchanged.
+ * Narrows the options that a seed selects for a simulation run: it disables kinds of faults and caps the numbers of
+ * voters, observers and clients. All other options stay unchanged.
  *
  * @param without faults that are disabled
  * @param voters maximum number of voters

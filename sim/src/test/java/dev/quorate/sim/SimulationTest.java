@@ -20,7 +20,10 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Runs a fixed range of seeds, which is larger with {@code -Pfull}, and seeds with single kinds of faults. */
+/**
+ * Runs complete simulations, which must violate no invariant: a fixed range of seeds, which is larger with {@code
+ * -Pfull}, and seeds with single kinds of faults. Also tests that a seed is reproducible, and the command line.
+ */
 class SimulationTest {
     private static final boolean FULL = Boolean.getBoolean("quorate.full");
     private static final int SEEDS = FULL ? 900 : 150;

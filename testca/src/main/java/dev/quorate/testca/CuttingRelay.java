@@ -6,7 +6,10 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.concurrent.Callable;
 
-/** Forwards connections to a loopback port, and stops a response that has reached a given size. */
+/**
+ * A TCP proxy to a loopback port, for tests of interrupted transfers. Once the server has sent a given number of bytes
+ * on a connection, a callback decides whether the proxy closes it.
+ */
 public final class CuttingRelay implements AutoCloseable {
     private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
 

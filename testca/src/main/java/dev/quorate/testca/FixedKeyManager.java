@@ -7,7 +7,10 @@ import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 
-/** Always presents one credential. The JDK's key managers withhold a certificate whose issuer the server does not name. */
+/**
+ * A TLS key manager that always presents the same certificate. The JDK's key managers withhold a client certificate
+ * whose issuer the server does not list as trusted.
+ */
 final class FixedKeyManager extends X509ExtendedKeyManager {
     private static final String ALIAS = "own";
 

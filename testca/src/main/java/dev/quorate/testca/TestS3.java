@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A real S3 server for tests: {@code rclone serve s3}, with one bucket that is a directory. It needs path style. */
+/**
+ * Runs a real S3 server for tests, {@code rclone serve s3}, with one bucket that is a local directory. Clients must use
+ * path-style addressing.
+ */
 public final class TestS3 implements AutoCloseable {
     public static final String BUCKET = "backups";
     public static final String ACCESS_KEY = "test-access-key";

@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests that a disruption budget for five voters always covers all voters, even if a step was planned from stale state.
+ * Tests the steps that lower the PodDisruptionBudget and change the Pods' voter labels. Each step is skipped if the
+ * live state shows that the budget would no longer protect all voters.
  */
 class BudgetStepsTest {
     private static final String LEADER = "127.82.0.1";

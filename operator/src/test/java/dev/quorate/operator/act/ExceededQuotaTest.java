@@ -7,7 +7,10 @@ import io.fabric8.kubernetes.client.utils.Serialization;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests how much of a quota a deleted Pod frees. */
+/**
+ * Tests whether a Pod that a ResourceQuota rejects would fit once the Pod that it replaces is deleted. The freed amount
+ * must account for sidecars, init containers and Pod overhead as Kubernetes does.
+ */
 class ExceededQuotaTest {
     private static final String SIDECAR = "{restartPolicy: Always, resources: {requests: {cpu: 2}}}";
 

@@ -18,7 +18,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
-/** Tests the calls that the operator makes for a Pod whose node does not respond. */
+/**
+ * Tests the handling of a Pod whose node does not respond. The operator marks it as not Ready only if the leader has
+ * also lost the member, and force-deletes it only while the node is not Ready.
+ */
 class LostNodeTest {
     private static final String POD = """
             {"apiVersion":"v1","kind":"Pod",

@@ -17,7 +17,10 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
-/** Tests that a security context that worked on OpenShift under the first release still starts a member. */
+/**
+ * Tests that the operator creates a Pod without its default user and group ids if OpenShift rejects them and the spec
+ * has its own security context. A spec that worked under the first release thus still starts its members.
+ */
 class OpenShiftFallbackTest {
     private static final String OWN = "podTemplate: {securityContext: {runAsNonRoot: true}}";
 

@@ -14,7 +14,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests that a scheduled Pod is admitted only after its node is recorded on its PVC. */
+/**
+ * Tests the step that records a Pod's node in an annotation on its PVC. The operator admits a scheduled Pod, which
+ * allows it to start, only after that write, and a stale step must not clear the annotation.
+ */
 class PvcAnnotationsTest {
     private final List<String> changes = new ArrayList<>();
 

@@ -7,7 +7,10 @@ import dev.quorate.admin.ReconfigRequest;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests the choice between the two forms of a reconfig. */
+/**
+ * Tests that a reconfig is sent as an incremental change, or as the complete member list if an added server line has no
+ * client address.
+ */
 class ReconfigRequestsTest {
     private static final List<Member> CURRENT = List.of(
             new Member(1, Member.VOTER, "a:1:2:participant;3", "1"),

@@ -14,7 +14,10 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** Tests the restart of a member whose Pod is not Ready, but which may be in sync by the time of the restart. */
+/**
+ * Tests the last check before the operator restarts a member whose Pod is not Ready. The restart is skipped if the
+ * member is in sync by then, unless it is still joining.
+ */
 class RestartTest {
     private static final String MEMBER = "127.83.0.1";
 

@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
-/** A Secret is written only on top of the version that the planner saw. */
+/**
+ * Tests the step that writes a Secret. It overwrites only the version that the planner saw, recreates an immutable
+ * Secret, and patches the Pods that mount the Secret.
+ */
 class SecretWritesTest {
     private static final String PODS = """
             {"apiVersion":"v1","kind":"PodList","items":[%s,%s]}""".formatted(pod("zk-1", "s"), pod("zk-2", "other"));

@@ -17,7 +17,10 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
-/** Tests that members start even if the API server rejects the Pods of the current spec. */
+/**
+ * Tests the step that starts members. If the API server rejects a Pod of the current spec, the member starts with its
+ * previous spec and the others are not blocked. Also tests that recorded Pod inputs carry the Ensemble's uid.
+ */
 class StartTest {
     private final List<String> created = new CopyOnWriteArrayList<>();
 

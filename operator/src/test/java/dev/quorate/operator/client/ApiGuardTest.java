@@ -25,7 +25,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Tests which requests leave a guarded client, and that each one ends. */
+/**
+ * Tests the Kubernetes client that {@link ApiGuard} wraps: calls time out, retries are limited, and writes are sent
+ * only while the operator holds its leader election Lease.
+ */
 @Timeout(60)
 class ApiGuardTest {
     private final LeaseFence fence = new LeaseFence(InstantSource.fixed(Instant.EPOCH), () -> 0);

@@ -7,7 +7,7 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Which member an object's labels assign it to. */
+/** Tests that a PVC belongs to a member only if its member id label is a number and matches the PVC's name. */
 class LabelsTest {
     private static final ResourceNames NAMES = new ResourceNames("ns", "zk");
 

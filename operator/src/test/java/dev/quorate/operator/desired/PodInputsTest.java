@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** The inputs that define a member's Pod survive their JSON form. */
+/** Tests that {@link PodInputs}, the spec fields from which a member's Pod is built, survive a JSON round trip. */
 class PodInputsTest {
     /** Otherwise the operator would rewrite the PVC's annotation on every reconciliation. */
     @Test

@@ -12,7 +12,10 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests ConfigMap handling when the membership has changed since the Pods started and a config change is paused. */
+/**
+ * Tests that the planner keeps or recreates the ConfigMaps that members still need. In each test a member was replaced
+ * after the other Pods started, and a config change is pending while the Ensemble is paused.
+ */
 class ConfigRulesTest {
     private final ClusterModel cluster = new ClusterModel(3, new Owner("zk", "cr"));
 

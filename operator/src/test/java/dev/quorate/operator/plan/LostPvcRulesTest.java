@@ -14,8 +14,9 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests PVCs that are deleted while their Pod is unscheduled. A member that mistook a new PVC of the same name for the
- * original would vote with stale data. {@link ClusterModel} fails the test if that happens.
+ * Tests PVCs that are deleted while their Pod is unscheduled, and the admission by the operator that a Pod needs before
+ * it starts. A member that mistook a new PVC of the same name for the original would vote with stale data. {@link
+ * ClusterModel} fails the test if that happens.
  */
 class LostPvcRulesTest {
     private static final List<Integer> ALL = List.of(1, 2, 3);

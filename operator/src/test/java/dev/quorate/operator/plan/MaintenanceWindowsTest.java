@@ -10,7 +10,9 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests maintenance windows: one on Saturday nights in Berlin, and a short daily one in UTC. */
+/**
+ * Tests when a maintenance window is open and when the next one starts, including time zones and daylight saving time.
+ */
 class MaintenanceWindowsTest {
     private static final MaintenanceSpec BERLIN =
             new MaintenanceSpec("Europe/Berlin", List.of(new MaintenanceWindow(List.of(Day.Sat), "23:00", 240)));

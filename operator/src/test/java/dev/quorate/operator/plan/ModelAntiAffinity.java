@@ -10,7 +10,10 @@ import io.fabric8.kubernetes.api.model.LabelSelector;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.Map;
 
-/** Required anti-affinity in the {@link ClusterModel}. */
+/**
+ * Test helpers for required Pod anti-affinity in the {@link ClusterModel}. They build a spec that allows one member per
+ * zone, and check whether one Pod's anti-affinity terms select another Pod.
+ */
 final class ModelAntiAffinity {
     private ModelAntiAffinity() {}
 

@@ -18,8 +18,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Secrets of a {@link ClusterModel}, what its members have loaded from them, and its clients. It fails the test if
- * two running members cannot talk to each other.
+ * Models TLS in a {@link ClusterModel}: the Secrets, the certificates that each member has loaded, and whether clients
+ * use TLS. It fails the test if two running members have incompatible TLS modes or do not trust each other.
  */
 final class ModelTls {
     private final ClusterModel cluster;

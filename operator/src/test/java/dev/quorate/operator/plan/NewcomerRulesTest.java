@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Tests members that join during a spec change. */
+/**
+ * Tests rolling updates while new members are joining. A new member that cannot be created or scheduled does not block
+ * the update, but one that fails with the new spec halts it.
+ */
 class NewcomerRulesTest {
     private final ClusterModel cluster = new ClusterModel(3, new Owner("zk", "cr"));
 

@@ -14,7 +14,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the replacement of one of three members that must each have one of three zones to themselves. */
+/**
+ * Tests the replacement of a member when required anti-affinity allows one member per zone and all three zones are
+ * occupied.
+ */
 class PlacementRulesTest {
     private final ClusterModel cluster = new ClusterModel(3, new Owner("zk", "cr"));
     private final ModelActuator operator = new ModelActuator(cluster);

@@ -27,7 +27,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Tests the blockers and the rules that protect data. */
+/**
+ * Tests the planner's rules that protect data during bootstrap, PVC adoption and member start. Also tests the states
+ * that block planning, such as an invalid spec or PVCs of two different clusters.
+ */
 class PlannerTest {
     private static final Owner OWNER = new Owner("zk", "cr");
     private static final EnsembleSpec SPEC = Specs.spec(3, "i:1");

@@ -12,7 +12,10 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Tests the bootstrap from a backup. The test plays the restore Job by changing the mark on the PVC. */
+/**
+ * Tests how the planner bootstraps an ensemble from a backup: one member is restored and the others join it. The test
+ * stands in for the restore Job by changing the restore annotation on the PVC.
+ */
 class RestoreRulesTest {
     private static final BootstrapSpec FROM_BACKUP = new BootstrapSpec(
             new BackupSource(new BackupStorage(null, new PvcStorage("backups", null), null, null), "a.qbk"));

@@ -16,7 +16,10 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.stream.Stream;
 
-/** Changes the optional fields of a model's spec at random, and checks what must hold for them. */
+/**
+ * A helper for randomized planner tests. It changes optional spec fields of a {@link ClusterModel} at random, such as
+ * hibernation, Services and the log volume, and checks the planner's steps and the final state against them.
+ */
 final class SpecOptions {
     /** Only {@link ClusterModel#LATER} offers this setting. */
     private static final String NEW_SETTING = "readonlymode.enabled";

@@ -17,7 +17,10 @@ import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** Tests how the planner applies restarts, hibernation, Services and log volumes, and holds back new settings. */
+/**
+ * Tests how the planner applies optional spec fields: restart requests, hibernation, Services and log volumes. Also
+ * tests that it withholds a setting until the members' image and feature level support it.
+ */
 class SpecOptionsTest {
     private static final String NEW_SETTING = "config: {readonlymode.enabled: 'true'}";
 

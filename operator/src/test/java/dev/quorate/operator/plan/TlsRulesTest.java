@@ -32,7 +32,10 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Switching TLS, certificates from each source, and the NetworkPolicy, on the model of a cluster. */
+/**
+ * Tests how the planner turns TLS on and off, renews and rotates certificates from each source, and maintains the
+ * NetworkPolicy.
+ */
 class TlsRulesTest {
     private static final String OWN = "{secretName: own, caOverlapSeconds: 0}";
 

@@ -9,7 +9,10 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests an upgraded ensemble whose tree is at its size limit. */
+/**
+ * Tests an upgraded ensemble whose znode tree is at its size limit. The operator reports that and does not raise the
+ * feature level, but it still scales the ensemble.
+ */
 class TreeSizeRulesTest {
     private final ClusterModel cluster = new ClusterModel(3, new Owner("zk", "cr"));
 

@@ -43,8 +43,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests reconciliation when an admission policy overrides a field of the disruption budget before the voters are
- * labeled.
+ * Tests reconciliation when an admission policy keeps overriding a field of the PodDisruptionBudget. A harmless
+ * override is only reported. An unsafe one also blocks the labeling of the voters' Pods.
  */
 class HeldFieldTest {
     private static final ResourceNames NAMES = new ResourceNames("ns", "zk");

@@ -9,7 +9,10 @@ import java.time.Instant;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Tests how the reports of the scheduler and of the volume resizer are read. */
+/**
+ * Tests how the operator interprets the scheduler's message for an unschedulable Pod, and the PVC status of a stalled
+ * volume expansion.
+ */
 class KubernetesReportsTest {
     @Test
     void schedulersFailedRemediesAreLeftOut() {

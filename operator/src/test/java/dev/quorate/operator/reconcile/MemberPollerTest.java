@@ -23,7 +23,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests the poller against stub members of a settled ensemble, whose regular polling period is one hour. */
+/**
+ * Tests how the operator polls the status of stub members. A healthy ensemble has only its leader polled often, and a
+ * leader change or failure must be noticed long before the regular period, here one hour, has passed.
+ */
 class MemberPollerTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final ResourceID ENSEMBLE = new ResourceID("zk", "ns");

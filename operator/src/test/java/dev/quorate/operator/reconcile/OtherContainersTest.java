@@ -8,7 +8,10 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import org.junit.jupiter.api.Test;
 
-/** Tests that the failure of an init container or a sidecar is reported at once, and not as the server's. */
+/**
+ * Tests that the operator names a failing init container or sidecar as the cause of a Pod's trouble, and does not blame
+ * the server or the volume. A crash is reported at once, a hanging init container after five minutes.
+ */
 class OtherContainersTest {
     private static final String CRASHING = """
             {name: proxy, ready: false, restartCount: 3, state: {waiting: {reason: CrashLoopBackOff}},

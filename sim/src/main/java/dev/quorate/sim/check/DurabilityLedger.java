@@ -8,8 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Tracks across restarts what one member's storage was asked to write and has reported as durable. Recovery must find
- * at least that much.
+ * Tracks across restarts what one member's storage was asked to write and has reported as durable. It checks that
+ * recovery finds at least the durable state, and that the member sends no promise or acknowledgment before it is
+ * durable.
  */
 public final class DurabilityLedger {
     private final int member;

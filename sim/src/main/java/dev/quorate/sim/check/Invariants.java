@@ -101,7 +101,7 @@ public final class Invariants {
                 () -> "The disk of member %d is in epoch %d, which began with history up to %s, and ends at %s"
                         .formatted(member, found.currentEpoch(), Zxid.text(began), Zxid.text(found.lastZxid())));
         if (boot == 1) {
-            watermarks[member] = null; // a wiped disk owes nothing, whatever its incarnation
+            watermarks[member] = null; // no earlier watermark applies to a wiped disk, whatever its incarnation
         }
         DiskWatermark before = watermarks[member];
         String evidence = before == null ? null : before.evidenceAgainst(start);

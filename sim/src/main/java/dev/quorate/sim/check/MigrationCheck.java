@@ -16,9 +16,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Follows a live migration in the committed log with a model of its own. It checks that every member is in the model's
- * phase, that a copy equals its source, that a fenced tree does not change, that no client is answered while the
- * ensemble is closed, and that no session is lost by the move.
+ * Checks a live migration from or to ZooKeeper by replaying the committed log on an independent model. Every member
+ * must be in the model's phase, an imported tree must equal its source, a tree that is fenced for export must not
+ * change, no client may be answered during an import or a fence, and the migration must lose no session.
  */
 public final class MigrationCheck {
     /** After a shorter fence, an expiry may have been decided before it. */

@@ -6,7 +6,10 @@ import dev.quorate.sim.kernel.SimRandom;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** Chooses the writes of ClickHouse Keeper's extensions, and reads of their results, in a small tree at {@code /k}. */
+/**
+ * Generates random client calls that use ClickHouse Keeper's protocol extensions (CreateIfNotExists, CheckNotExists,
+ * RemoveRecursive), mixed with reads and ACL changes, in a small tree at {@code /k}.
+ */
 final class KeeperWorkload {
     private static final double SHARE_OF_CALLS = 0.15;
     private static final int MAX_DEPTH = 3;

@@ -14,7 +14,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** A client's connection to one process. It delivers in order in both directions, with a random delay per flush. */
+/**
+ * A simulated client's connection to one member process. It delivers in order in both directions, with a random delay
+ * per flush, and reports the member's replies and watch events to the invariant checks.
+ */
 final class SimClientConnection implements ClientConnection {
     /** Clients ignore the zxid in a ping reply. */
     static final int PING_XID = -2;

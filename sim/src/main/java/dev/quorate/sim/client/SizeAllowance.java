@@ -13,7 +13,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Follows the committed log, and computes how much of the size limit is left for the clients' znodes and ACLs. */
+/**
+ * Replays the committed log to compute how many bytes the clients' znodes and ACLs may use: the smallest tree size
+ * limit that a voter has announced, less the size of the system znodes and the sessions.
+ */
 final class SizeAllowance {
     /** Gets no client's write, so its size is that of the system znodes and the sessions. */
     private final DataTree baseline = new DataTree(event -> {}, FeatureLevels.SUPPORTED);

@@ -6,7 +6,10 @@ import dev.quorate.sim.kernel.SimRandom;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** Chooses calls on the TTL znodes {@code /t/k} and their children, and on the quotas of the top-level znodes. */
+/**
+ * Generates random client calls on TTL znodes below {@code /t} and their children, and calls that set, delete and read
+ * the quotas of the top-level znodes.
+ */
 final class TtlQuotaWorkload {
     private static final double SHARE_OF_CALLS = 0.2;
     private static final int TTL_KEYS = 6;

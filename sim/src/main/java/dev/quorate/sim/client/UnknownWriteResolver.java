@@ -26,9 +26,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Uses the committed log to find the zxids of writes of unknown outcome and of session expirations. A session's writes
- * are logged in the order they were sent, so the earliest matching one is chosen. Every answered write must be in the
- * log at its reply's zxid, and the log must hold no unrequested or duplicate write.
+ * Finds in the committed log the zxids of writes whose client got no reply, and of session and TTL expirations. A
+ * session's writes are logged in the order they were sent, so the earliest matching one is chosen. It also checks that
+ * every answered write is in the log at its reply's zxid, and that the log holds no unrequested or duplicate write.
  */
 public final class UnknownWriteResolver {
     private final Map<Long, Deque<Op>> unknown = new HashMap<>();

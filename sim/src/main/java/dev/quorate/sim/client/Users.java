@@ -12,7 +12,10 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.List;
 
-/** Maps the users of a history to identities of ZooKeeper's {@code digest}, {@code sasl} and {@code x509} schemes. */
+/**
+ * Converts the user names and ACL entries of a client history to and from ZooKeeper's {@code digest}, {@code sasl} and
+ * {@code x509} identities, and builds a user's authentication requests.
+ */
 final class Users {
     private static final String SCHEME = "digest";
     private static final String SUBJECT_PREFIX = "CN=";

@@ -12,8 +12,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses what a client does next. Registers {@code /r/k} are created, set and deleted by all clients; {@code /q} holds
- * sequential znodes, {@code /e} ephemeral ones.
+ * Generates the random calls of one simulated client. All clients create, set and delete the same few znodes below
+ * {@code /r}, called registers. {@code /q} holds sequential znodes, and {@code /e} ephemeral ones.
  */
 final class Workload {
     static final List<String> ROOTS = List.of("/r", "/q", "/e");

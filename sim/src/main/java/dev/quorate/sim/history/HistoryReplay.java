@@ -14,8 +14,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replays a history on the model. If a reply does not match, an earlier write of unknown outcome on the same znodes may
- * explain it. The search tries each possible position and continues with the choices that got furthest.
+ * Replays a client history on the {@link TreeModel} and compares each reply with the model's. If a reply does not
+ * match, an earlier write of unknown outcome on the same znodes may explain it. A backtracking search tries each
+ * possible position of such a write and continues with the choices that got furthest.
  */
 final class HistoryReplay {
     private static final int MAX_ATTEMPTS = 100_000;

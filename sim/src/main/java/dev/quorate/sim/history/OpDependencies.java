@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Decides which operations of a history depend on each other. */
+/**
+ * Decides from their read and write sets whether one client operation can change the reply or the effect of another.
+ * {@link HistoryReplay} uses this to limit its search.
+ */
 final class OpDependencies {
     private final Map<Long, Set<String>> ephemerals = new HashMap<>();
     private final IdentityHashMap<Op, Touched> touched = new IdentityHashMap<>();

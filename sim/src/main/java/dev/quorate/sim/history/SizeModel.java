@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Computes from scratch what the clients' znodes and ACLs count toward the size limit. It knows no TTL znodes. */
+/**
+ * Computes how many bytes the znodes and ACLs of a {@link TreeModel} count toward the tree size limit, independently of
+ * the server's accounting. It does not support TTL znodes.
+ */
 final class SizeModel {
     private static final int REGION_BYTES = 1 << 20;
     /** The colon and the Base64 hash that follow the user in a digest id. */

@@ -10,8 +10,9 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sorts a history by zxid. Values are unique, so a read that saw a write of unknown outcome fixes the position of that
- * write. The other writes of unknown outcome remain {@link #pending()}.
+ * Sorts the operations of a client history by zxid for replay. A write that got no reply takes its zxid from the
+ * committed log, if that is known, or else from a read that saw its unique value. Without either, it remains {@link
+ * #pending()}.
  */
 final class Timeline {
     private final List<Placed> items = new ArrayList<>();

@@ -25,8 +25,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A ZooKeeper that changes at random while it is copied. Its znodes are below {@code /imported}, where no client looks.
- * The expected digests come from the snapshot loader, which shares no code with the rules that apply the changes.
+ * Stands in for the ZooKeeper ensemble that a live migration imports. It generates random batches of znode and session
+ * changes, and the expected digest after each batch. Its znodes are below {@code /imported}, which no simulated client
+ * uses. The digests come from the snapshot loader, which shares no code with the rules that apply the changes.
  */
 final class ImportSource {
     private static final String TOP = "/imported";

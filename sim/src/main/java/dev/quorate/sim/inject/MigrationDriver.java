@@ -20,8 +20,9 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Imports a ZooKeeper whose clients wait with their sessions, and later fences and reopens the ensemble again and again.
- * It sends the next step to a random member and ignores the answer, so steps are lost, repeated and overtaken.
+ * Drives a live migration in a simulation run. It imports an {@link ImportSource} with the clients' sessions, then
+ * repeatedly fences the ensemble for an export and reopens it. It sends each step to a random member and ignores the
+ * answer, so steps are lost, repeated and reordered.
  */
 public final class MigrationDriver {
     private static final long STEP_MEAN_NS = 150_000_000;

@@ -13,9 +13,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reverts a voter's disk to a backup from an earlier quiet phase. Detection guarantees safety only if every voter that
- * the victim can meet has seen it commit after the backup. A rollback therefore requires an unchanged configuration and
- * a converged ensemble with intact disks, and the other members are killed at most, never powered off.
+ * Injects disk rollbacks: it reverts the disk of one voter, the victim, to a backup from an earlier quiet phase. The
+ * server's rollback detection guarantees safety only if every voter that the victim can reach has seen it commit after
+ * the backup. A rollback therefore requires an unchanged configuration and a converged ensemble with intact disks, and
+ * the other members may be killed but never lose power.
  *
  * <p>In half of the rollbacks, a minority of the voters first misses some writes and is then the only part of the
  * ensemble that the victim can reach. Without detection they could form a quorum that has lost those writes.

@@ -16,8 +16,9 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Runs two builds in one ensemble. Members first switch between the builds at random. Later an administrator starts to
- * request the second feature level, and from then on members only upgrade.
+ * Injects upgrades and downgrades between two server builds, and checks that the feature level rises only when all
+ * members support it. Members first switch between the builds at random. Later an administrator starts to request
+ * feature level 2, and from then on members only upgrade.
  */
 public final class UpgradeFaults {
     private static final long NOTICED_NS = 5_000_000_000L;

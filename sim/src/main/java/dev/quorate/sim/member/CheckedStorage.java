@@ -12,7 +12,11 @@ import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Wraps a member's storage and records every request and completion in its {@link DurabilityLedger}. */
+/**
+ * Wraps a member's storage and reports to its {@link DurabilityLedger} the requests and completions that decide what
+ * must survive a crash, such as appends, truncations and epoch writes. It also passes new proposals to the session
+ * check.
+ */
 final class CheckedStorage implements Storage {
     private final SimContext context;
     private final int member;

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 
 /**
  * Wraps a member's transport. Checks that promises and acknowledgments are durable before they are sent, and that no
- * link is closed for a protocol violation.
+ * link is closed for a protocol violation. It also passes received session touches to the session check.
  */
 final class CheckedTransport implements Transport {
     private static final Pattern PROTOCOL_VIOLATION =

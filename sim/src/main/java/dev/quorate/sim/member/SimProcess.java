@@ -39,7 +39,10 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** One process of a member: the server's own {@link Member} on simulated ports, with its loop in virtual time. */
+/**
+ * One process of a simulated member, from its start to its crash. It connects the server's real {@link Member} to the
+ * simulated disk, network and clock, runs its event loop in virtual time, and checks the invariants after each batch.
+ */
 public final class SimProcess implements NetworkHost {
     /** The user and password that {@link #SUPER_DIGEST} accepts. */
     public static final String SUPER_CREDENTIALS = "super:sim";

@@ -10,7 +10,10 @@ import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One process's endpoint of a connection, with the packets that it has in flight. */
+/**
+ * One end of a simulated connection between two members. It delivers the packets that its process sends, in order, and
+ * applies delays, partitions, corruption and resets to them.
+ */
 final class Endpoint {
     /** Capacity of the socket buffers. Only bytes beyond it count as queued in the process. */
     private static final long SOCKET_BYTES = 64 << 10;

@@ -10,7 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Which members the simulator's invariants allow to lead during a reconfig. */
+/** Tests which members {@link Invariants#mayLead} accepts as the leader during and after a reconfig. */
 class InvariantsTest {
     private static final Configuration INITIAL =
             Configuration.initial(voters(1, 2, 3)).changed(Zxid.of(1, 1), 1, voters(1, 2, 3));

@@ -47,7 +47,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Runs an ensemble that starts with imported sessions through power losses, snapshots and resynchronizations. */
+/**
+ * Tests that sessions imported from ZooKeeper survive if their clients return, and expire otherwise. The simulated
+ * ensemble goes through power losses, snapshots and resynchronizations meanwhile.
+ */
 class ImportedSessionsTest {
     private static final long SECOND_NS = 1_000_000_000L;
     private static final long EPOCH = 7;

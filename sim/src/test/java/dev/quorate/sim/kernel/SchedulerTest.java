@@ -6,7 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The simulator's scheduler runs tasks in the order of virtual time. */
+/**
+ * Tests the simulator's deterministic core: the order in which the scheduler runs tasks, the trace hash, and the
+ * independence of split random streams.
+ */
 class SchedulerTest {
     private final Scheduler scheduler = new Scheduler();
     private final List<String> ran = new ArrayList<>();

@@ -18,7 +18,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a Job of the command-line tool has achieved. The tool leaves its result or its error as JSON in the container's
+ * Reads the state of a backup or restore Job from the Job and its Pods: its result, why it failed, or why its Pod
+ * cannot start. The Job runs the command-line tool, which leaves its result or its error as JSON in the container's
  * termination message.
  *
  * @param pods the Job's Pods, newest first

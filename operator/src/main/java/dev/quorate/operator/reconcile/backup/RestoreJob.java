@@ -22,8 +22,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the Job that restores a backup into the PVC that the planner has marked for it. Only the success of a Job that
- * was created for this very PVC removes the mark.
+ * Runs the Job that restores a backup into a member's PVC. The planner requests this with the PVC annotation {@link
+ * Labels#RESTORE}, and this class reports failures in its value. Only the success of a Job that was created for this
+ * very PVC removes the annotation.
  *
  * @param onRestored gets a description of the restored backup
  */

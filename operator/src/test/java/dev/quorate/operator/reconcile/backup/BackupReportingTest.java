@@ -20,7 +20,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Tests what the status, the metrics and the retention of records make of backup Jobs. */
+/**
+ * Tests how the outcomes of backup Jobs appear in the status and the metrics, and which backup records are retained.
+ */
 class BackupReportingTest {
     private static final Instant NOW = Instant.parse("2026-03-01T12:00:00Z");
     private static final String WRITTEN = """
