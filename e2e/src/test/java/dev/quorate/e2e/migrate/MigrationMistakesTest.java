@@ -20,7 +20,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs of {@code quorate migrate} that end without a cut-over. They share one pair of ensembles. */
+/**
+ * Tests two runs of {@code quorate migrate} that must end without a cut-over: one whose confirmation is declined, and
+ * one whose import another run takes over. Each exits with its own code. The first asks for no action, and the second
+ * does not ask to start ZooKeeper again. They share one pair of ensembles.
+ */
 class MigrationMistakesTest {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path folder;

@@ -37,7 +37,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Migrates from each kind of ZooKeeper ensemble, and compares the whole tree. */
+/**
+ * Tests {@code quorate migrate} from different ZooKeeper ensembles: older releases, five voters with an observer, and
+ * quorum TLS with SASL. The data, ACL and stat of every znode must be the same afterward. For a tree of a million
+ * znodes, only the count is checked.
+ */
 class MigrationSourcesTest {
     private static final Path RELEASES =
             Path.of("../cli/target/zookeeper-releases").toAbsolutePath();

@@ -16,7 +16,10 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Id;
 
-/** Keeps making every kind of change that ZooKeeper has a transaction for. */
+/**
+ * Sends random writes to ZooKeeper from a background thread, as load during a migration. It covers creates, deletes,
+ * data and ACL changes, multis, failed writes, and sessions that open and close.
+ */
 final class RandomWriter implements AutoCloseable {
     private static final List<ACL> OPEN = ZooDefs.Ids.OPEN_ACL_UNSAFE;
     private static final long TTL_MS = Duration.ofDays(1).toMillis();

@@ -35,8 +35,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Backs up and restores real processes. Under {@code quorate.full} the tree has 1,000,000 znodes, the tool always runs
- * as a process, and the times are printed.
+ * Tests {@code quorate backup} and {@code restore} against server processes. A backup taken under write load must
+ * survive the kill of the member that it reads from, and restore the tree as of its zxid. On a full disk, both commands
+ * must fail and leave no partial data.
+ *
+ * <p>With {@code -Dquorate.full=true} the tree has 1,000,000 znodes, the tool always runs as a process, and the times
+ * are printed.
  */
 class BackupProcessesTest {
     private static final boolean FULL = Boolean.getBoolean("quorate.full");

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/** Copies and deletes data directories, as backup tools and accidents do. */
+/** Test helpers for a member's data directory: copy it, delete it, or wait until it records a peer's disk watermark. */
 public final class DataFolders {
     private DataFolders() {}
 

@@ -25,7 +25,11 @@ import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One client tries to fill three members that have 128 MiB of heap each. */
+/**
+ * Tests that a client cannot run three members with 128 MiB of heap each out of memory. Creates beyond the tree's size
+ * limit fail with QUOTAEXCEEDED, no member exits, a restarted follower still catches up, and deleting znodes allows
+ * writes again.
+ */
 class FullHeapTest {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final long TREE_LIMIT_BYTES = 32 << 20;

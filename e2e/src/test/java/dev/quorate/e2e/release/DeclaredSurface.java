@@ -39,7 +39,10 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Collects the public names that schemas, classes and scripts declare, as lines of {@code public-surface.txt}. */
+/**
+ * Collects the product's public names from its schemas, classes and scripts, for {@link PublicSurfaceTest}: CRD fields,
+ * chart values, settings, admin routes, command-line flags and the like. Each is a line of {@code public-surface.txt}.
+ */
 final class DeclaredSurface {
     private static final Path ROOT = Path.of("..");
     private static final Path CHART = ROOT.resolve("charts/quorate-operator");

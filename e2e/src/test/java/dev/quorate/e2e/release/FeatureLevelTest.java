@@ -27,7 +27,11 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Feature level 2 beside the previous release, which supports only feature level 1. */
+/**
+ * Tests feature level 2 against the previous release, which supports only feature level 1. The level cannot be raised
+ * while a member runs that release, and TTL znodes are refused until it is. Started in an ensemble at level 2, that
+ * release exits and damages no data.
+ */
 @EnabledIfSystemProperty(
         named = PreviousRelease.PROPERTY,
         matches = ".+",

@@ -29,7 +29,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Today's build opens the frozen data of feature level 2 and backup format 1. See {@link LevelTwoFixtureWriter}. */
+/**
+ * Tests that this build opens a checked-in data directory of feature level 2, and restores checked-in backups of format
+ * 1, without losing data. {@link LevelTwoFixtureWriter} wrote them.
+ */
 @Tag("smoke")
 class LevelTwoDataTest {
     /** With another limit than the fixture's, the member would announce it, and so change the digest. */

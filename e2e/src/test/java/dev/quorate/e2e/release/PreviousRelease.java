@@ -7,7 +7,7 @@ import java.io.File;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
 
-/** The previous release, as {@code .ci/build-previous-release} builds it. */
+/** Locates the previous release's jars, which {@code .ci/build-previous-release} builds, so that tests can run it. */
 final class PreviousRelease {
     /** The system property that names its folder. */
     static final String PROPERTY = "quorate.test.before";

@@ -11,7 +11,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The product has exactly the public names that {@code public-surface.txt} lists. */
+/**
+ * Tests that the product's public names (settings, CRD fields, metrics, flags and the like) are exactly those in
+ * {@code public-surface.txt}, so that none is removed, renamed or added by accident.
+ */
 @Tag("smoke")
 class PublicSurfaceTest {
     private static final Path LIST = Path.of("..", "public-surface.txt");

@@ -1,3 +1,6 @@
-/** The release guard: data, peers and public names of the previous release must keep working. */
+/**
+ * Compatibility tests: this build must open released data, run in one ensemble with the previous release, and keep the
+ * released public names.
+ */
 @org.jspecify.annotations.NullMarked
 package dev.quorate.e2e.release;

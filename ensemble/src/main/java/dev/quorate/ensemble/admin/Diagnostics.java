@@ -30,7 +30,11 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The facts that {@link FourLetterWords} reports as text and {@link CommandPages} as JSON. */
+/**
+ * Collects the member's connections, watches, settings and statistics, which {@link FourLetterWords} reports as text
+ * and {@link CommandPages} as JSON. It runs each answer on its own thread, so that the answer may wait for the event
+ * loop.
+ */
 public final class Diagnostics {
     static final String NOT_SERVING = "This ZooKeeper instance is not currently serving requests";
     /** How ZooKeeper reports that {@code clientPortListenBacklog} is left to the server. */

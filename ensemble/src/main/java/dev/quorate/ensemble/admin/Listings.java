@@ -11,8 +11,9 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * Collects long lists from the loop, one bounded slice at a time, so that requests are served in between. The methods
- * block, and must not run on the loop.
+ * Collects all sessions, ephemeral znodes or watches, for {@code dump}, {@code wchc} and {@code wchp}. It fetches one
+ * bounded slice at a time from the event loop, so that requests are served in between. The methods block, and must not
+ * run on the loop.
  */
 final class Listings {
     static final int SLICE = 1000;

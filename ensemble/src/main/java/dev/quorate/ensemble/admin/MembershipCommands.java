@@ -25,9 +25,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles {@code POST /v1/reconfig} and {@code POST /v1/level}. Any member accepts them, because they are replicated
- * like writes. Every member reaches the same outcome when it applies the transaction. This class rejects obviously
- * invalid requests beforehand, so that it can explain the error.
+ * Handles {@code POST /v1/reconfig}, which changes the members, and {@code POST /v1/level}, which raises the feature
+ * level. Any member in sync accepts them, because they are replicated like writes. Every member reaches the same
+ * outcome when it applies the transaction. This class rejects obviously invalid requests beforehand, so that it can
+ * explain the error.
  */
 public final class MembershipCommands {
     private final CommandSubmitter submitter;

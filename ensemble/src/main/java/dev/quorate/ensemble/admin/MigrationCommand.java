@@ -18,7 +18,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Handles {@code POST /v1/migration}. Any member in sync accepts it, because each step is replicated like a write. */
+/**
+ * Handles {@code POST /v1/migration}, which performs one step of a live import from ZooKeeper or an export to it. Any
+ * member in sync accepts the request, because each step is replicated like a write.
+ */
 public final class MigrationCommand {
 
     private enum Refusal {

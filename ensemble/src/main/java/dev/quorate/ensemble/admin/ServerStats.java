@@ -5,8 +5,9 @@ import java.math.RoundingMode;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The statistics that {@code srst} resets. A reset only moves a baseline, because Prometheus counters must not
- * decrease.
+ * Computes the packet counts and latencies that {@code srvr}, {@code stat} and {@code mntr} report, since the last
+ * reset by {@code srst}. A reset clears the minimums and maximums. For the totals it only moves a baseline, because
+ * Prometheus counters must not decrease.
  */
 final class ServerStats {
     private final ZooKeeperMetrics metrics;

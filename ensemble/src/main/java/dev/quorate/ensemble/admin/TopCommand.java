@@ -10,7 +10,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
-/** Handles {@code POST /v1/top}. It needs the token, because the response reveals paths and client addresses. */
+/**
+ * Handles {@code POST /v1/top}, which samples this member's requests for a given time and returns the busiest clients
+ * and paths. It needs the admin token, because the response reveals paths and client addresses.
+ */
 public final class TopCommand {
     private final LoopGateway loop;
     private final RequestSampler sampler;

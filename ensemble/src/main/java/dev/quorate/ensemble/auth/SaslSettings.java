@@ -5,7 +5,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The mechanisms that a member offers, at least one, and how it names their users.
+ * A member's SASL configuration: the mechanisms that it offers (at least one), the rules that map principals to ids,
+ * and the superusers.
  *
  * @param passwords the users of DIGEST-MD5; null if the mechanism is not offered
  * @param kerberos the service keys of GSSAPI; null if the mechanism is not offered

@@ -13,7 +13,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a member would make of the zoo.cfg of a ZooKeeper server.
+ * Checks the zoo.cfg of an Apache ZooKeeper server before a migration, and holds the result: which settings Quorate
+ * would use, ignore or reject.
  *
  * @param dataDir null if the file sets none
  * @param dataLogDir null if the file sets none

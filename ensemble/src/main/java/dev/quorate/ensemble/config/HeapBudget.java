@@ -1,8 +1,8 @@
 package dev.quorate.ensemble.config;
 
 /**
- * Divides the heap between the things that clients can make grow. A quarter is for the tree. A second quarter is for
- * watches or, on a member that receives a snapshot, for the second tree. Each queue may use a sixteenth.
+ * Limits the share of the heap for each structure that grows with client load. A quarter is for the tree. A second
+ * quarter is for watches or, on a member that receives a snapshot, for the second tree. Each queue may use a sixteenth.
  */
 public final class HeapBudget {
     static final int TREE_DIVISOR = 4;

@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Reads small text files in whatever form editors, shells and templates save them. */
+/**
+ * Reads configuration and secret files as text. It detects the encoding, and cleans up what editors, shells and
+ * templates add: byte order marks, no-break spaces and DOS line endings.
+ */
 final class TextFiles {
     /** Byte order marks, zero-width spaces, and the end-of-file mark of DOS. */
     private static final Pattern INVISIBLE = Pattern.compile("[\\uFEFF\\u200B\\x1A]");

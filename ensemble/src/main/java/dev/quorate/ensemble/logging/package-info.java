@@ -1,3 +1,5 @@
-/** Configures the log level and the log format of the server process. */
+/**
+ * Logging for the server process: its level and format, rate limits, and the escaping of text from clients and peers.
+ */
 @org.jspecify.annotations.NullMarked
 package dev.quorate.ensemble.logging;

@@ -9,9 +9,9 @@ import java.util.Map;
 /**
  * Chooses the feature level of a new ensemble: the highest one that all initial members support.
  *
- * <p>A voter that has not connected since this process started may run any version, so it counts as level 1. That takes
- * a restart during bootstrap, because bootstrap waits for all voters. It does not wait for observers, so they count
- * only if they have connected.
+ * <p>A voter that has not connected since this process started may run any version, so it counts as level 1. Bootstrap
+ * waits for all voters, so this happens only if the process restarts during bootstrap. Bootstrap does not wait for
+ * observers, so they count only if they have connected.
  */
 final class BootstrapLevel {
     private final int ownLevel;

@@ -7,7 +7,10 @@ import dev.quorate.ensemble.member.client.ClientTable;
 import dev.quorate.ensemble.member.port.Transport;
 import dev.quorate.ensemble.zab.Effect;
 
-/** Performs the effects of the protocol by passing each one to the component that is responsible for it. */
+/**
+ * Performs each {@link Effect} that the Zab state machine returns, such as sending a message, appending to the log or
+ * committing. It passes the effect to the component that is responsible for it.
+ */
 final class EffectExecutor {
     private final Transport transport;
     private final LogWriter logWriter;

@@ -10,7 +10,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Presents an {@link Exclusion} to users, in the log and in {@code /v1/status}.
+ * Explains to users why a member is excluded from the quorum, in the log and in {@code /v1/status}. It turns an
+ * {@link Exclusion} into a stable code and a message.
  *
  * @param code the cause, for programs
  * @param message the cause with its details and the remedy, for people; the wording may change between releases

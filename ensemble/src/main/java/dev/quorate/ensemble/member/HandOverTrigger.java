@@ -9,7 +9,7 @@ import dev.quorate.ensemble.zab.PeerView;
 import dev.quorate.ensemble.zab.Zxid;
 import org.slf4j.Logger;
 
-/** Starts a hand-over of leadership: on request, or when the leader's disk is slow or low on space. */
+/** Starts a hand-over (Raft's leadership transfer): on request, or when the leader's disk is slow or low on space. */
 final class HandOverTrigger {
     /** Requests within this time count as one hand-over in the log. A shutdown makes two requests, for example. */
     private static final long LOG_INTERVAL_MS = 5_000;

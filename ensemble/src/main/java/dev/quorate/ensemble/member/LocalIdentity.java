@@ -12,7 +12,10 @@ import dev.quorate.ensemble.zab.InitialMember;
 import dev.quorate.ensemble.zab.PeerInfo;
 import java.util.List;
 
-/** The identity of this member, as sent to peers in the link handshake and reported in its status. */
+/**
+ * Holds this member's identity, which it sends to peers in the link handshake and reports in its status. It adopts or
+ * derives the cluster id, saves the initial members, and moves the client port when a reconfig changes its address.
+ */
 final class LocalIdentity {
     private final MemberSettings settings;
     private final Storage storage;

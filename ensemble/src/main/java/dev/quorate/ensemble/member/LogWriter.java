@@ -11,8 +11,8 @@ import dev.quorate.ensemble.zab.Zxid;
 import org.slf4j.Logger;
 
 /**
- * The write path: passes the protocol's appends, truncations, epoch changes and fences to the storage, and measures
- * how long appends take to become durable.
+ * Passes the protocol's appends, truncations, epoch changes and fences to the storage, and measures how long appends
+ * take to become durable. A <em>fence</em> marks the end of a role's writes.
  *
  * <p>A learner may be building a replacement for its history, from a snapshot or by resynchronizing a damaged log.
  * Appends then go to the replacement. Saving the epochs switches to it, and a fence before that discards it.

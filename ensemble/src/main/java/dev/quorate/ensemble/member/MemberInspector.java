@@ -9,7 +9,10 @@ import dev.quorate.ensemble.metrics.SessionMetrics;
 import dev.quorate.ensemble.tree.TreeListings;
 import java.util.List;
 
-/** Gives administrators the details that are too large for a {@link Status}. Methods run on the loop. */
+/**
+ * Gives the admin API read access to the details that a {@link Status} omits: sessions, watches, ephemeral znodes,
+ * digests, the latest snapshot and metrics. Methods run on the event loop unless their comment says otherwise.
+ */
 public final class MemberInspector {
     private final Replica replica;
     private final RoleManager roles;

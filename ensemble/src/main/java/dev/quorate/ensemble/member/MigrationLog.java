@@ -5,7 +5,10 @@ import dev.quorate.ensemble.tree.model.Migration;
 import dev.quorate.ensemble.zab.Zxid;
 import org.slf4j.Logger;
 
-/** Logs each change of the migration's phase, also one that arrives in a snapshot or is loaded from disk. */
+/**
+ * Logs each phase change of a live migration from or to ZooKeeper, including a change that arrives in a snapshot or is
+ * loaded from disk.
+ */
 final class MigrationLog {
     private final Logger log;
     private Migration.Phase logged = Migration.Phase.NONE;

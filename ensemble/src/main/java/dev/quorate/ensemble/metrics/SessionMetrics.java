@@ -2,7 +2,10 @@ package dev.quorate.ensemble.metrics;
 
 import java.util.concurrent.atomic.LongAdder;
 
-/** What a member measures about its clients' sessions. The loop records, and any thread may read. */
+/**
+ * Metrics of this member's sessions: how many each znode change notifies, and the results of {@code ensemble}
+ * authentication. The event loop records, and any thread may read.
+ */
 public final class SessionMetrics {
     /** Each sample is the number of sessions that one change has notified. */
     public final Tally createdWatches = new Tally();

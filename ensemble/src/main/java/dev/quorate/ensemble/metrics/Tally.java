@@ -1,8 +1,8 @@
 package dev.quorate.ensemble.metrics;
 
 /**
- * The number, sum, minimum and maximum of a series of counts. The latest count may still grow. Any thread may record
- * and read.
+ * Summarizes a series of counts by their number, sum, minimum and maximum. {@link #addToLatest} increases the last
+ * count, for a caller that learns it piece by piece. Any thread may record and read.
  */
 public final class Tally {
     private long samples;

@@ -1,3 +1,3 @@
-/** Latency histograms that any thread can update without locking or allocating. The admin package exports them. */
+/** The histograms, counters and per-connection statistics that a member records. The admin package exports them. */
 @org.jspecify.annotations.NullMarked
 package dev.quorate.ensemble.metrics;

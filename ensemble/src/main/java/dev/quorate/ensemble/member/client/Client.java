@@ -4,7 +4,10 @@ import dev.quorate.ensemble.member.port.ClientConnection;
 import dev.quorate.ensemble.tree.model.Caller;
 import org.jspecify.annotations.Nullable;
 
-/** One client connection and the identities it has proved. Its output, requests and lease are separate objects. */
+/**
+ * The member's state for one connected client: its connection, session id and authenticated identities. Its output,
+ * pending requests and session lease are separate objects that it holds.
+ */
 public final class Client {
     private final ClientConnection connection;
     private final ClientOutput output;

@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The replies and events for one client. They are written when the loop's batch ends, with one write per client, and
- * the connection then gets one request credit back for each reply.
+ * Queues the replies and watch events for one client. They are written when the event loop's batch ends, with one write
+ * per client. Each reply then allows the connection to read one more request.
  */
 final class ClientOutput {
     /** The outputs that the current batch has added to. */

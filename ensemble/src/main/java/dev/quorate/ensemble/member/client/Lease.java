@@ -4,12 +4,13 @@ import java.util.ArrayDeque;
 import java.util.List;
 
 /**
- * Bounds how long this member may tell clients that their sessions are alive.
+ * Bounds how long this member may answer pings without hearing from the leader. An answer tells a client that its
+ * session is alive, so it must never be sent after the leader has expired the session.
  *
- * <p>A client must never be told so after the leader has expired its session. The leader cannot expire a session until
- * its timeout has passed since this member <em>sent</em> the last acknowledged report of it. Pings are answered for two
- * thirds of that time. Later pings wait for the next acknowledgment. If no leader has acknowledged any report for that
- * long, the connection is closed.
+ * <p>The member reports its active sessions to the leader, which acknowledges each report. The leader cannot expire a
+ * session until the session timeout has passed since this member <em>sent</em> the last acknowledged report of it.
+ * Pings are answered for two thirds of that timeout. Later pings wait for the next acknowledgment. If no leader has
+ * acknowledged any report for that long, the connection is closed.
  */
 public final class Lease {
     private record Report(long round, long sentAtMs, List<SessionLease> sessions) {}

@@ -9,8 +9,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts reads and writes by client and by path, in bounded memory. The loop owns a sample until it is stopped, and any
- * one thread may read it afterward.
+ * Counts reads and writes by client and by path for one {@code POST /v1/top} request, in bounded memory. The event loop
+ * owns a sample until it is stopped, and any one thread may read it afterward.
  */
 public final class RequestSample {
     static final int MAX_KEYS = 10_000;

@@ -5,7 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The samples that administrators are taking. Without one, a batch of requests costs one check. Runs on the loop. */
+/**
+ * Feeds client requests to each running {@link RequestSample}, for {@code POST /v1/top}. While none is running, a batch
+ * of requests costs one check. Runs on the event loop.
+ */
 public final class RequestSampler {
     public static final int MAX_SAMPLES = 4;
 

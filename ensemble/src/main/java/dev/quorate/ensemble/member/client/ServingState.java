@@ -1,6 +1,9 @@
 package dev.quorate.ensemble.member.client;
 
-/** Whether this member is in sync with a quorum, and when it last was. */
+/**
+ * Tracks whether this member is in sync with a quorum, and when it last was. The member may accept and keep clients for
+ * {@code quorate.noQuorumLimitMs} after that.
+ */
 final class ServingState {
     private static final long LONG_AGO_MS = Long.MIN_VALUE / 2;
 

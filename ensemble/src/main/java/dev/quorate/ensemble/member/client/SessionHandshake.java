@@ -13,7 +13,10 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Creates or resumes the session of a new connection. Both are writes, so the answer waits for their commit. */
+/**
+ * Answers the connect request of a new connection by creating or resuming a session. Both are writes, so the answer
+ * waits for their commit. A session of {@link ReadOnlyMode} is local to this member, and is created at once.
+ */
 final class SessionHandshake {
     private static final int PASSWORD_BYTES = 16;
 

@@ -1,6 +1,9 @@
 package dev.quorate.ensemble.member.client;
 
-/** When one session was last active on this member, and up to what time the leader knows of its activity. */
+/**
+ * Records when one session was last active on this member, and up to what time the leader knows of its activity.
+ * {@link Lease} uses the latter to decide whether the session's pings may be answered.
+ */
 final class SessionLease {
     /** When the client connected. The handshake reaches the leader later, and it touches the session. */
     private final long connectedMs;

@@ -3,8 +3,9 @@ package dev.quorate.ensemble.member.client;
 import dev.quorate.ensemble.tree.model.Command;
 
 /**
- * Rewrites requests while TTL znodes are unavailable. A create without its TTL fails in the tree with UNIMPLEMENTED, so
- * a multi reports the error at the right operation, and members with different settings decide alike.
+ * Removes the TTL from creates while TTL znodes are disabled or the feature level is too low. The data tree rejects a
+ * TTL-mode create without a TTL as UNIMPLEMENTED. A multi therefore reports the error at the right operation, and
+ * members with different settings reach the same outcome.
  */
 final class TtlGate {
     private TtlGate() {}

@@ -5,7 +5,10 @@ import dev.quorate.ensemble.metrics.Tally;
 import dev.quorate.ensemble.tree.model.WatchEvent;
 import org.jspecify.annotations.Nullable;
 
-/** Counts the sessions that each change notifies. The events of one change arrive consecutively. */
+/**
+ * Counts how many sessions each znode change notifies, for the {@code node_*_watch_count} metrics. It relies on the
+ * watch events of one change arriving consecutively.
+ */
 final class WatchMeter {
     private final SessionMetrics metrics;
     private @Nullable WatchEvent previous;

@@ -10,7 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks which members are low on disk space, and decides what follows. Each learner reports its state to the leader.
+ * Tracks which members are low on disk space, and decides whether the leader hands over and whether writes are
+ * rejected. Each learner reports its state to the leader.
  *
  * <p>While the voters with free space form a quorum, all writes are accepted: a leader that is low on space hands over
  * to one of them, and a follower keeps writing as long as it can. Otherwise each member rejects the writes that grow

@@ -5,8 +5,8 @@ import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects that the leader's disk has become much slower than it was and than another voter's disk, from the time that
- * appends take to become durable. The caller supplies all times.
+ * Decides that the leader should hand over because its disk has become slow. It compares the time that appends take to
+ * become durable with the disk's own baseline and with the other voters. The caller supplies all times.
  *
  * <p>The disk is slow if, for one second, every append has taken more than 100 ms, ten times the baseline, and ten
  * times as long as on the fastest other voter. The baseline is a moving average, so a disk that stays slow eventually

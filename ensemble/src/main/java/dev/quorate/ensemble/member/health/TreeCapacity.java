@@ -17,9 +17,10 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Tells the ensemble how large a tree this member can hold. From feature level 2, a transaction puts that size into the
- * replicated {@link SizeLimit}. Members also exchange their sizes when a link comes up, so that each knows at feature
- * level 1 which limit a higher level would bring.
+ * Announces how large a data tree this member can hold ({@code quorate.treeBytesLimit}). From feature level 2, it
+ * submits that size as a transaction, and the smallest size among the voters becomes the replicated {@link SizeLimit}.
+ * Members also exchange their sizes when a link comes up, so that at feature level 1 each knows the limit that level 2
+ * would set.
  */
 public final class TreeCapacity {
     /** An announcement is repeated until the tree shows it, because its outcome is lost if a snapshot is installed. */

@@ -5,9 +5,10 @@ import java.util.Map;
 import java.util.function.IntFunction;
 
 /**
- * Deduplicates writes on the leader. From each origin it admits only the next sequence number. A lost connection, a
- * leader change or a restart of the origin can deliver writes twice or out of order. Those are dropped here, so a
- * resubmitted write is proposed exactly once.
+ * Deduplicates writes on the leader. An <em>origin</em> is the member process that submitted a write, and it numbers
+ * its writes. From each origin, only the next sequence number is admitted. A lost connection, a leader change or a
+ * restart of the origin can deliver writes twice or out of order. Those are dropped here, so a resubmitted write is
+ * proposed exactly once.
  */
 final class OriginSequencer {
     /** The last write of an origin in the history. */

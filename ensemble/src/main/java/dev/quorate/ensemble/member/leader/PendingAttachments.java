@@ -5,8 +5,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The sessions whose attach transaction this leader has ordered but not yet applied. Such a session must not expire:
- * its close would directly follow the transaction that tells the client that the session is alive.
+ * Tracks the sessions that clients are resuming: the leader has ordered their {@code AttachSession} transaction but not
+ * yet applied it. Such a session must not expire, because its close would directly follow the transaction that tells
+ * the client that the session is alive.
  */
 final class PendingAttachments {
     private record Ordered(long number, long sessionId) {}

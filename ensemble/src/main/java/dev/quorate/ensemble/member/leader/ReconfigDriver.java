@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  * <li>A joint configuration is replaced by the final one.
  * <li>An accepted reconfig starts when all its new voters are in sync, or is abandoned after a timeout.
+ * <li>A higher feature level is committed if all members support it, or is abandoned after a timeout.
  * <li>A voter that returned with another disk is readmitted once it is in sync. The old quorum does not count its new
  * disk; the new quorum does.
  * </ol>

@@ -5,7 +5,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The services behind the authentication and the auditing of clients. The loop calls them, and none blocks.
+ * The services that a member uses to authenticate and audit clients. The event loop calls them, and none blocks.
  *
  * @param sasl null if this member does not offer SASL
  * @param superPassword returns the current password of the user {@code super}; empty if there is none

@@ -1,6 +1,6 @@
 package dev.quorate.ensemble.member.port;
 
-/** Receives errors after which the process must exit. Called on the loop. */
+/** Receives a storage failure, after which the process must exit. Called on the event loop. */
 public interface FatalErrorHandler {
     void onStorageFailure(String operation, Exception cause);
 }

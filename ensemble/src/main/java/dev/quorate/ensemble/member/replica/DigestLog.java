@@ -4,7 +4,10 @@ import dev.quorate.ensemble.tree.DataTree;
 import java.util.ArrayDeque;
 import java.util.List;
 
-/** The tree's recent digests. All members record at the same zxids, so an administrator can compare them. */
+/**
+ * Keeps the data tree's digest at every 128th zxid, for the {@code hash} command. It holds only the recent ones. All
+ * members record at the same zxids, so an administrator can compare them.
+ */
 public final class DigestLog {
     private static final int ZXID_INTERVAL = 128;
     private static final int CAPACITY = 1024;

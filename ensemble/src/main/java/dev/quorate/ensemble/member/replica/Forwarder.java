@@ -19,9 +19,9 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the writes that arrived at this member, in order, until they are applied here. Each write is sent once per path
- * to the leader. When the path changes, all writes are sent again, and the leader drops those that it has already
- * ordered.
+ * Forwards the writes that arrived at this member to the leader, and holds them in order until they are applied here.
+ * Each write is sent once. When the leader or the link to it changes, all held writes are sent again, and the leader
+ * drops those that it has already ordered.
  */
 public final class Forwarder {
     /** The approximate size of one message, because heartbeats wait behind it. */

@@ -5,7 +5,8 @@ import dev.quorate.ensemble.zab.Zxid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far a member's disk had advanced during one boot. Every later boot on that disk must find at least this state.
+ * Records how far a member's disk had advanced during one boot, which is one start of the member. If a later boot finds
+ * an older state on that disk, the disk was rolled back.
  *
  * @param id the member's id
  * @param incarnation identifies the disk

@@ -3,7 +3,10 @@ package dev.quorate.ensemble.member.rollback;
 import dev.quorate.ensemble.zab.PeerView;
 import java.util.function.Supplier;
 
-/** What rollback detection needs to know about the local member. Called on the loop. */
+/**
+ * Gives {@link DiskRollbackDetector} the last zxid that is committed and durable on this member, and tells it which
+ * members were removed. Called on the event loop.
+ */
 public interface ReplicationState {
     /** The last zxid that is both committed and durable, which no truncation can remove. */
     long durableCommittedZxid();

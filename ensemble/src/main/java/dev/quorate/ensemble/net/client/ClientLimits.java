@@ -1,6 +1,6 @@
 package dev.quorate.ensemble.net.client;
 
-/** The limits that the client port enforces before it parses or buffers a request. */
+/** The limits of the client port: on connections, on their unread output, and on the size and number of requests. */
 public record ClientLimits(Connections connections, Requests requests) {
 
     /**

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The loop's view of a client connection. It collects the output of a batch and passes it to the channel's thread in
- * one step.
+ * The {@link ClientConnection} that the event loop uses for a netty channel. It collects the output of a batch and
+ * passes it to the channel's thread in one step. It also counts the output that the client has not read yet.
  */
 final class LoopConnection implements ClientConnection {
     private static final long EVENT_BYTES = 64;

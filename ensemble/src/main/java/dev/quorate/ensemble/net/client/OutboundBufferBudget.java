@@ -10,6 +10,8 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * Limits the unread output of all clients together. Above the limit, a client with unread output gets no more reads
  * answered. Above twice the limit, the clients with the most unread output are disconnected one at a time. Thread-safe.
+ *
+ * <p>It also disconnects the client with the most outstanding requests when the request limit blocks all clients.
  */
 final class OutboundBufferBudget {
     private static final long EVICTION_INTERVAL_NS = 1_000_000_000;

@@ -6,7 +6,10 @@ import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
 import java.util.Set;
 
-/** A connection starts with another protocol than ZooKeeper's. The message names it, and is safe to log. */
+/**
+ * Thrown when a connection to the client port starts with TLS, HTTP, a PROXY header or other text instead of
+ * ZooKeeper's protocol. {@link #check} detects this. The message says what was sent, and is safe to log.
+ */
 final class WrongProtocolException extends Exception {
     private static final long serialVersionUID = 1;
 
