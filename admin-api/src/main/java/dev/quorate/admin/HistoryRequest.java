@@ -5,8 +5,8 @@ import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The body of {@code POST /v1/history}. Without a limit, the history ends at a transaction that was committed after the
- * request arrived.
+ * The body of {@code POST /v1/history}, which streams a member's history: a snapshot and the committed log after it.
+ * Without a limit, the history ends at a transaction that was committed after the request arrived.
  *
  * @param toZxid leaves out the transactions with a higher zxid
  * @param toTimeMs leaves out the transactions with a later time, in milliseconds since 1970

@@ -4,7 +4,10 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
-/** Computes the fingerprint by which {@link MemberStatus#peerKeyIds} names a peer key. */
+/**
+ * Computes the fingerprint of a peer key, the shared secret with which members authenticate each other.
+ * {@link MemberStatus#peerKeyIds} reports these fingerprints.
+ */
 public final class PeerKeyId {
     private static final int BYTES = 4;
 

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import java.util.List;
 
 /**
- * The body of {@code POST /v1/recover}.
+ * The body of {@code POST /v1/recover}, which makes a member the only voter after a permanent loss of quorum.
  *
  * @param lost the ids of the members whose data the sender gives up
  */

@@ -18,8 +18,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One execution of the benchmark. During a stage, all sides have an ensemble at the same time and take turns workload
- * by workload, so background noise affects all equally. An ensemble that waits has no clients.
+ * Runs the selected rows of the benchmark against each {@link Side}, stage by stage, and collects the samples.
+ *
+ * <p>During a {@link Stage}, all sides have an ensemble at the same time and take turns workload by workload, so
+ * background noise affects all equally. An ensemble that waits has no clients. Only with the large tree do the sides
+ * run one after the other.
  */
 final class BenchmarkSession {
     /** The delay that {@code slow-fsync.c} adds. */

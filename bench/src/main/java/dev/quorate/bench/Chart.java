@@ -6,8 +6,9 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Draws the ratios to one side as an SVG bar chart. The scale is logarithmic, and the bars start at 1, so twice as good
- * and half as good are equally long. It has no background, and its colors are legible on white and on black.
+ * Draws an SVG bar chart that shows, for each row, how many times better the server under test is than another one. The
+ * scale is logarithmic, and the bars start at 1, so twice as good and half as good are equally long. The chart has no
+ * background, and its colors are legible on white and on black.
  */
 final class Chart {
     private static final int WIDTH = 760;

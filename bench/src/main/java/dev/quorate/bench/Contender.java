@@ -4,7 +4,7 @@ import dev.quorate.bench.server.Members;
 import java.io.IOException;
 import java.util.Optional;
 
-/** The processes of one side during one {@link Stage}. */
+/** Measures workloads against one of the compared products during one {@link Stage}, and starts its processes. */
 interface Contender {
     /** Runs the workload once. On return, all requests are answered and all members are serving. */
     Sample measure(Workload workload) throws IOException, InterruptedException;

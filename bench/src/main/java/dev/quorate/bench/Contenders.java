@@ -7,7 +7,7 @@ import dev.quorate.bench.server.Product;
 import dev.quorate.bench.server.Side;
 import java.io.IOException;
 
-/** Starts the processes that a side needs for a stage. */
+/** Creates the {@link Contender} for a product and a stage, with the process settings that the stage needs. */
 final class Contenders {
     /** Without this flag, the first row to fill the heap pays for page faults that an old process does not have. */
     private static final String TOUCHED_HEAP = "-XX:+AlwaysPreTouch";

@@ -1,6 +1,6 @@
 package dev.quorate.bench;
 
-/** A number of a {@link Sample}, with its unit. */
+/** Selects the number of a {@link Sample} that a row reports, such as the rate or a percentile, and gives its unit. */
 enum Figure {
     RATE("ops/s"),
     TIME("ms"),

@@ -9,7 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
-/** Collects the samples of each row and side, and summarizes them over the runs. */
+/** Collects the samples of each row and {@link Side}, and computes their medians and the ratios between sides. */
 final class Results {
     private record Cell(Row row, Side side) {}
 

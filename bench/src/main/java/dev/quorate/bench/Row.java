@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * One row of the table.
+ * One row of the benchmark's results table: a workload, the stage in which it runs, and the figure to report.
+ * {@link #all} defines every row.
  *
  * @param name its name on the command line
  * @param figure the part of the workload's result that the row shows

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options that select the sides of the comparison. */
+/** The command-line options that select the servers to compare: Quorate, ZooKeeper, etcd or another Quorate build. */
 final class SideOptions {
     private static final List<String> PRODUCTS = List.of("ours", "zookeeper", "etcd");
 

@@ -1,6 +1,9 @@
 package dev.quorate.bench;
 
-/** A kind of ensemble. The rows of one stage share an ensemble of each side. The stages run in this order. */
+/**
+ * A phase of the benchmark with its own ensemble setup, such as TLS or a big tree. The rows of one stage share one
+ * ensemble of each compared product. The stages run in this order.
+ */
 enum Stage {
     PLAIN,
     SLOW_FSYNC,

@@ -3,7 +3,10 @@ package dev.quorate.bench;
 import dev.quorate.bench.client.Load;
 import dev.quorate.bench.server.Product;
 
-/** What is done to the members. Rows of one stage with equal workloads share a measurement. */
+/**
+ * What a benchmark row measures, such as a request load, a leader change or a restart. Rows of one stage with equal
+ * workloads share a measurement.
+ */
 sealed interface Workload {
     /** The data size of most workloads, in bytes. */
     int SMALL = 100;

@@ -14,7 +14,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that Quorate accepts the large tree, with a heap and a tree that are scaled down. */
+/**
+ * Tests that the benchmark's settings for the big tree lift Quorate's tree size limit, which otherwise refuses the
+ * znodes. The heap and the tree are scaled down.
+ */
 class TreeContenderTest {
     /** With 1 KiB each, these znodes take more than a quarter of {@link #HEAP}. */
     private static final int ZNODES = 40_000;

@@ -23,7 +23,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the alert rules with promtool, and checks that alerts and the dashboard use existing metrics. */
+/**
+ * Tests the alert rules with promtool. It also checks that each alert has a runbook, and that the alerts and the
+ * dashboard use existing metrics.
+ */
 class AlertsTest {
     private static final Path TESTS = Path.of("src", "test", "promtool", "alerts_test.yaml");
 

@@ -10,7 +10,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Runs the Argo CD health check under Lua 5.1, the version that Argo CD implements, without its libraries. */
+/**
+ * Checks the health that the chart's Argo CD health check reports for an Ensemble's conditions. The script runs under
+ * Lua 5.1, the version that Argo CD implements, without Lua's libraries.
+ */
 class ArgoCdHealthTest {
     private static final String LUA = "lua5.1";
 

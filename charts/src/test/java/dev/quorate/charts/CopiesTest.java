@@ -12,8 +12,9 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks the chart's copies of the CRD and the RBAC rules. A chart can only package files in its own directory. {@code
- * -Dtest.jvm.args=-Dquorate.update=true} refreshes the copies.
+ * Checks that the chart's copies of the CRDs and the RBAC rules equal their originals in other modules. The copies
+ * exist because a chart can only package files in its own directory. {@code -Dtest.jvm.args=-Dquorate.update=true}
+ * refreshes them.
  */
 class CopiesTest {
     @Test

@@ -8,8 +8,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests the role of the hook that applies the chart's Ensemble. The Helm library renders no hooks, so {@code
- * ReleaseInstallTest} covers the hook itself.
+ * Tests the RBAC Role of the Helm hook that applies the chart's Ensemble. The Helm library renders no hooks, so
+ * {@code ReleaseInstallTest} covers the hook itself.
  */
 class EnsembleTemplateTest {
     @Test

@@ -17,7 +17,10 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** Tests the rendered chart. {@code -Dtest.jvm.args=-Dquorate.update=true} regenerates the golden files. */
+/**
+ * Lints and renders the Helm chart. It compares the output with golden files, and checks value validation, labels, RBAC
+ * rules, names and versions. {@code -Dtest.jvm.args=-Dquorate.update=true} regenerates the golden files.
+ */
 class RenderingTest {
     private static final Path GOLDEN = Path.of("src/test/resources/golden");
     private static final String[] EVERYTHING = {

@@ -19,7 +19,10 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** Describes picocli's model of the tool: as Markdown for the manual, and as lines of {@code public-surface.txt}. */
+/**
+ * Generates the reference of the CLI's commands, options and exit codes from its picocli model: as Markdown for the
+ * manual, and as lines of {@code public-surface.txt}.
+ */
 public final class CliReference {
     private final Terminal terminal = Terminal.system();
     private final CommandLine standalone = CommandTree.build(terminal, false);

@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Reads a duration as kubectl does, such as {@code 500ms} or {@code 1h30m}. */
+/** Parses a duration option such as {@code 500ms}, {@code 1h30m} or {@code 30d}. The numbers must be whole. */
 final class DurationConverter implements ITypeConverter<Duration> {
     private static final Pattern PART = Pattern.compile("([0-9]{1,9})(ms|s|m|h|d)");
     private static final Duration MAX = Duration.ofDays(36_500);

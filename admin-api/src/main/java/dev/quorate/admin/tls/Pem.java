@@ -28,7 +28,10 @@ import javax.crypto.EncryptedPrivateKeyInfo;
 import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 
-/** Reads certificates and private keys in PEM. It ignores text outside the blocks. No message quotes the input. */
+/**
+ * Reads certificates, private keys and revocation lists in PEM. It ignores text outside the blocks. Its error messages
+ * never quote the input.
+ */
 public final class Pem {
     private static final Pattern BLOCK =
             Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----(.*?)-----END \\1-----", Pattern.DOTALL);

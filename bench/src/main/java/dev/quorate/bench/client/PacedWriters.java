@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A background load of at most 1,000 writes a second from six clients. The rate is fixed, so that a faster product does
- * not get more load. A write that is late also counts for the writes that it has kept from being sent.
+ * not get more load. The latencies are corrected for coordinated omission: a slow write also counts for the writes that
+ * it has delayed.
  */
 public final class PacedWriters implements AutoCloseable {
     private static final int CLIENTS = 6;

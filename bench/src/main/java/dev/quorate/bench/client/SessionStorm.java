@@ -5,8 +5,8 @@ import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 
 /**
- * Many sessions connect at once and create an ephemeral znode each. Then all connections close, and the sessions expire
- * together. Other clients write all the time.
+ * Runs the workload in which many sessions connect at once and create an ephemeral znode each, and holds its result.
+ * All connections then close, so the sessions expire together. Other clients write all the time.
  *
  * @param connectNanos the time until all sessions were established
  * @param writeLatencies the latencies of the other clients' writes, in ns

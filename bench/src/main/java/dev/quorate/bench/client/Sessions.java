@@ -12,7 +12,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 
-/** Thousands of sessions, each with its own connection, served by the calling thread while it waits. */
+/**
+ * Opens thousands of ZooKeeper sessions, each with its own connection, and sends requests in them. It has no thread:
+ * the caller's thread reads the replies and sends pings while it waits in a method of this class.
+ */
 final class Sessions implements Closeable {
     private static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(60);
     /** The limit on unanswered connect requests. With a longer queue, a slow member lets sessions expire in it. */

@@ -4,7 +4,10 @@ import com.sun.management.OperatingSystemMXBean;
 import java.lang.management.ManagementFactory;
 import org.HdrHistogram.Histogram;
 
-/** The readings of the clock and of the CPU times at the start of a measurement. */
+/**
+ * An open measurement window. It holds the clock and the CPU times at its start, and {@link #close} turns them into a
+ * {@link Measurement}.
+ */
 record Window(Target target, long generatorCpuNanos, long memberCpuNanos, long startNanos) {
     private static final OperatingSystemMXBean OWN = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
 

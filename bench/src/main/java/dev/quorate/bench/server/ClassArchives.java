@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Creates a class data sharing archive for each Java server, as the image has one. */
+/** Creates a class data sharing (CDS) archive for each Java server, because Quorate's container image has one. */
 public final class ClassArchives {
     private final Map<Side, Path> archives = new HashMap<>();
 

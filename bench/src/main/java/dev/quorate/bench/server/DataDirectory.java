@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The data directory of a Quorate or ZooKeeper member. */
+/** Lists the snapshots in the data directory of a Quorate or ZooKeeper member, and erases the directory. */
 public record DataDirectory(Path path) {
     /** Returns the names of the snapshots. Both products keep them one directory down, with a zxid in the name. */
     public Set<String> snapshots() {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs every workload against a ZooKeeper server in this process. */
+/** Runs the benchmark's client workloads against an in-process ZooKeeper, and checks their effects and results. */
 class LoadTest {
     @TempDir
     private static Path folder;

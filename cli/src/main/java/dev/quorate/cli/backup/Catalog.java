@@ -11,7 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The backups in a store, according to their headers.
+ * Lists the backups in a directory or bucket by reading their headers.
  *
  * @param backups by the time of their trees, oldest first
  * @param unreadable a sentence for each file that is named like a backup but has no valid header

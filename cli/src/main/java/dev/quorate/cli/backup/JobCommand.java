@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** A command that a Kubernetes Job may run. It can leave its result or its failure in a file, as JSON. */
+/**
+ * The base class of the backup commands that a Kubernetes Job may run. With {@code --result-file}, it also writes the
+ * result or the failure to a file as JSON.
+ */
 abstract class JobCommand extends CliCommand {
     /** Kubernetes keeps 4096 bytes of a termination message, and JSON needs up to six for a character. */
     private static final int MAX_ERROR_CHARS = 600;

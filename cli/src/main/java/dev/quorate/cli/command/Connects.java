@@ -5,8 +5,9 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 
 /**
- * Names the ports that a command uses. In {@code quorate} the command gets the options that describe these ports. In
- * {@code kubectl quorate} it gets the name of an Ensemble as its first parameter instead.
+ * Declares which ports of a member a command connects to. In {@code quorate} the command gets the connection options
+ * for these ports. In {@code kubectl quorate} it takes the name of an Ensemble as its first parameter, instead of
+ * addresses.
  */
 @Inherited
 @Retention(RetentionPolicy.RUNTIME)

@@ -4,8 +4,10 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 
 /**
- * The command lines that end a command's help. A test parses each one. The plugin shows a line that starts with
- * {@code quorate} with an Ensemble's name added, unless the line uses an option that the plugin lacks.
+ * The example command lines at the end of a command's help. A test parses each one.
+ *
+ * <p>For {@code kubectl quorate}, an Ensemble's name is added to each example that starts with {@code quorate}, and
+ * examples with an option that the plugin lacks are left out.
  */
 @Retention(RetentionPolicy.RUNTIME)
 public @interface Examples {

@@ -5,7 +5,10 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** Narrows a command in {@code kubectl quorate} to the forms that work on the named Ensemble. */
+/**
+ * Declares how a command differs in {@code kubectl quorate}: its description, its examples, and the arguments that are
+ * removed or required so that it works only on the named Ensemble.
+ */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)
 public @interface InPlugin {

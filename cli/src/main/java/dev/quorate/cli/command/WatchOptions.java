@@ -7,7 +7,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The mixin for commands that can repeat their output. */
+/** The mixin for {@code --watch} and {@code --count}, and the loop that repeats a command's output. */
 public final class WatchOptions {
     @Option(
             names = {"-w", "--watch"},

@@ -25,7 +25,10 @@ import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/** The admin ports of an ensemble: finds the members, and turns failed requests into sentences and exit codes. */
+/**
+ * The CLI's access to the admin ports of an ensemble. It discovers the members, polls their status, and turns failed
+ * requests into error messages and exit codes.
+ */
 public final class Admin implements AutoCloseable {
     /** Longer than the 30 seconds after which a member itself reports that a command has no result. */
     private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(35);

@@ -11,7 +11,7 @@ import javax.net.ssl.SSLSocketFactory;
 import org.apache.zookeeper.client.ConnectStringParser;
 import org.jspecify.annotations.Nullable;
 
-/** Recognizes a server certificate that the trusted CAs do not accept. */
+/** Detects that a TLS connection failed because the server's certificate is untrusted or invalid, and says why. */
 final class UntrustedServers {
     private static final int HANDSHAKE_TIMEOUT_MS = 5_000;
 

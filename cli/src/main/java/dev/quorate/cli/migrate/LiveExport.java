@@ -17,7 +17,10 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 
-/** Gives the sessions of a running ensemble ZooKeeper's passwords, fences the ensemble, and reads its final tree. */
+/**
+ * Exports a running ensemble for a move back to ZooKeeper. It gives all sessions passwords that ZooKeeper accepts,
+ * fences the ensemble so that it refuses clients, and then reads the final tree.
+ */
 final class LiveExport {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 

@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.function.UnaryOperator;
 
-/** Encodes a tree as the content of a snapshot, which is also what a backup compresses. */
+/** Encodes and decodes a tree in Quorate's snapshot format. These bytes are also the payload of a backup. */
 public final class TreeContent {
     private static final int BLOCK_BYTES = 1 << 20;
 

@@ -15,7 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** Replays the history in a member's files. */
+/** Rebuilds a tree by replaying the snapshot and the log in a member's data directory. */
 public final class DirectoryHistory {
     private DirectoryHistory() {}
 

@@ -21,7 +21,10 @@ import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Replays the history of a live ensemble. It asks followers before the leader, and the next member if one fails. */
+/**
+ * Rebuilds a tree by replaying the snapshot and the log that a running member sends through its admin port. It asks
+ * followers before the leader, and the next member if one fails.
+ */
 public final class EnsembleHistory {
     private EnsembleHistory() {}
 

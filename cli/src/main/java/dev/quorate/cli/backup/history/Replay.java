@@ -17,7 +17,7 @@ import dev.quorate.ensemble.zab.Zxid;
 import java.io.IOException;
 import java.util.List;
 
-/** Builds a tree from a history, by the same code as a member that starts. */
+/** Builds a tree from a snapshot and the log entries after it, with the same code as a member that starts. */
 public final class Replay {
     /** Observes each transaction after it is applied. */
     public interface Listener {

@@ -24,7 +24,8 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * The identity and the members of an ensemble that starts with a given tree.
+ * Writes the data directory of one member of a new ensemble that starts with a restored or imported tree. The record
+ * holds that ensemble's identity and members.
  *
  * <p>Each member's directory is written separately, so everything that the members must agree on is derived from the
  * same inputs. That includes the disk incarnation of each voter. A member that starts empty, or that was given another

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The znodes of a tree with all their attributes, by parent. */
+/** An index of a tree's znodes with all their attributes, to look up a path or the children of a znode. */
 public final class Znodes {
     private static final int NO_PARENT = -1;
 

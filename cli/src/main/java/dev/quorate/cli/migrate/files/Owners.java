@@ -1,6 +1,6 @@
 package dev.quorate.cli.migrate.files;
 
-/** The values of a stored {@code ephemeralOwner} that ZooKeeper uses for other things than sessions. */
+/** Encodes and decodes the special values of {@code ephemeralOwner} that mark ZooKeeper's container and TTL znodes. */
 public final class Owners {
     public static final long CONTAINER = Long.MIN_VALUE;
 

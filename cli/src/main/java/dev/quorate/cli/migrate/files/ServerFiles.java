@@ -15,7 +15,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The files of one ZooKeeper server at the time of listing.
+ * Lists the snapshots and transaction logs of one ZooKeeper server, and reads its epoch files. The lists are those at
+ * the time of listing, so {@link #hasChanged} can detect later writes.
  *
  * @param snapshots ascending by zxid
  * @param logs ascending by zxid

@@ -36,7 +36,10 @@ import org.apache.zookeeper.server.persistence.FileHeader;
 import org.apache.zookeeper.server.persistence.FileSnap;
 import org.apache.zookeeper.server.persistence.SnapStream;
 
-/** Writes a tree as a snapshot of ZooKeeper. It has no trailers, so that every release from 3.4 on loads it. */
+/**
+ * Writes a Quorate tree as a snapshot file of ZooKeeper. The file lacks the optional digest and zxid trailers, so that
+ * every release from 3.4 on loads it.
+ */
 public final class SnapshotExport {
     private static final String PARTIAL_FILE = "export.tmp";
 

@@ -17,8 +17,8 @@ import org.apache.zookeeper.server.persistence.SnapStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A snapshot of ZooKeeper whose checksums are verified. It is fuzzy: it has all transactions up to the zxid in its
- * name, and any part of those that were applied while it was written.
+ * Reads a snapshot file of ZooKeeper and verifies its checksums. The snapshot is fuzzy: it has all transactions up to
+ * the zxid in its name, and any part of those that were applied while it was written.
  *
  * @param highestZxid the newest transaction that has left a trace in it
  * @param digest null if it has none

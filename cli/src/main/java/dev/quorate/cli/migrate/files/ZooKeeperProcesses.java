@@ -11,7 +11,10 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Finds a ZooKeeper server on this Linux host. ZooKeeper locks no file, and an idle server changes none. */
+/**
+ * Refuses to import a data directory that a running ZooKeeper server on this Linux host uses. It searches the
+ * processes, because ZooKeeper locks no file and an idle server changes none.
+ */
 public final class ZooKeeperProcesses {
     private static final List<String> MAIN_CLASSES = List.of(
             "org.apache.zookeeper.server.quorum.QuorumPeerMain", "org.apache.zookeeper.server.ZooKeeperServerMain");

@@ -20,7 +20,10 @@ import org.apache.zookeeper.server.util.SerializeUtils;
 import org.apache.zookeeper.txn.CreateSessionTxn;
 import org.apache.zookeeper.txn.TxnHeader;
 
-/** ZooKeeper's tree and sessions, which ZooKeeper's own code keeps up to date. */
+/**
+ * An in-memory copy of a ZooKeeper server's tree and sessions. The caller loads a snapshot and feeds it transactions,
+ * which ZooKeeper's own {@code DataTree} applies.
+ */
 public final class ZooKeeperState {
     /** The znode with the members. Each server writes it without a transaction. */
     public static final String CONFIG = ZooDefs.CONFIG_NODE;

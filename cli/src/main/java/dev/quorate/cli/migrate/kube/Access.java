@@ -4,7 +4,7 @@ import io.fabric8.kubernetes.api.model.authorization.v1.SelfSubjectAccessReviewB
 import io.fabric8.kubernetes.client.KubernetesClient;
 import org.jspecify.annotations.Nullable;
 
-/** Asks the API server what the user may do. */
+/** Asks the Kubernetes API server whether the user may use a verb on a resource, with a SelfSubjectAccessReview. */
 final class Access {
     private Access() {}
 

@@ -14,8 +14,9 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Builds the ValidatingAdmissionPolicy that lets only the bridge create the old StatefulSet, or reroute or delete the
- * old Services. A Service is protected while it has the label {@link MigrationNames#MIGRATED_TO}.
+ * Builds the ValidatingAdmissionPolicy that keeps a migrated ZooKeeper from coming back. Only the migration Job may
+ * create the old StatefulSet, or reroute or delete the old Services. A Service is protected while it has the label
+ * {@link MigrationNames#MIGRATED_TO}.
  */
 final class AdmissionGuard {
     private static final String GROUP = "admissionregistration.k8s.io";

@@ -18,7 +18,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Runs the live migration inside the cluster, where ZooKeeper's quorum port can be reached. */
+/**
+ * {@code quorate migration-job}, the <i>bridge</i>: runs the live migration in a Job inside the Kubernetes cluster,
+ * where ZooKeeper's quorum port can be reached.
+ */
 @Command(
         name = BridgeCommand.NAME,
         header = "Run inside the Job that 'kubectl quorate migrate' creates.",

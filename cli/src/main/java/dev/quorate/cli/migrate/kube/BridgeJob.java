@@ -28,7 +28,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Builds the Job that runs {@link BridgeCommand}, and its permissions. */
+/** Builds the Job that runs the live migration ({@link BridgeCommand}), and its ServiceAccount and RBAC objects. */
 record BridgeJob(MigrationNames names, MigrationPlan plan) {
     static final String CONTAINER = "bridge";
     static final int MEMBER_ADMIN_PORT = 8080;

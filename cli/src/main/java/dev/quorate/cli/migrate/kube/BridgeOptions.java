@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The mixin for the options that describe the bridge's Pod. */
+/** The mixin for the image, the memory and the Secrets of the migration Job's Pod, and their defaults. */
 final class BridgeOptions {
     private static final long MIN_MEMORY_BYTES = 256L << 20;
     private static final Pattern SERVER_IMAGE = Pattern.compile("(.*/)?ensemble(:[^@/]+)(@.*)?");

@@ -3,7 +3,7 @@ package dev.quorate.cli.migrate.kube;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the bridge's Pod needs, apart from what it copies from a member.
+ * The image, the memory and the Secrets of the migration Job's Pod. Its other settings are copied from a member.
  *
  * @param tlsSecret the Secret with a certificate for ZooKeeper's quorum port
  * @param tlsPasswordSecret the Secret with the passwords, if that one holds key stores

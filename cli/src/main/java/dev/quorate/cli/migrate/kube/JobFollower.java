@@ -23,7 +23,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Prints the logs of the bridge's Pods until the Job has a result. It polls, so a broken connection loses no line. */
+/**
+ * Prints the logs of the migration Job's Pods until the Job has a result, and returns its exit code. It polls, so a
+ * broken connection loses no line.
+ */
 final class JobFollower {
     private static final Duration POLL = Duration.ofMillis(500);
     private static final int POLLS_BEFORE_HINT = 40;

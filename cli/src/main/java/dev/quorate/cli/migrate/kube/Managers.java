@@ -7,7 +7,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 
-/** Recognizes the tools that could bring a deleted StatefulSet back, and says how to stop each. */
+/**
+ * Detects whether an operator, Helm, Argo CD or Flux manages ZooKeeper's StatefulSet and could create it again after
+ * the migration. It returns advice on how to stop each.
+ */
 final class Managers {
     private Managers() {}
 

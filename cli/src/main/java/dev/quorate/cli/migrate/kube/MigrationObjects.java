@@ -13,7 +13,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
-/** Creates and deletes the objects around the bridge, with the user's permissions. */
+/**
+ * Builds and deletes the Kubernetes objects that support the migration Job: the state ConfigMap, RBAC objects, alias
+ * Services and policies. It runs in the kubectl plugin, with the user's permissions.
+ */
 record MigrationObjects(KubernetesClient client, MigrationNames names) {
     /** Returns all that a new migration creates, but the Job. The state comes first, so that an abort finds the rest. */
     List<HasMetadata> build(MigrationPlan plan, MigrationPolicies policies) {
@@ -85,7 +88,7 @@ record MigrationObjects(KubernetesClient client, MigrationNames names) {
                 .delete();
     }
 
-    /** Deletes the rest, after ZooKeeper was left or made whole. */
+    /** Deletes the rest, after ZooKeeper was left unchanged or was restored. */
     void deleteAll(MigrationPlan plan) {
         if (plan.guarded()) {
             AdmissionGuard.delete(client, names);

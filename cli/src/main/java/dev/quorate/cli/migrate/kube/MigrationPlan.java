@@ -4,7 +4,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What the plugin found, and what the bridge may change.
+ * The plan that the kubectl plugin passes to the migration Job: ZooKeeper's StatefulSet, the Services and PVCs that the
+ * Job may change, and the Job's settings.
  *
  * @param services the Services with a cluster IP through which clients reach ZooKeeper
  * @param headlessServices those without one, including the one that gives the Pods their names

@@ -20,8 +20,9 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Builds the NetworkPolicies that let the bridge work, and let ZooKeeper's clients reach the members. A policy also
- * isolates the Pods that it selects, so one is built only for Pods that are isolated already.
+ * Builds the NetworkPolicies that let the migration Job reach ZooKeeper and the members, and let ZooKeeper's clients
+ * reach the members. A policy also isolates the Pods that it selects, so one is built only for Pods that are isolated
+ * already.
  *
  * @param existing the policies in the namespace
  * @param sourceLabels the labels of ZooKeeper's Pods

@@ -17,8 +17,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ConfigMap that lets any later process finish or undo a migration. Each fact is written before the change that it
- * describes. Only one bridge runs at a time, so the copy in memory is current.
+ * Stores a migration's plan, its phase and ZooKeeper's original objects in a ConfigMap, so that any later process can
+ * finish or undo it. Each fact is written before the change that it describes. Only one Pod of the migration Job runs
+ * at a time, so the copy in memory is current.
  */
 final class MigrationState {
     private static final String PLAN = "plan";

@@ -12,7 +12,10 @@ import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.util.List;
 import java.util.Map;
 
-/** Changes single fields of objects that belong to others, and leaves the rest alone. */
+/**
+ * Sends a migration's patches and server-side applies to Kubernetes. A patch changes single fields of an object that
+ * has another owner, and leaves the rest alone.
+ */
 final class Patches {
     private static final ObjectMapper MAPPER = new ObjectMapper();
 

@@ -16,7 +16,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The mixin that turns the bridge's mounted Secrets into the security of ZooKeeper's quorum port. */
+/**
+ * The mixin for the directories where the migration Job's Secrets are mounted. It loads from them the TLS and SASL
+ * credentials for ZooKeeper's quorum port.
+ */
 final class QuorumSecrets {
     static final List<String> PEM_KEYS = List.of("tls.crt", "tls.key", "ca.crt");
     static final List<String> STORE_KEYS = List.of("zookeeper.keystore.jks", "zookeeper.truststore.jks");

@@ -16,7 +16,7 @@ import java.util.Objects;
 import java.util.TreeSet;
 
 /**
- * Builds the Services and EndpointSlices behind the old names.
+ * Builds the Services and EndpointSlices that redirect ZooKeeper's DNS names to the Ensemble's members.
  *
  * <p>Each server gets an <i>alias</i> Service, and its DNS name is pointed to the alias's cluster IP while it still
  * runs. The cut-over then changes only selectors, so no client has a stale address. Afterward Kubernetes itself keeps

@@ -28,8 +28,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stops ZooKeeper's Pods and moves their names. A StatefulSet would stop the highest ordinal first, whichever leads, so
- * it is saved and deleted, and its Pods are deleted one by one.
+ * The {@link SourceControl} for Kubernetes: stops ZooKeeper's Pods, points their Services and DNS names to the
+ * Ensemble, and undoes both after an abort. A StatefulSet would stop the highest ordinal first, even if that is the
+ * leader, so the StatefulSet is saved and deleted, and its Pods are deleted one by one.
  */
 final class StatefulSetControl implements SourceControl {
     /** The shortest period that is no forced deletion. It cuts a preStop hook short. */

@@ -17,7 +17,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The objects of a namespace before a migration, and the plan that follows from them. It makes no request.
+ * Checks that a ZooKeeper StatefulSet can be migrated, and derives the {@link MigrationPlan} and the warnings. It works
+ * on objects that the caller has read from the namespace, and sends no request.
  *
  * @param tls the Ensemble's {@code spec.tls}
  * @param member the Pod of any member

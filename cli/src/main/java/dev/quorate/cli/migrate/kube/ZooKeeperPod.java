@@ -3,7 +3,7 @@ package dev.quorate.cli.migrate.kube;
 import dev.quorate.cli.migrate.live.SourceServer;
 import java.util.Map;
 
-/** A server whose host name starts with the name of its Pod. */
+/** The Pod of a ZooKeeper server. Its name and ordinal are derived from the server's host name. */
 record ZooKeeperPod(SourceServer server) {
     static final String NAME_LABEL = "statefulset.kubernetes.io/pod-name";
 

@@ -17,7 +17,10 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** One copy of ZooKeeper's tree, taken from one leader in one epoch and kept current. */
+/**
+ * One attempt of a live migration to copy ZooKeeper's tree to Quorate: it checks the data, copies and verifies it, and
+ * keeps the copy current. An attempt follows one ZooKeeper leader in one epoch.
+ */
 final class Attempt implements AutoCloseable {
     private static final Duration READY_LIMIT = Duration.ofSeconds(60);
     private static final Duration REPORT_INTERVAL = Duration.ofSeconds(5);

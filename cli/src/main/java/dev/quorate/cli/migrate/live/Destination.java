@@ -21,7 +21,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** One attempt to import into the Quorate ensemble. It repeats each step on other members until the outcome is known. */
+/**
+ * The Quorate side of a live migration: sends the steps of one import attempt (begin, apply, adopt) to the admin API.
+ * It repeats each step on other members until the outcome is known.
+ */
 final class Destination {
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration RETRY_LIMIT = Duration.ofSeconds(60);

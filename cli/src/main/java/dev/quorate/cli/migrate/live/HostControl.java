@@ -23,8 +23,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Controls ZooKeeper on plain hosts, through the administrator or through the administrator's shell commands. It trusts
- * neither: a server counts as stopped when its host refuses connections to its election port.
+ * The {@link SourceControl} for plain hosts: stops and starts ZooKeeper's servers by running the administrator's shell
+ * commands, or by asking the administrator. It trusts neither: a server counts as stopped when its host refuses
+ * connections to its election port, or if {@code --assume-stopped} names it.
  */
 final class HostControl implements SourceControl {
     /**

@@ -18,7 +18,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Runs a live migration to its commit point, or back to a whole ZooKeeper.
+ * Runs a live migration from ZooKeeper to Quorate: the copy, the cut-over, the commit, and the retirement of
+ * ZooKeeper's servers. If the cut-over fails before the commit, it restores ZooKeeper.
  *
  * <p>It keeps no state of its own. Quorate's log decides between commit and abort, so after a crash the next run either
  * finds the import committed and retires ZooKeeper, or voids the earlier attempt and starts over.

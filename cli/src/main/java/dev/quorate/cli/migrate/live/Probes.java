@@ -8,7 +8,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 
-/** Finds out from the outside what a ZooKeeper server is doing. */
+/** Probes a ZooKeeper server over the network: whether a port accepts connections, and what {@code srvr} replies. */
 final class Probes {
     private static final int TIMEOUT_MS = 500;
     private static final int MAX_REPLY_BYTES = 4096;

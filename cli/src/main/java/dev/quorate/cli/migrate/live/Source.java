@@ -15,7 +15,10 @@ import java.util.Map;
 import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 
-/** The ZooKeeper ensemble that is moved. */
+/**
+ * The configuration of the ZooKeeper ensemble that is migrated: its servers, and their quorum TLS and SASL. It must
+ * have at least three voters and majority quorums.
+ */
 public record Source(List<SourceServer> servers, QuorumSecurity security) {
     private static final String SERVER_PREFIX = "server.";
     private static final int MIN_VOTERS = 3;

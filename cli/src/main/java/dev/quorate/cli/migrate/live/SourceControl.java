@@ -7,8 +7,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stops and starts ZooKeeper's servers, and moves the names that clients use. Any method may be called again, also by
- * a later process after a crash.
+ * Stops and starts ZooKeeper's servers during a live migration, and points the DNS names that clients use to Quorate.
+ * Any method may be called again, also by a later process after a crash.
  */
 public interface SourceControl {
     /** What is known about a server's process. Only {@link #STOPPED} is a proof. */

@@ -33,7 +33,9 @@ import org.jspecify.annotations.Nullable;
  * <p>It acknowledges a proposal only after its commit. ZooKeeper 3.4 counts the ACK of any follower, so an earlier one
  * could commit a write that no quorum of ZooKeeper's disks has.
  *
- * <p>A <i>marker</i> is a request of a session that does not exist. It changes nothing, and comes back as a proposal.
+ * <p>The cut-over sends two <i>markers</i> through it: {@link #pin} proves that the leader still has a quorum, and
+ * {@link #seal} marks the end of ZooKeeper's history. A marker is a request of a session that does not exist. It
+ * changes nothing, and comes back as a proposal.
  */
 final class SourceFollower implements Closeable {
     /** The leader's queue for a learner has no bound, so this one must not block. It fails instead. */

@@ -5,8 +5,9 @@ import java.io.IOException;
 import org.apache.zookeeper.server.quorum.QuorumPacket;
 
 /**
- * An observer under the id of a stopped voter. ZooKeeper's leader counts it as present, and so stays leader for a while
- * after its quorum is gone. It acknowledges no proposal, so it buys time and cannot help to commit anything.
+ * Keeps ZooKeeper's leader from stepping down at once when the cut-over takes its quorum away. It connects as an
+ * observer under the id of a stopped voter, which the leader counts as present. It acknowledges no proposal, so it only
+ * gains time and cannot help to commit anything.
  */
 final class StandIn implements Closeable {
     private final LearnerLink link;

@@ -26,7 +26,10 @@ import org.apache.zookeeper.txn.CreateSessionTxn;
 import org.apache.zookeeper.txn.TxnDigest;
 import org.apache.zookeeper.txn.TxnHeader;
 
-/** Applies ZooKeeper's transactions to its own kind of tree, and describes the results as changes for Quorate. */
+/**
+ * Applies ZooKeeper's transactions to an in-memory {@link ZooKeeperState}, and emits the resulting znodes and sessions
+ * as {@link ImportChange}s for Quorate. It also compares the tree with the digests in the transactions.
+ */
 final class TreeMirror {
     private final ZooKeeperState state;
     private final Map<List<ACL>, List<Acl>> acls = new HashMap<>();

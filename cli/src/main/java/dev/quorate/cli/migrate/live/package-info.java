@@ -1,4 +1,4 @@
-/** Moves a running Apache ZooKeeper ensemble to Quorate: copies its tree, and leads through the cut-over. */
+/** Moves a running Apache ZooKeeper ensemble to Quorate: copies its tree, and performs the cut-over. */
 @NullMarked
 package dev.quorate.cli.migrate.live;
 
