@@ -17,7 +17,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
-/** The manual and the list of public names follow picocli's model. {@code -Dquorate.update=true} rewrites both. */
+/**
+ * Checks that docs/reference/cli.md and the CLI names in public-surface.txt match the picocli commands, and that every
+ * example in the help and the docs parses. {@code -Dquorate.update=true} updates both files.
+ */
 class CliDocTest {
     private static final Path DOCS = Path.of("..", "docs");
     private static final Path PAGE = DOCS.resolve("reference/cli.md");

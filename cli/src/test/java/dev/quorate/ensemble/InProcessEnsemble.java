@@ -25,7 +25,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Runs members with admin ports in this process. It is in the server's package, because only that can start one. */
+/**
+ * Runs an ensemble with admin ports in this JVM, for the CLI's tests. It is in the server's package, because only code
+ * in that package can start a member.
+ */
 public final class InProcessEnsemble implements AutoCloseable {
     public static final String TOKEN = "token-of-the-test-ensemble";
 

@@ -15,7 +15,10 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Decodes the metadata, spec and status of a {@link QuorateResource} separately, so that each can fail alone. */
+/**
+ * Decodes the metadata, spec and status of a {@link QuorateResource} separately. A malformed spec or status is recorded
+ * on the resource, and the other parts are still decoded.
+ */
 final class ResourceDecoder extends JsonDeserializer<QuorateResource<?, ?>> implements ContextualDeserializer {
     /** Null until Jackson has called {@link #createContextual}. */
     private final @Nullable JavaType type;

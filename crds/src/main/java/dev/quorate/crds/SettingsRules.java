@@ -1,8 +1,9 @@
 package dev.quorate.crds;
 
 /**
- * The validation rules for {@code spec.config}, in the Common Expression Language. The CRD's generator adds those that
- * follow from the list of {@link ServerSetting}.
+ * Holds the CRD's validation rule, in the Common Expression Language, that {@code minSessionTimeout} in
+ * {@code spec.config} does not exceed {@code maxSessionTimeout}. The CRD's generator adds the rules that follow from
+ * the list of {@link ServerSetting}.
  */
 final class SettingsRules {
     /**

@@ -11,8 +11,8 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
- * Limits each integer of a schema to the range of its Java type, unless the model declares a range. The limit rejects
- * only objects that could not be decoded.
+ * Limits each integer in a generated CRD schema to the range of its Java type, unless the model declares a range. The
+ * API server then rejects numbers that the Java model could not decode, and no others.
  */
 final class NumberBounds {
     private static final Pattern RANGE_RULE = Pattern.compile("self >= (-?\\d+) && self <= (-?\\d+)");

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks that docs/reference/custom-resources.md matches the CRD. {@code -Dquorate.rewrite=true} regenerates the page.
+ * Generates custom-resources.md and ensemble-backup.md in docs/reference from the CRDs, and checks that the committed
+ * pages match. {@code -Dquorate.rewrite=true} rewrites them.
  */
 class ReferencePageTest {
     private static final Path PAGE = Path.of("..", "docs", "reference", "custom-resources.md");

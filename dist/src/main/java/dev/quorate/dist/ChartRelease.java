@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A copy of the operator's chart whose default images are in a given registry. */
+/**
+ * Packages the operator's Helm chart for a release, and renders {@code install.yaml} from it. It works on a copy of the
+ * chart whose default images are in a given registry.
+ */
 final class ChartRelease {
     private static final String NAMESPACE = "quorate-system";
     private static final String KUBERNETES_VERSION = "1.30";

@@ -39,8 +39,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The API server behavior that the operator and the scenarios rely on. The local API server must pass the same tests as
- * a real one.
+ * Tests the Kubernetes API server behavior that the operator and the end-to-end tests rely on. The imitation API server
+ * of the local cluster must pass the same tests as a real one.
  */
 @Tag("cluster")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

@@ -25,7 +25,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Volumes are restored from a backup, either as new PVCs that name a deleted node or in place. */
+/**
+ * Tests that an Ensemble keeps its data when its volumes are restored from a volume backup and recovery is authorized.
+ * The volumes are either restored as new PVCs that name a deleted node, or reverted in place.
+ */
 @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
 class BackupTest {
     @Test

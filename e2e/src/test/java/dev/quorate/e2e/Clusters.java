@@ -20,7 +20,8 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /**
- * Opens the cluster that the system property {@code quorate.cluster} names: {@code local}, which is the default, or
+ * Opens the cluster for an end-to-end test, and has helpers that build Ensembles, edit resources and list Warning
+ * events. The system property {@code quorate.cluster} selects {@code local}, which is the default, or
  * {@code kubernetes}.
  */
 public final class Clusters {

@@ -18,7 +18,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The local API server must allow the same evictions as a real one. No node runs these Pods. */
+/**
+ * Tests which evictions a PodDisruptionBudget allows. The imitation API server of the local cluster must allow the same
+ * ones as a real API server. No node runs these Pods.
+ */
 @Tag("cluster")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class EvictionTest {

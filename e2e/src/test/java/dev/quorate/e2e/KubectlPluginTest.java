@@ -20,7 +20,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code kubectl quorate} works by an Ensemble's name alone. Only real Kubernetes has its port-forwards. */
+/**
+ * Tests the commands of {@code kubectl quorate} against an Ensemble that is given only by its name. It needs real
+ * Kubernetes, because the plugin uses port-forwards.
+ */
 @Tag("cluster")
 @EnabledIfSystemProperty(named = "quorate.cluster", matches = "kubernetes")
 class KubectlPluginTest {

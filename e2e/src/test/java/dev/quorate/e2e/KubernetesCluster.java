@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 import org.opentest4j.TestAbortedException;
 
 /**
- * A namespace of a real Kubernetes. This checkout's chart installs the operator, and operator and members run this
- * checkout's images.
+ * Implements {@link Cluster} with a new namespace on real Kubernetes. This checkout's chart installs the operator, and
+ * operator and members run this checkout's images.
  */
 final class KubernetesCluster implements Cluster {
     private static final String RELEASE = "quorate-operator";

@@ -57,7 +57,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code kubectl quorate migrate} moves real ZooKeeper servers while clients in the cluster use the old names. */
+/**
+ * Tests that {@code kubectl quorate migrate} moves a real ZooKeeper StatefulSet to an Ensemble, while clients in the
+ * cluster keep using ZooKeeper's DNS names.
+ */
 @Tag("cluster")
 @EnabledIfSystemProperty(named = "quorate.cluster", matches = "kubernetes")
 class KubernetesMigrationTest {

@@ -31,9 +31,11 @@ import org.testcontainers.utility.DockerImageName;
 import org.testcontainers.utility.MountableFile;
 
 /**
- * The Kubernetes that the tests of this JVM share: three k3s nodes in containers, loaded with this checkout's images.
- * With {@code -Dkubeconfig=FILE} it is an existing cluster, which must be able to pull the images named by {@code
- * -Dquorate.test.image} and {@code -Dquorate.test.operatorImage}.
+ * Starts the Kubernetes cluster that the tests of this JVM share, and can freeze, partition or kill its nodes. The
+ * cluster is three k3s nodes in containers, loaded with this checkout's images.
+ *
+ * <p>With {@code -Dkubeconfig=FILE} it is an existing cluster, which must be able to pull the images named by
+ * {@code -Dquorate.test.image} and {@code -Dquorate.test.operatorImage}.
  */
 final class KubernetesNodes {
     private static final List<String> AGENTS = List.of("agent1", "agent2");

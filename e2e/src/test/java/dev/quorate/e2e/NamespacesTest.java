@@ -20,7 +20,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One operator runs Ensembles in several namespaces, two of them with the same name. */
+/**
+ * Tests that one operator keeps Ensembles in several namespaces independent, even if they have the same name, and
+ * ignores a namespace that it does not watch.
+ */
 @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
 class NamespacesTest {
     private static final Duration LIMIT = Duration.ofMinutes(3);

@@ -18,7 +18,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Pod templates whose effect depends on a real kubelet and a real API server. */
+/**
+ * Tests that a partial or empty {@code spec.podTemplate} keeps the operator's defaults, and that an Ensemble without a
+ * spec gets the default image. The outcome depends on a real kubelet and a real API server.
+ */
 @Tag("cluster")
 @EnabledIfSystemProperty(named = "quorate.cluster", matches = "kubernetes")
 class PodTemplateScenarioTest {

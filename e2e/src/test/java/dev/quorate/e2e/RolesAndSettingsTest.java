@@ -31,7 +31,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Role labels, the binding Secret, and settings that apply without a restart. */
+/**
+ * Tests that the leader's Pod label follows the leader, that the binding Secret holds the connection details, and that
+ * live settings apply without a restart.
+ */
 @Tag("cluster")
 @Tag("timed")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

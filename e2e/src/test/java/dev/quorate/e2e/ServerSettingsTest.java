@@ -28,7 +28,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The server must accept every setting that the operator accepts, unchanged and without a warning. */
+/**
+ * Tests that the operator and the server agree on which {@code spec.config} values are valid and which settings apply
+ * without a restart. The server must accept every value that the operator accepts, unchanged and without a warning.
+ */
 @Tag("smoke")
 class ServerSettingsTest {
     /** A session timeout bound of -1 or 0 selects its default, 2 or 20 ticks. */

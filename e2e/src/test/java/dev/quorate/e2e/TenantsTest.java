@@ -27,7 +27,10 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Ordinary users can work with Ensembles, and one user's Ensemble cannot stop the operator for the others. */
+/**
+ * Tests what users with the built-in roles view, edit and admin may do with Ensembles, and that one user's undecodable
+ * Ensemble does not stop the operator for the others.
+ */
 @Tag("cluster")
 @EnabledIfSystemProperty(named = "quorate.cluster", matches = "kubernetes")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code kubectl quorate level}, which only shows, because the operator raises the feature level. */
+/**
+ * {@code kubectl quorate level}: shows each member's release and feature level. It cannot raise the feature level,
+ * because on Kubernetes the operator does that.
+ */
 @Command(name = "level", description = "Show the feature level, and the highest one that each member supports.")
 @Connects(Connects.Port.ADMIN)
 @Examples("quorate level")

@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code kubectl quorate members}, which only lists, because the operator decides the membership. */
+/**
+ * {@code kubectl quorate members}: lists the members and the non-member learners. It cannot change the membership,
+ * because on Kubernetes the operator decides it.
+ */
 @Command(name = "members", description = "List the members, and the learners that are not members yet.")
 @Connects(Connects.Port.ADMIN)
 @Examples("quorate members")

@@ -18,8 +18,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The standard streams and the environment of one run. Every method but the raw ones escapes its text, so a command
- * can print names and data as they are. Results go to standard output, and all else to standard error.
+ * Gives a command its standard streams and environment variables, and prints its output and questions. Every method but
+ * the raw ones escapes control characters, so a command can print names and data as they are. Results go to standard
+ * output, and all else to standard error.
  */
 public final class Terminal {
     private static final int FILE_TYPE_MASK = 0xf000;

@@ -12,7 +12,10 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The mixin for {@code --file}. It chooses between that file and a command's parameter DATA. */
+/**
+ * Reads the data to store in a znode from a command's DATA parameter, or from the file or standard input that
+ * {@code --file} names. It is a picocli mixin.
+ */
 final class DataInput {
     /** Far above any sensible jute.maxbuffer. It stops an endless input from filling the heap. */
     private static final int MAX_BYTES = 128 << 20;

@@ -29,7 +29,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code quorate quota}. A quota is a pair of znodes below {@code /zookeeper/quota}, as zkCli writes them. */
+/**
+ * {@code quorate quota}: shows, sets or deletes the quota of a subtree. A quota is a pair of znodes below
+ * {@code /zookeeper/quota}, as zkCli writes them.
+ */
 @Command(
         name = "quota",
         description = {

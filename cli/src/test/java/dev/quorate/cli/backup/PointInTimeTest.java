@@ -32,7 +32,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Goes back in time through the admin API and from files, and brings subtrees back into the live ensemble. */
+/**
+ * Tests backups of the tree as it was at an earlier time or zxid, taken through the admin API or from a data directory.
+ * Also tests restoring a subtree from a backup into a running ensemble.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class PointInTimeTest {
     private static final Path GUIDE = Path.of("../docs/operate/backup-restore.md");

@@ -28,7 +28,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Uses a real S3 server with a certificate from a private CA. */
+/**
+ * Tests writing, listing, pruning and restoring backups in S3, and the errors for unusable storage. It uses a real S3
+ * server with a certificate from a private CA.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class S3BackupTest {
     /** The first link of the SDK's credential chain. The last property keeps it from looking any further. */

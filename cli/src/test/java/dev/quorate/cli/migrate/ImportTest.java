@@ -23,7 +23,10 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Imports directories with known content and known damage. */
+/**
+ * Tests {@code quorate import} on generated ZooKeeper data directories: what it imports, which damage it tolerates or
+ * refuses, and what {@code --check} reports.
+ */
 class ImportTest {
     private static final String FIRST_LOG = "log.100000001";
     private static final int SYSTEM_ZNODES = 4;

@@ -25,7 +25,11 @@ import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Moves a running ensemble to a real ZooKeeper process. */
+/**
+ * Tests {@code quorate export --live}, which moves a running ensemble to a real ZooKeeper process. A client must keep
+ * its session, its watch and every acknowledged write. After a failed export or {@code --reopen}, the ensemble must
+ * serve.
+ */
 class LiveExportTest {
     private static final String LONG_SESSIONS = "maxSessionTimeout=600000";
 

@@ -31,7 +31,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Drives {@code POST /v1/migration} of real members. Under {@code quorate.full} it copies 1,000,000 znodes. */
+/**
+ * Tests {@code POST /v1/migration}, through which real members receive a copy of ZooKeeper's tree and sessions, and
+ * {@code quorate migrate --dry-run}. With {@code -Dquorate.full=true} it copies 1,000,000 znodes.
+ */
 class MigrationApiTest {
     private static final int ZNODES = Boolean.getBoolean("quorate.full") ? 1_000_000 : 6_000;
     private static final int ZNODES_PER_BATCH = 3_000;

@@ -1,8 +1,8 @@
 package dev.quorate.e2e.process;
 
 /**
- * Which server the processes run. The compatibility tests also run against Apache ZooKeeper, which validates the tests
- * themselves.
+ * Selects whether a test's server processes run Quorate or Apache ZooKeeper. The compatibility tests also run against
+ * ZooKeeper, which validates the tests themselves.
  */
 public enum ServerKind {
     QUORATE("dev.quorate.ensemble.Main"),

@@ -27,7 +27,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The peer key and the admin token are rotated while clients write, and then authentication becomes required. */
+/**
+ * Tests that the peer key and the admin token are rotated while clients write, without a restart or an election. It
+ * then makes authentication required, and checks SASL logins and that an anonymous client is refused.
+ */
 @Tag("cluster")
 @Tag("longest")
 @EnabledIfSystemProperty(named = "quorate.cluster", matches = "kubernetes")

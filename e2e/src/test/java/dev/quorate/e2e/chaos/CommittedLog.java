@@ -21,8 +21,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Reassembles an ensemble's log from its members' disks. A transaction has the same predecessor on every disk, and
- * every predecessor of a committed transaction is committed.
+ * Reassembles an ensemble's committed log from the disks of stopped members, by following each transaction's
+ * predecessor back from a committed zxid. A transaction has the same predecessor on every disk, and every predecessor
+ * of a committed transaction is committed.
  */
 final class CommittedLog {
     private final Map<Long, Link> links = new HashMap<>();

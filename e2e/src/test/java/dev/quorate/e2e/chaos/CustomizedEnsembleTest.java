@@ -37,7 +37,11 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An Ensemble under load with a sidecar, a log volume, JVM options, required zone anti-affinity and no image. */
+/**
+ * Scales, restarts, changes and hibernates a customized Ensemble under client load, then checks the client history. The
+ * Ensemble has a sidecar, a log volume, JVM options and required zone anti-affinity, and leaves {@code spec.image}
+ * unset.
+ */
 @Tag("cluster")
 @Tag("longest")
 @Tag("timed")

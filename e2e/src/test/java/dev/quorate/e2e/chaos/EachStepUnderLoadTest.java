@@ -14,8 +14,9 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The operator fails at each step of a scale and a rolling update, with real members under load. It runs on the local
- * cluster, where a test can intercept the operator's API calls.
+ * Tests that scaling and a rolling update complete when the operator is killed, or hits a conflict, at each step. The
+ * members are real and under client load. It runs on the local cluster, where a test can intercept the operator's API
+ * calls.
  */
 @Tag("timed")
 @EnabledIfSystemProperty(named = "quorate.full", matches = "true")

@@ -26,7 +26,10 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 
-/** The TLS of the Ensemble {@code zk} as a client sees it: through the binding Secret and the client port. */
+/**
+ * Lets TLS tests see the Ensemble {@code zk} as a client does: it reads the CAs in the binding Secret and the
+ * certificates on the client ports. It also waits for the steps of a TLS change.
+ */
 final class EnsembleTls {
     private static final int HANDSHAKE_TIMEOUT_MS = 10_000;
     private static final int MAX_STEPS = 20;

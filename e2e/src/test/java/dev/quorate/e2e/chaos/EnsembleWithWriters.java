@@ -15,7 +15,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/** Three member processes, with {@link Writer}s spread over them. */
+/**
+ * Runs three member processes with {@link Writer}s spread over them, and measures the writers' pauses and disconnects.
+ */
 final class EnsembleWithWriters implements AutoCloseable {
     static final Duration LIMIT = Duration.ofSeconds(60);
     private static final int MEMBERS = 3;

@@ -33,8 +33,8 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * An Ensemble under load with required anti-affinity and no spare zone. It needs a real scheduler, real endpoints and
- * nodes that can fail.
+ * Tests member replacement, node failures and status reporting for an Ensemble under load that has required
+ * anti-affinity and no spare zone. It needs a real scheduler, real endpoints and nodes that can fail.
  */
 @Tag("cluster")
 @Tag("timed")

@@ -15,7 +15,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Upgrades the chart from the previous release while an Ensemble that this release created is under load. */
+/**
+ * Tests an upgrade of the operator's chart from the previous release, while an Ensemble that the previous release
+ * created is under load. The upgrade must restart no member, and must finish a replacement that was stuck on
+ * anti-affinity.
+ */
 @Tag("cluster")
 @Tag("timed")
 @EnabledIfSystemProperty(named = "quorate.full", matches = "true")

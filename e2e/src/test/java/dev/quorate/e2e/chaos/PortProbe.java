@@ -6,8 +6,8 @@ import java.net.Socket;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Runs in a Pod of {@link NetworkPolicyTest}. The arguments are a member's address, a port that must become reachable,
- * and the ports that must then be blocked.
+ * A program that checks which ports of a member it can reach from a Pod of {@link NetworkPolicyTest}. The arguments are
+ * the member's address, a port that must become reachable, and the ports that must then be blocked.
  */
 final class PortProbe {
     private static final int TIMEOUT_MS = 1_000;

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Two Ensembles under load in one namespace: both are updated, one is deleted and recreated, then the namespace is
- * deleted.
+ * Tests that two Ensembles under load in one namespace do not disturb each other. Both are updated at once, and one is
+ * deleted and recreated with its data. Finally, deleting the namespace must complete.
  */
 @Tag("cluster")
 @Tag("timed")

@@ -13,9 +13,11 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * TLS is switched on, the certificate is renewed, the CA is rotated and TLS is switched off, while clients read and
- * write. The clients follow the manual: they change to TLS and back while the members accept both, in the same
- * sessions. The operator is killed half way.
+ * Tests that no write is lost and no session expires while TLS is switched on, the certificate is renewed, the CA is
+ * rotated and TLS is switched off. Renewal and rotation must restart no member.
+ *
+ * <p>The clients follow the manual: they change to TLS and back while the members accept both, in the same sessions.
+ * The operator is killed while TLS is being switched on.
  */
 @Tag("cluster")
 @Tag("longest")

@@ -21,7 +21,10 @@ import org.apache.zookeeper.CreateMode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The recipes of Curator 5.9.0 that most programs use. */
+/**
+ * Tests commonly used recipes of Curator 5.9.0 against three members: leader latch, mutex, group membership and
+ * persistent node.
+ */
 @ExtendWith(SharedEnsemble.class)
 class CuratorTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);

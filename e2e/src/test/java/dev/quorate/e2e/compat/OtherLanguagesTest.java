@@ -16,7 +16,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs a test program for each unmodified client in another language. A client that cannot be installed fails the test.
+ * Tests unmodified ZooKeeper clients for Python (kazoo), Go and C, each by running a test program. A client that cannot
+ * be installed fails the test.
  */
 @ExtendWith(SharedEnsemble.class)
 class OtherLanguagesTest {

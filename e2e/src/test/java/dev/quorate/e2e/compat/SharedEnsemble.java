@@ -9,7 +9,10 @@ import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
-/** Gives every test of this package the same three running members. Each test uses its own path. */
+/**
+ * A JUnit extension that gives the same three running members to every test that uses it. Each test uses its own znode
+ * path.
+ */
 final class SharedEnsemble implements ParameterResolver {
     private record Running(EnsembleProcesses processes) implements AutoCloseable {
         static Running start() {

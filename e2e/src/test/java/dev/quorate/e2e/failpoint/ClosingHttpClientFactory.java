@@ -6,8 +6,9 @@ import java.lang.reflect.Method;
 import java.net.http.HttpClient;
 
 /**
- * Shuts the JDK's HTTP client down when its Kubernetes client is closed. The library only shuts down the executor. Open
- * watches then never complete, and they keep the selector thread and everything that the watches refer to alive.
+ * Shuts the JDK's HTTP client down when its fabric8 Kubernetes client is closed. fabric8 itself only shuts down the
+ * executor. Open watches then never complete, and they keep the selector thread and everything that the watches refer
+ * to alive.
  */
 final class ClosingHttpClientFactory extends JdkHttpClientFactory {
     @Override

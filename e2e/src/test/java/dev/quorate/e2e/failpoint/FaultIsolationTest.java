@@ -24,7 +24,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An object that the operator cannot read fails alone. After each test, the operator must still repair {@code zk}. */
+/**
+ * Tests that a malformed Ensemble, Pod, PVC or Secret affects only its own Ensemble, whose status names the problem.
+ * After each test, the operator must still recreate a deleted Service of the Ensemble {@code zk}.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class FaultIsolationTest {
     private static final PatchContext MERGE = PatchContext.of(PatchType.JSON_MERGE);

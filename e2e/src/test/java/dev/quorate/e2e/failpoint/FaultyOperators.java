@@ -8,7 +8,10 @@ import java.io.IOException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/** Runs operators in this JVM, with a fault at each change, until the work is done. */
+/**
+ * Runs operators in this JVM until a test's goal is reached. Either each operator is killed after its first change, or
+ * every update fails once with a conflict.
+ */
 public final class FaultyOperators {
     /** More than twice what any scenario needs. */
     private static final int TOO_MANY = 250;

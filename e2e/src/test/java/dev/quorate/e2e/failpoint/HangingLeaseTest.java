@@ -20,11 +20,14 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Only the calls for an operator's Lease hang. It can still reach everything else, and must stop by its own clock. */
+/**
+ * Tests that an operator whose Lease calls hang stops making changes before another operator may take the Lease. All
+ * its other calls still work, so it must stop by its own clock.
+ */
 class HangingLeaseTest {
     private static final String ERRORS = "quorate_operator_reconcile_errors_total ";
 
-    /** The first operator is left running after it has asked to be restarted, so only its fence holds it back. */
+    /** The first operator keeps running after it has asked to be restarted, so only its {@code LeaseFence} stops it. */
     @Test
     void operatorStopsActingBeforeAnotherMayTakeTheLease(@TempDir Path folder) throws Exception {
         var lostAt = new CompletableFuture<Instant>();

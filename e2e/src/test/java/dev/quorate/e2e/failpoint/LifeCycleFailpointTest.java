@@ -24,9 +24,12 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
- * Kills the operator after every n-th call of a change, and lets an undisturbed operator finish. {@code
- * -Dquorate.calls.step=1} covers every call. {@link EachChangeTest} always covers every call, but disturbs every
- * operator.
+ * Tests that scaling, rolling updates, replacement, recovery and other changes of an Ensemble complete after an
+ * operator crash. Each round kills the operator after a later write to the API server, and lets an undisturbed operator
+ * finish.
+ *
+ * <p>The rounds skip some writes, unless {@code -Dquorate.calls.step=1} is set. {@link EachChangeTest} always covers
+ * every write, but disturbs every operator.
  */
 @Execution(ExecutionMode.CONCURRENT)
 class LifeCycleFailpointTest {

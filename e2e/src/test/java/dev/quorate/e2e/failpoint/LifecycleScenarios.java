@@ -14,7 +14,10 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The changes in an Ensemble's life cycle, with checks that each one completed. */
+/**
+ * Takes an Ensemble in a {@link ModelCluster} through the changes of its life cycle, such as scaling, replacement and
+ * quorum recovery, and checks that each one completed.
+ */
 record LifecycleScenarios(ModelCluster cluster) {
     /** Runs operators until a change is complete. */
     interface Driver {

@@ -30,7 +30,10 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** An API server, a {@link ModelKubelet} and one Ensemble of three members. Tests start their own operators. */
+/**
+ * A simulated cluster for the operator's failure tests: an API server, a {@link ModelKubelet} and one Ensemble of three
+ * members. Tests start their own operators.
+ */
 final class ModelCluster implements AutoCloseable {
     static final Settings SETTINGS = Settings.forNamespaces("default");
     static final Duration SETTLED_WITHIN = Duration.ofMinutes(2);

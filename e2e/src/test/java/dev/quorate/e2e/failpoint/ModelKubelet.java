@@ -31,8 +31,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Runs every Pod at once as a model member, which bootstraps, reconfigures and answers the admin API. It records each
- * loss of quorum.
+ * A fake scheduler and kubelet that starts each Pod without delay as a simulated member: an HTTP server that answers
+ * the admin API from {@link ModelMembers}. It also binds PVCs, and records each bootstrap and each loss of quorum.
  */
 final class ModelKubelet implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ModelKubelet.class.getName());

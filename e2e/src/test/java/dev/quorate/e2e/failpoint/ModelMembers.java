@@ -19,7 +19,10 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** A model of an ensemble as the admin API shows it: one configuration, which changes instantly. */
+/**
+ * Simulates the members of an ensemble by answering the admin API's status requests and commands. All members share one
+ * configuration, which changes instantly.
+ */
 final class ModelMembers {
     /** The highest feature level that the model members support. */
     static final int SUPPORTED_LEVEL = 3;

@@ -15,7 +15,10 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The members of a settled ensemble are polled rarely. That must not hold up a step that needs recent reports. */
+/**
+ * Tests that the operator promptly takes a step that needs recent member statuses, although it rarely polls the members
+ * of a settled ensemble. The step here is raising the feature level.
+ */
 class SettledPollingTest {
     private static final Settings RARE_POLLS = new Settings(
             Set.of("default"), Optional.empty(), Optional.empty(), Duration.ofMillis(200), Duration.ofSeconds(14));

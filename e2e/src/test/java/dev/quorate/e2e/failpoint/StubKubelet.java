@@ -19,7 +19,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** Runs every Pod as a single-member ensemble that serves at once and answers only status requests. */
+/**
+ * A fake scheduler and kubelet that simulates every Pod as a single-member ensemble, which serves at once and answers
+ * only status requests.
+ */
 final class StubKubelet implements AutoCloseable {
     private static final String NODE = "model";
     private static final int PERIOD_MS = 500;

@@ -1,6 +1,6 @@
 /**
- * Kills the operator, or fails its API calls, at each step of each change. The members are a model here; the scenarios
- * use real ones.
+ * Tests that kill the operator, or fail its API calls, at each step of each change. The members are simulated here; the
+ * other end-to-end tests use real ones.
  */
 @NullMarked
 package dev.quorate.e2e.failpoint;

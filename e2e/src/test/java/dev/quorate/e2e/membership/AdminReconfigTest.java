@@ -12,7 +12,10 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 
-/** Any member accepts a reconfig through the admin API. */
+/**
+ * Tests reconfig through the admin API, which any member accepts: replacing the leader, growing a standalone member,
+ * and the errors for invalid requests.
+ */
 @DisabledIfSystemProperty(
         named = "quorate.test.server",
         matches = "zookeeper",

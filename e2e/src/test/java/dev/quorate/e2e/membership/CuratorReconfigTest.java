@@ -16,7 +16,7 @@ import org.apache.zookeeper.KeeperException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/** Curator's reconfiguration builder and its ensemble tracker, and zkCli. */
+/** Tests reconfig through Curator and zkCli, and that Curator's ensemble tracker follows the new configuration. */
 @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
 class CuratorReconfigTest extends MembershipTestBase {
     @Test

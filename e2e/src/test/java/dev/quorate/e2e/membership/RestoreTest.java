@@ -18,7 +18,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/** Volumes restored from a backup have new PVC UIDs. Their members do not vote until a recovery is authorized. */
+/**
+ * Tests members whose volumes were restored from a backup, and so have new PVC UIDs. Such a member does not vote until
+ * a serving quorum has resynchronized it or a recovery is authorized.
+ */
 @DisabledIfSystemProperty(
         named = "quorate.test.server",
         matches = "zookeeper",

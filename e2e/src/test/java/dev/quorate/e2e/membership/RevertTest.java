@@ -15,7 +15,10 @@ import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Volumes are reverted in place. Only the watermarks that other members keep can reveal this. */
+/**
+ * Tests that members detect a volume that was reverted in place to an older snapshot. Only the watermarks can reveal
+ * this: each member's record of the latest state that it has seen of its peers' disks.
+ */
 @DisabledIfSystemProperty(
         named = "quorate.test.server",
         matches = "zookeeper",

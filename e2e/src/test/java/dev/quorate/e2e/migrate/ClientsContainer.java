@@ -23,8 +23,8 @@ import org.apache.curator.utils.DefaultZookeeperFactory;
 import org.apache.zookeeper.client.ConnectStringParser;
 
 /**
- * Runs clients in a Pod that know only ZooKeeper's names, until the znode {@link #STOP} exists. It then checks their
- * history, and exits with code 0 if all is well.
+ * The client program of the Kubernetes migration test. It runs in a Pod, with clients that know only ZooKeeper's DNS
+ * names, until the znode {@link #STOP} exists. It then checks their history, and exits with code 0 if all is well.
  */
 public final class ClientsContainer {
     /** Its data is ZooKeeper's last zxid. */

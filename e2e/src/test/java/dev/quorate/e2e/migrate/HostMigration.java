@@ -29,7 +29,10 @@ import org.apache.zookeeper.client.ConnectStringParser;
 import org.apache.zookeeper.client.HostProvider;
 import org.apache.zookeeper.client.StaticHostProvider;
 
-/** Real ZooKeeper servers, an empty Quorate ensemble, and an administrator who does what the tool asks for. */
+/**
+ * A fixture that runs {@code quorate migrate} from real ZooKeeper processes to an empty Quorate ensemble. It acts as
+ * the administrator, and stops or starts ZooKeeper servers when the tool asks for that.
+ */
 final class HostMigration implements AutoCloseable {
     static final Duration LIMIT = Duration.ofMinutes(3);
 
@@ -154,7 +157,7 @@ final class HostMigration implements AutoCloseable {
         return words;
     }
 
-    /** Runs {@code quorate migrate --yes} as a process, to its end. */
+    /** Runs {@code quorate migrate --yes} as a process, and waits until it exits. */
     Run migrate(Observer observer, String... arguments) throws Exception {
         var command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),

@@ -20,8 +20,8 @@ import org.apache.curator.utils.ZookeeperFactory;
 import org.apache.zookeeper.data.Stat;
 
 /**
- * Curator clients that pass one lock around. Two more clients hold, and wait for, a second lock for the whole time, so
- * that lock and its watch must move with their sessions.
+ * Checks that Curator locks stay exclusive during a migration. Three clients compete for one lock. Two more clients
+ * hold, and wait for, a second lock for the whole time, so that lock and its watch must move with their sessions.
  */
 final class LockContenders implements AutoCloseable {
     private static final int SESSION_TIMEOUT_MS = 40_000;

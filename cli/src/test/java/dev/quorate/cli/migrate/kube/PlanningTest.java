@@ -31,7 +31,10 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
-/** Plans migrations from the manifests of both supported shapes. */
+/**
+ * Tests how a migration on Kubernetes is planned from the manifests of a Bitnami or Pravega ZooKeeper: which servers
+ * are found, which setups are refused, and which Services, NetworkPolicies and Role result.
+ */
 class PlanningTest {
     private static final MigrationNames NAMES = new MigrationNames("ns", "zk");
     private static final KubernetesSerialization YAML = new KubernetesSerialization();

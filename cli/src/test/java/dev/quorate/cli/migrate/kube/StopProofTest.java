@@ -11,7 +11,10 @@ import io.fabric8.kubernetes.api.model.PodBuilder;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Only the bridge's own graceful deletion proves that a server has stopped. */
+/**
+ * Tests when a migration on Kubernetes counts a ZooKeeper Pod as stopped. Only a graceful deletion by the migration Job
+ * itself proves that. A crashed container or a Pod that vanished by itself does not.
+ */
 class StopProofTest {
     @Test
     void deletedPodHasStoppedOnceItsContainerHasTerminated() {

@@ -22,7 +22,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests when a ZooKeeper server on a plain host counts as stopped. Three sockets act as election ports. */
+/**
+ * Tests when a live migration counts a ZooKeeper server outside Kubernetes as stopped. Three sockets act as election
+ * ports.
+ */
 class HostControlTest {
     private static final InetAddress OLD_HOST = InetAddress.ofLiteral("127.0.0.1");
     private static final InetAddress MEMBER_HOST = InetAddress.ofLiteral("127.0.0.2");
