@@ -8,8 +8,9 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * A Kubernetes that runs the operator, as a scenario sees it. A scenario uses the client for everything that the API
- * can do, and this interface for the rest. It does not know whether the cluster is real.
+ * The Kubernetes cluster on which an end-to-end test runs the operator: either a real one or {@link LocalCluster}. A
+ * test uses {@link #client()} for everything that the API can do, and the other methods for the rest, such as killing
+ * processes, restarting the operator and failing nodes. It does not know whether the cluster is real.
  */
 public interface Cluster extends AutoCloseable {
     /** A client with administrator rights. */

@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** An operator in this JVM, with its own client. */
+/** Runs an operator inside this JVM with its own Kubernetes client, and can stop it as a crash would. */
 final class RunningOperator {
     private static final Logger LOG = LoggerFactory.getLogger(RunningOperator.class);
 

@@ -10,7 +10,10 @@ import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.util.Set;
 
-/** The program behind the chart's hook that applies the Ensemble of its values. */
+/**
+ * The main class of the Helm hook that creates or updates the Ensemble defined in the chart's values. It uses
+ * server-side apply, and retries for a minute while the new CRD or role is not in effect yet.
+ */
 public final class EnsembleInstaller {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);

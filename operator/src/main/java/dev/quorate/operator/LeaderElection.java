@@ -21,9 +21,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Elects one active operator through a Lease, and fills the gaps of the framework. The framework notices a lost Lease
- * only when a call returns, and keeps running afterward, so this class watches a {@link LeaseFence} and requests a
- * restart. The framework also keeps the Lease at shutdown, so this class releases it for the next operator.
+ * Elects one active operator through a Lease, using the leader election of the Java Operator SDK, and fills two gaps in
+ * it. The SDK notices a lost Lease only when a call returns, and keeps running afterward, so this class watches a
+ * {@link LeaseFence} and requests a restart. The SDK also keeps the Lease at shutdown, so this class releases it for
+ * the next operator.
  */
 final class LeaderElection {
     /** The release must finish before Kubernetes kills the terminating Pod. */

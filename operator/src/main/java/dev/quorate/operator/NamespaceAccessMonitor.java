@@ -15,8 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Monitors the configured namespaces that the operator may not read. A namespace that was deleted, or has no Role yet,
- * must not block the others. When one becomes readable, the operator must restart to watch it.
+ * Finds the configured namespaces in which the operator may not list Ensembles, so that it starts without them, and
+ * checks them again periodically. A namespace that was deleted, or has no Role yet, must not block the others. When one
+ * becomes readable, the operator must restart to watch it.
  */
 final class NamespaceAccessMonitor implements AutoCloseable {
     private static final long CHECK_PERIOD_SECONDS = 30;

@@ -26,7 +26,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/** Starts and stops the parts of an operator. Several operators can run in one process, each with its own client. */
+/**
+ * Assembles, starts and stops one operator: its reconcilers on the Java Operator SDK (called the framework here),
+ * leader election, and the HTTP server for health checks and metrics. Several operators can run in one process, each
+ * with its own client.
+ */
 public final class Operator implements AutoCloseable {
     private static final long FIRST_RETRY_MS = 200;
     private static final double RETRY_FACTOR = 2;

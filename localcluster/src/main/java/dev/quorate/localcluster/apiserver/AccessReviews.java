@@ -3,7 +3,9 @@ package dev.quorate.localcluster.apiserver;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Optional;
 
-/** Answers SelfSubjectAccessReviews. There is no authorization, so everything is allowed. */
+/**
+ * Answers SelfSubjectAccessReviews and SelfSubjectRulesReviews. There is no authorization, so everything is allowed.
+ */
 final class AccessReviews {
     private AccessReviews() {}
 

@@ -15,9 +15,11 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Sets of fields of an object, as server-side apply owns them. A field is a path of steps in the notation of {@code
- * fieldsV1}: {@code f:NAME}, {@code k:{keys of a list item}}, {@code v:VALUE} of a set, and a last step {@code .}
- * that stands for a list item itself.
+ * Computes the sets of field paths by which server-side apply tracks ownership, converts them to and from
+ * {@code fieldsV1}, and reads or removes the value at a path.
+ *
+ * <p>A path is a list of steps in the notation of {@code fieldsV1}: {@code f:NAME} for a field, {@code k:{keys}} for a
+ * list item, {@code v:VALUE} for an element of a set, and a last step {@code .} for the list item itself.
  */
 final class Fields {
     static final String ITEM = ".";

@@ -8,8 +8,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * How the lists of an object merge: by the values of key fields, as a set, or as one value. Named by the path of
- * field names without indices ({@code spec.containers.ports}), or by the last field alone.
+ * Defines how a patch merges each list of an object: item by item according to key fields, as a set, or by replacing
+ * the whole list. A list is named by its path of field names without indices ({@code spec.containers.ports}), or by the
+ * end of that path.
  */
 record ListKeys(Map<String, List<String>> keys, List<String> sets) {
     static final ListKeys BUILT_IN = new ListKeys(

@@ -11,8 +11,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Create, update, patch and delete, with the rules that all kinds share: resource versions, generations, subresources,
- * field ownership, preconditions and finalizers. {@link KindRules} has the rules of specific kinds.
+ * Implements the API server's create, update, patch and delete, with the rules that all kinds share: resource versions,
+ * generations, subresources, field ownership, preconditions and finalizers. {@link KindRules} has the rules of specific
+ * kinds.
  */
 final class Resources {
     static final String STATUS = "status";

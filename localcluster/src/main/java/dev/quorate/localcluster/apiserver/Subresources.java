@@ -5,7 +5,10 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.quorate.localcluster.apiserver.Resources.Target;
 
-/** The action subresources of Pods: eviction under disruption budgets, and binding to a node. */
+/**
+ * Implements two subresources of Pods: {@code eviction}, which respects PodDisruptionBudgets, and {@code binding},
+ * which assigns a Pod to a node.
+ */
 final class Subresources {
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** One run of a container: the server's JVM, its start time and its exit code. */
+/** Starts and stops the child JVM that stands in for one run of a member's container, and reports its exit code. */
 final class ContainerProcess {
     private static final String MAIN = "dev.quorate.ensemble.Main";
     private static final String CONFIG = "/etc/quorate/zoo.cfg";

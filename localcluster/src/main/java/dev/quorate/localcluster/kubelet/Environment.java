@@ -17,7 +17,7 @@ final class Environment {
         this.client = client;
     }
 
-    /** @throws Volumes.NotYet if a variable refers to a missing object */
+    /** @throws Volumes.MissingDependency if a variable refers to a missing object */
     Map<String, String> of(Pod pod, Container container, String address) throws Volumes.MissingDependency {
         var variables = new TreeMap<String, String>();
         for (EnvVar variable : container.getEnv()) {

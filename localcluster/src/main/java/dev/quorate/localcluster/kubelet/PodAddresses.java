@@ -39,7 +39,7 @@ final class PodAddresses implements AutoCloseable {
                 "no loopback network 127.X.Y.0/24 can be bound: the local cluster needs Linux, where all of 127.0.0.0/8 is loopback");
     }
 
-    /** Returns the address that has been free for longest. */
+    /** Returns the next free address in round-robin order. */
     synchronized String next() {
         for (int tried = 2; tried < 255; tried++) {
             last = last == 254 ? 2 : last + 1;

@@ -48,7 +48,7 @@ final class Prober {
         return succeeds;
     }
 
-    /** True if the probe used up its allowed failures without ever succeeding. */
+    /** True if the probe is failing, and more than {@code failureThreshold} periods have passed since it began. */
     boolean hasGivenUp(long nowMs) {
         return !succeeds && nowMs - startedMs > periodMs * failureThreshold;
     }

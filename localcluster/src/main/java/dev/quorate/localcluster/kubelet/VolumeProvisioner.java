@@ -45,7 +45,7 @@ final class VolumeProvisioner {
     /**
      * Returns the directory of a PVC, and binds the PVC first if needed.
      *
-     * @throws Volumes.NotYet if the PVC does not exist
+     * @throws Volumes.MissingDependency if the PVC does not exist
      */
     synchronized Path bind(String namespace, String name) throws IOException, Volumes.MissingDependency {
         var pvc = client.persistentVolumeClaims()

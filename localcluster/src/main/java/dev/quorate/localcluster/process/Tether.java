@@ -6,9 +6,9 @@ import java.lang.reflect.InvocationTargetException;
 import java.util.Arrays;
 
 /**
- * The main class of every child process: {@code Tether MAIN ARGS...} runs {@code MAIN}, and halts the JVM when standard
- * input closes. The parent holds the other end of that pipe, so the kernel closes it however the parent dies. This
- * works on every platform.
+ * Wraps the main class of a child process so that the child exits when its parent dies. {@code Tether MAIN ARGS...}
+ * runs {@code MAIN}, and halts the JVM when standard input closes. The parent holds the other end of that pipe, so the
+ * kernel closes it however the parent dies. This works on every platform.
  */
 public final class Tether {
     /** The exit code of a process whose parent went away. */

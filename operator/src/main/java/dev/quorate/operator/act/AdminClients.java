@@ -22,8 +22,9 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Selects HTTP or HTTPS for each member, according to the settings with which its Pod was created. HTTPS never falls
- * back to HTTP, and trusts only the CAs of the member's own ensemble.
+ * Provides the client and the address for each member's admin API. It selects HTTP or HTTPS according to the settings
+ * with which the member's Pod was created. HTTPS never falls back to HTTP, and trusts only the CAs of the member's own
+ * ensemble.
  */
 public final class AdminClients implements AutoCloseable {
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);

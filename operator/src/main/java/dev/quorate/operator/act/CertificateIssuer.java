@@ -37,7 +37,10 @@ import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
-/** The operator's CA. Every certificate gets a new P-256 key. */
+/**
+ * Issues the members' TLS certificate from the operator's own CA, and creates that CA. Every certificate gets a new
+ * P-256 key.
+ */
 public final class CertificateIssuer {
     /** Certificates are valid from this long ago, because the clock of a node or a client may be behind. */
     private static final Duration CLOCK_SKEW = Duration.ofHours(1);

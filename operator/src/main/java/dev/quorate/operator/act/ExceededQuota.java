@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Interprets the API server's message about a quota that a new Pod would exceed: {@code exceeded quota: NAME,
- * requested: R=N,..., used: R=N,..., limited: R=N,...}.
+ * Decides whether a replacement Pod that exceeds a ResourceQuota will fit once the old Pod is deleted. It parses the
+ * API server's message: {@code exceeded quota: NAME, requested: R=N,..., used: R=N,..., limited: R=N,...}.
  */
 final class ExceededQuota {
     private static final Pattern MESSAGE =

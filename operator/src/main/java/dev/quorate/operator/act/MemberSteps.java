@@ -33,7 +33,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes the steps that add, remove and restart members. Each step first checks that its preconditions still hold.
+ * Executes the planner's steps that act on members: adding, removing, restarting and stopping them, marking, expanding
+ * and deleting their PVCs, and admin commands such as hand-over and quorum recovery. It checks a step's preconditions
+ * against live state first. It also checks that the PodDisruptionBudget still covers all voters before the budget or
+ * the voter labels change.
  */
 final class MemberSteps {
     private final ApiCalls api;

@@ -20,7 +20,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Reads live Nodes to determine whether a member's previous process may still be running. Only zones are cached. */
+/**
+ * Reads Nodes and volume attachments from the API server to determine whether a member's previous process may still be
+ * running. It also looks up a node's zone, whether a node is not Ready or cordoned, and the node to which a volume is
+ * tied. Only zones are cached.
+ */
 public final class Nodes {
     private static final String OUT_OF_SERVICE = "node.kubernetes.io/out-of-service";
 

@@ -12,8 +12,9 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Retries a Pod that OpenShift refuses, with the user's security context alone. The defaults that are merged into it
- * name ids outside the namespace's range, and OpenShift assigns the missing ids itself.
+ * Retries the creation of a Pod that OpenShift's security context constraints reject, this time with only the security
+ * context from the user's Pod template. The operator's defaults name user and group ids outside the namespace's range,
+ * and OpenShift assigns missing ids itself.
  */
 final class OpenShiftFallback {
     private static final String REFUSAL = "security context constraint";

@@ -15,7 +15,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Records nodes and Pod inputs in PVC annotations, and admits a Pod once its node is recorded. */
+/**
+ * Records in annotations on each member's PVC the node on which the member may be running, and the spec fields with
+ * which it was last Ready. Once a Pod's node is recorded, this class admits the Pod: it creates the ConfigMap without
+ * which the Pod's container cannot start.
+ */
 final class PvcAnnotations {
     private static final Logger LOG = LoggerFactory.getLogger(PvcAnnotations.class);
 

@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Copies the removal mark of PVCs into a label, by which people can select them. Only the annotation counts for the
- * operator, so a failure does not block the reconciliation.
+ * Copies the {@code quorate.dev/removed} annotation on the PVCs of removed members into a label, so that administrators
+ * can select those PVCs. The operator decides by the annotation alone, so a failure does not block the reconciliation.
  */
 public final class RemovedPvcLabels {
     private static final Logger LOG = LoggerFactory.getLogger(RemovedPvcLabels.class);

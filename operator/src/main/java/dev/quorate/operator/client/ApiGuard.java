@@ -14,7 +14,10 @@ import java.io.ByteArrayInputStream;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Derives the client through which an operator makes all its calls to the API server. */
+/**
+ * Wraps a Kubernetes client so that each call has a deadline and, with leader election, writes are sent only while this
+ * operator holds the Lease. The operator makes all its calls to the API server through such a client.
+ */
 public final class ApiGuard implements GuardedHttpClient.Guard {
     /** Exceeds all attempts of a call at the library's default timeout of 10 seconds. */
     private static final Duration CALL_DEADLINE = Duration.ofSeconds(35);

@@ -15,8 +15,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Gives each call a deadline that includes its retries and the body of its response. The library's own timeout ends
- * when the response headers arrive. Watches are streams, and have only that timeout.
+ * Wraps the fabric8 HTTP client to give each call a deadline that includes its retries and the body of its response.
+ * The timeout of fabric8 itself ends when the response headers arrive. Watches are streams, and have only that timeout.
  */
 record GuardedHttpClient(HttpClient delegate, Guard guard) implements HttpClient {
     /** The policy for the calls of one operator. */

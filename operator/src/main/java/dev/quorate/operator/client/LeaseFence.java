@@ -7,8 +7,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides from this process's own clocks whether the operator may act. It needs no response from the API server to say
- * no.
+ * Decides whether this operator still holds the leader election Lease and may therefore act: it may while the fence is
+ * open. The fence uses this process's own clocks, so it closes even if the API server does not respond.
  *
  * <p>Another operator may take the Lease {@link #LEASE_DURATION} after its renew time. The fence closes {@link
  * #RENEW_DEADLINE} after that time, and the difference covers requests in flight and clock skew between nodes. The

@@ -4,7 +4,11 @@ import io.fabric8.kubernetes.client.http.BasicBuilder;
 import io.fabric8.kubernetes.client.http.HttpRequest;
 import io.fabric8.kubernetes.client.http.Interceptor;
 
-/** Checks the fence before each attempt of a request, so that the client's own retries stop too. */
+/**
+ * Fails a write request to the API server unless the {@link LeaseFence} shows that this operator holds the Lease. Reads
+ * always pass, and leader election requests pass until the Lease is lost. The check runs before each attempt, so that
+ * the client's own retries stop too.
+ */
 record LeaseInterceptor(LeaseFence fence) implements Interceptor {
     @Override
     public void before(BasicBuilder builder, HttpRequest request, RequestTags tags) {

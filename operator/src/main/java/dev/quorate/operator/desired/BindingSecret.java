@@ -10,7 +10,7 @@ import java.util.TreeMap;
 /**
  * Builds the Secret from which applications read how to connect, following the Service Binding Specification for
  * Kubernetes 1.1. It names the client Service rather than the members, so it stays valid for the ensemble's lifetime
- * and is immutable.
+ * and is created immutable. With TLS, the operator replaces it with a mutable one that also holds the CA bundle.
  */
 final class BindingSecret {
     private static final String TYPE = "zookeeper";

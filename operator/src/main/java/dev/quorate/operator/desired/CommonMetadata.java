@@ -15,8 +15,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The labels and annotations that every object of an ensemble inherits. Invalid entries are left out and reported,
- * because the API server would otherwise reject every new Pod, and no lost member could restart.
+ * Holds {@code spec.commonLabels} and {@code spec.commonAnnotations}, which every object of an ensemble inherits, and
+ * computes the patch that applies them to an object. Invalid entries are left out and reported, because the API server
+ * would otherwise reject every new Pod, and no lost member could restart.
  */
 public record CommonMetadata(SortedMap<String, String> labels, SortedMap<String, String> annotations) {
     /** No labels and no annotations. */

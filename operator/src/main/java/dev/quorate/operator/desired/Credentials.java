@@ -11,7 +11,10 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Builds the ensemble's credentials Secret. The operator changes it only when a rotation is requested. */
+/**
+ * Builds the ensemble's credentials Secret: the peer key with which members authenticate each other, and the token of
+ * the admin API. The operator changes it only when a rotation is requested.
+ */
 public final class Credentials {
     /** The shared key with which members authenticate each other. */
     public static final String PEER_KEY = "peer.key";

@@ -10,8 +10,9 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Chooses the image for a spec that names none. The choice is read from the PVCs, which GitOps tools do not manage and
- * backups contain, so the operator's default applies only until the first member is Ready.
+ * Chooses the server image when {@code spec.image} is not set: the one with which most members were last Ready, or else
+ * the operator's default. The default thus applies only until the first member is Ready. The members' images are read
+ * from their PVCs, which GitOps tools do not manage and backups contain.
  */
 public final class ImagePin {
     private ImagePin() {}

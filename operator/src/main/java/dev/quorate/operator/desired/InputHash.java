@@ -16,7 +16,10 @@ import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Computes short, stable hashes of the inputs that require a member to restart. */
+/**
+ * Computes a short, stable hash of the spec fields whose change requires a member to restart. It also hashes any text,
+ * for example to name a ConfigMap after its content.
+ */
 public final class InputHash {
     private static final int BYTES = 5;
     private static final List<String> FIRST_RELEASE_FIELDS = List.of("image", "resources", "config", "podTemplate");

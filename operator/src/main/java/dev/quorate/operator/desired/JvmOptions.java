@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Passes {@code spec.jvm} to the member in the environment variable that every JVM reads. */
+/** Validates {@code spec.jvm} and passes it to the member's container in {@code JAVA_TOOL_OPTIONS}. */
 final class JvmOptions implements PodFeature {
     static final String VARIABLE = "JAVA_TOOL_OPTIONS";
 

@@ -13,7 +13,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** Builds the NetworkPolicy that limits connections to the members. It does not restrict their own connections. */
+/**
+ * Builds the NetworkPolicy that restricts ingress to the members' peer, client and admin ports. Egress is not limited.
+ */
 public final class NetworkPolicies {
     private NetworkPolicies() {}
 

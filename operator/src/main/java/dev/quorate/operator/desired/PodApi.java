@@ -18,8 +18,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the parts of {@code spec.podTemplate} that the CRD stores without a schema. The API server would silently drop a
- * misspelled field from a Pod, so unknown fields are errors here.
+ * Converts the parts of {@code spec.podTemplate} that the CRD stores without a schema, such as sidecars and volumes, to
+ * Kubernetes model objects, and merges them with defaults. The API server would silently drop a misspelled field from a
+ * Pod, so unknown fields are errors here.
  */
 final class PodApi {
     private static final ObjectMapper STRICT = JsonMapper.builder()

@@ -5,8 +5,9 @@ import io.fabric8.kubernetes.api.model.Pod;
 import java.util.List;
 
 /**
- * Decides whether a restart would change a member. Specs with different input hashes can define the same Pod, for
- * example if one of them spells out a default.
+ * Decides whether the spec with which a member was started and the current spec define the same Pod, so that the member
+ * needs no restart. Comparing their {@link InputHash hashes} is not enough: those also differ if, for example, one spec
+ * spells out a default.
  */
 public final class PodEquivalence {
     private static final Owner OWNER = new Owner("", "");

@@ -18,7 +18,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Validates the containers, volumes and variables of {@code spec.podTemplate}, and keeps them off the operator's own. */
+/**
+ * Validates the containers, volumes and environment variables of {@code spec.podTemplate}, and rejects names and mount
+ * paths that the operator uses itself.
+ */
 final class PodTemplateCheck {
     private static final String PATH = "spec.podTemplate.";
     private static final String OWN_VARIABLES = "QUORATE_";

@@ -1,8 +1,9 @@
 package dev.quorate.operator.desired;
 
 /**
- * What a field of the spec needs from the members. A release that lacks a setting ignores it or exits at startup, so the
- * planner gives it to no member until all of them meet the requirement.
+ * The feature levels that a field of the spec requires: one that every member's release must support, and one that must
+ * be active in the ensemble. A release that lacks a setting ignores it or exits at startup, so the planner gives the
+ * setting to no member until all of them meet the requirement.
  *
  * @param field the field's path, such as {@code spec.tls}
  * @param supportedLevel the feature level of the first release that offers the field

@@ -4,7 +4,11 @@ import dev.quorate.crds.EnsembleSpec;
 import java.util.List;
 import java.util.TreeMap;
 
-/** Generates zoo.cfg, which is the same for all members of an ensemble. */
+/**
+ * Generates the members' zoo.cfg and the {@code server.N} lines for reconfigurations, and defines the ports and paths
+ * that members use. The text is the same for all members of an ensemble; {@link ConfigMaps} appends {@code dataLogDir}
+ * for those with a log volume.
+ */
 final class ServerConfig {
     static final int CLIENT_PORT = 2181;
     static final int PEER_PORT = 2888;

@@ -18,8 +18,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Validates and classifies the server settings that {@code spec.config} may contain. A server exits at startup on an
- * invalid value or replaces it, so the operator rejects such values before they reach a member.
+ * Validates the zoo.cfg settings in {@code spec.config}, and separates the dynamic ones from those that require a
+ * restart. A server exits at startup on an invalid value or replaces it, so the operator rejects such values before
+ * they reach a member.
  */
 public final class ServerSettings {
     /**

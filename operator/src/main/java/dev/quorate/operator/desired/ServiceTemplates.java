@@ -16,7 +16,10 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Applies {@code spec.services} to the ensemble's Services. */
+/**
+ * Applies {@code spec.services}, such as type, labels and annotations, to the ensemble's Services. It also decides
+ * whether {@code /zookeeper/config} lists the members' client addresses.
+ */
 public final class ServiceTemplates {
     private static final ObjectMapper JSON = JsonMapper.builder()
             .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)

@@ -26,8 +26,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the Pod of a Job that runs the command-line tool on a backup storage. It has the members' user, resources and
- * nodes, because it holds the whole tree and may write their files.
+ * Builds the Pod template and Job spec with which backup and restore Jobs run the command-line tool against S3 or a
+ * PVC. The Pod has the members' security context, resources and node constraints, because the tool holds the whole
+ * znode tree and may write the members' files.
  */
 final class ToolsPod {
     private static final String PVC_DIRECTORY = "/backups";

@@ -11,8 +11,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Withholds {@code spec.auth} from the members while one of its Secrets is unusable. A member that is restarted for it
- * could not start again. A new ensemble is not held back: its Pods wait for the Secret, instead of serving without it.
+ * Keeps the members on their previous {@code spec.auth} while a Secret that the new one names is missing or lacks its
+ * value, and reports that. A member that was restarted with the new settings could not start. A new ensemble is not
+ * held back: its Pods wait for the Secret, instead of serving without it.
  */
 final class AuthSecretGate {
     private AuthSecretGate() {}

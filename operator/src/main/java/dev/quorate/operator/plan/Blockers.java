@@ -20,7 +20,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Checks for states in which the operator cannot tell what is safe. While one applies, running members are left alone.
+ * Detects the problems that stop the planner because it cannot tell what is safe: an invalid spec, PVCs that disagree
+ * about their cluster, the loss of all PVCs, a needed object with another owner, and missing credentials. While one
+ * applies, running members are left alone.
  */
 final class Blockers {
     private Blockers() {}

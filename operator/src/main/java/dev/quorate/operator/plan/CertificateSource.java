@@ -26,9 +26,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Issues or requests the members' certificate, and validates the Secret that is its source: the user's, cert-manager's
- * or that of the operator's CA. No member mounts this Secret, so it may change at once: {@link CertificateUpdate} adds
- * the overlap.
+ * Plans the issuing of the members' certificate by the operator's CA or by cert-manager, and validates the source
+ * Secret that holds it, which may also be the user's own. No member mounts the source Secret, so it may change at any
+ * time: {@link CertificateUpdate} copies it to the members, with a period in which they trust both the old and the new
+ * CA.
  */
 final class CertificateSource {
     /** Certificates and CAs are renewed in the last third of their lifetime. */

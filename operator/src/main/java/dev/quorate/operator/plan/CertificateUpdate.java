@@ -22,7 +22,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Carries the certificate from its {@link CertificateSource source} to the Secret that members mount.
+ * Plans the writes that copy the certificate from its {@link CertificateSource source Secret} to the Secret that
+ * members mount, and that publish the CA bundle in the clients' binding Secret. The overlap is the time for which
+ * members trust both an old and a new CA before the next write ({@code spec.tls.caOverlapSeconds}).
  *
  * <p>Invariant: every running member trusts the certificate of every other. A certificate from the same CA is copied at
  * once. A new CA takes three writes:

@@ -14,8 +14,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Tracks the PVCs that hold transaction logs. A member and its volumes are one unit: it is replaced to gain or lose a log
- * volume, and it is lost with either of its PVCs.
+ * Planner rules for the optional second PVC that holds a member's transaction log. They detect its loss, say when
+ * {@code spec.storage.log} requires a replacement, and clean it up after the member's removal. A member and its volumes
+ * are one unit: it is replaced to gain or lose a log volume, and it is lost with either of its PVCs.
  */
 final class LogVolumeRules {
     private LogVolumeRules() {}

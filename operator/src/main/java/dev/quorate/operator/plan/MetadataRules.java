@@ -17,7 +17,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Keeps the common labels and annotations current on the objects that are created once and never applied again. */
+/**
+ * Keeps {@code spec.commonLabels} and {@code spec.commonAnnotations} current on Pods, PVCs, Secrets and ConfigMaps.
+ * These objects need a patch, because the operator does not apply them again after it has created them.
+ */
 final class MetadataRules {
     private static final Set<String> KINDS = Set.of("Pod", "PersistentVolumeClaim", "Secret", "ConfigMap");
 

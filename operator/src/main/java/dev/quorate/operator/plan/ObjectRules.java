@@ -110,7 +110,7 @@ final class ObjectRules {
                 .toList();
     }
 
-    /** Creates the binding Secret. It is immutable, so it needs no drift check. */
+    /** Creates the binding Secret. It is immutable until TLS is used, and gets no drift check. */
     static Optional<Step> binding(ObservedState observed, DesiredState desired, Membership membership) {
         return observed.live(desired.binding()).isPresent()
                 ? Optional.empty()

@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Rules for the objects that exist only while the spec asks for them. */
+/**
+ * Applies or deletes the objects that exist only while the spec asks for them: the NetworkPolicy and the cert-manager
+ * Certificate. It also reports when one of these, or a TLS Secret, has another owner.
+ */
 final class OptionalObjects {
     private OptionalObjects() {}
 

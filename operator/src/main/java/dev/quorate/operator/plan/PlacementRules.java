@@ -12,7 +12,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Gets a replacement past required anti-affinity when there is no spare zone or node.
+ * Lets the Pod of a replacement member be scheduled despite required anti-affinity when there is no spare zone or node.
+ * It selects the members next to which a Pod may run, and unblocks a pending Pod by recreating it or by stopping the
+ * member that it replaces.
  *
  * <p>Normally {@link AntiAffinity} lets the new Pod run next to the old one, which serves until the reconfiguration.
  * The rule here repairs Pods that were created without that exemption.

@@ -14,10 +14,10 @@ import java.util.stream.Stream;
 /**
  * Selects the members to replace with new members that have new ids.
  *
- * <p>A member is replaced if it is lost, if the replace annotation names it, if its PVC is gone or being deleted, or
- * if its PVC has a different StorageClass than the spec. The new member first synchronizes as a learner. One
- * reconfiguration then adds it and keeps the old member from ever voting again. Serving members are replaced one at a
- * time.
+ * <p>A member is replaced if it has not served for {@code spec.heal.replaceAfterSeconds}, if the replace annotation
+ * names it, if its PVC is gone or being deleted, or if its StorageClass or log volume differs from the spec. The new
+ * member first synchronizes as a learner. One reconfiguration then adds it and keeps the old member from ever voting
+ * again. Serving members are replaced one at a time.
  */
 final class Replacements {
     /** The delay before a member without its PVC is replaced. It lets a restore tool delete and recreate the PVC. */

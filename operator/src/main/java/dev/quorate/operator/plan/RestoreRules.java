@@ -11,8 +11,9 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
 import java.util.Optional;
 
 /**
- * The planner's part of a bootstrap from a backup. The only initial member's PVC is created with a mark, and no Pod
- * starts until the restore Job has succeeded and the mark is gone. The other members then join as in any scale-up.
+ * Holds back a new ensemble until the backup in {@code spec.bootstrap.fromBackup} is restored. The PVC of the only
+ * initial member is created with the annotation {@code quorate.dev/restore}, and no Pod starts until the restore Job
+ * has succeeded and the annotation is gone. The other members then join as in any scale-up.
  */
 final class RestoreRules {
     private RestoreRules() {}

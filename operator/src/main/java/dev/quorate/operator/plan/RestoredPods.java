@@ -9,9 +9,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Deletes member Pods that Velero has restored. Such a Pod has no owner and no admission ConfigMap, so it can never
- * start, and it holds the member's name. Pods cannot be left out of backups instead, because Velero's file system
- * backup reaches volumes only through them.
+ * Deletes member Pods that Velero has restored, so that the operator can create new ones. Such a Pod has no owner and
+ * lacks the ConfigMap that admits a Pod to start, so it never starts, and it holds the member's name. Pods cannot be
+ * left out of backups instead, because Velero's file system backup reaches volumes only through them.
  */
 final class RestoredPods {
     private static final String RESTORE_LABEL = "velero.io/restore-name";

@@ -15,11 +15,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Selects the spec with which a member that has no Pod is started.
+ * Selects the spec with which a member that has no Pod is started: the current one, or a previous one. It also plans
+ * the step that records on each PVC the spec with which its member is Ready.
  *
- * <p>No member tries a spec that is paused or waiting for a maintenance window. Any other unproven spec is tried by one
- * member at a time, as in a rolling update, and members that are lost in the meantime restart with their previous spec.
- * A bad image therefore cannot cost the quorum when nodes come and go.
+ * <p>No member tries a new spec while it is paused or waits for a maintenance window. Otherwise, a spec with which no
+ * member has been Ready is tried by one member at a time, as in a rolling update, and members that are lost in the
+ * meantime restart with their previous spec. A bad image therefore cannot cost the quorum when nodes come and go.
  */
 final class StartupSpecSelector {
     private StartupSpecSelector() {}

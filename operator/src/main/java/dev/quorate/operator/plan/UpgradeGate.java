@@ -23,12 +23,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Withholds a spec from members that do not meet its {@link Requirement requirements}.
+ * Delays a spec change that needs a newer server release or feature level until the members meet its {@link Requirement
+ * requirements}, and reports what it waits for.
  *
- * <p>While the gate is closed, the planner works with the Pod inputs with which the members were last Ready, so nothing
- * restarts for the spec, and scaling and repairs continue. Only a new image passes, because it may be the upgrade that
- * opens the gate. A new ensemble has no earlier inputs and is never held back: it must not start without the security
- * settings that its spec asks for.
+ * <p>Until then the gate is closed: the planner works with the spec fields with which the members were last Ready, so
+ * nothing restarts for the change, and scaling and repairs continue. Only a new image and the dynamic settings that
+ * have no unmet requirement pass. The image may be the upgrade that opens the gate. A new ensemble has no earlier spec
+ * and is never held back: it must not start without the security settings that its spec asks for.
  */
 final class UpgradeGate {
     /** The exit code of a server that rejects its configuration. */

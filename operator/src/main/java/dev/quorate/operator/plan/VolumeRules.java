@@ -22,8 +22,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Expands PVCs to the size in the spec, one at a time, and reports storage problems. If the storage cannot expand, the
- * first PVC shows it and the others stay unchanged. PVCs never shrink.
+ * Expands PVCs to the size in the spec, restarts a member whose file system grows only when it is mounted again, and
+ * reports storage problems. PVCs are expanded one at a time: if the storage cannot expand, the first PVC shows it and
+ * the others stay unchanged. Only the PVC of a member that is down or low on disk space does not wait. PVCs never
+ * shrink.
  */
 final class VolumeRules {
     /** A kubelet that can grow a mounted file system does so within about two minutes. */

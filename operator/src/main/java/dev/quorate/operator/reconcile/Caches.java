@@ -23,8 +23,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Informer caches of all objects with an ensemble label, except Secrets. Any change triggers a reconciliation of that
- * ensemble. A lookup that misses the cache goes to the API server, because the object may be new or lack the label.
+ * Informer caches of the Pods, PVCs, Services, ConfigMaps, ServiceAccounts and PodDisruptionBudgets that have an
+ * ensemble label. Any change triggers a reconciliation of that ensemble. A lookup that misses the cache goes to the API
+ * server, because the object may be new or lack the label.
  */
 final class Caches {
     private static final List<Class<? extends HasMetadata>> KINDS = List.of(

@@ -29,8 +29,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports on a resource that it cannot be decoded or reconciled, so that it does not keep a healthy status. Every
- * reconciler runs inside this class. The kind's status must have {@code observedGeneration} and {@code conditions}.
+ * Wraps the reconciliation of an Ensemble or EnsembleBackup. If the resource cannot be decoded or its reconciliation
+ * fails repeatedly, this class writes the cause to its conditions and an Event, so that it does not keep a healthy
+ * status. The kind's status must have {@code observedGeneration} and {@code conditions}.
  *
  * @param <P> the kind of resource
  */

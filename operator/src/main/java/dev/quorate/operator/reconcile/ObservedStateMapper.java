@@ -31,7 +31,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Converts Kubernetes objects into the planner's records. */
+/**
+ * Converts Pods and PVCs into the planner's {@link ObservedPod} and {@link ObservedPvc}. From a Pod's status it derives
+ * whether the Pod is crashing, has stopped or cannot start, and a message with the cause.
+ */
 final class ObservedStateMapper {
     /** Waiting reasons of a container that indicate no problem. */
     private static final Set<String> NORMAL_WAITS = Set.of("ContainerCreating", "PodInitializing");

@@ -22,8 +22,10 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Reads the objects of TLS, authentication and the NetworkPolicy by name, in every reconciliation of an ensemble that
- * uses them. They are not watched, because the operator must run without cert-manager and cannot list Secrets.
+ * Adds the objects of optional features to the observed state: the NetworkPolicy, the cert-manager Certificate, and the
+ * Secrets of TLS, authentication and a credential rotation. It reads them by name in every reconciliation of an
+ * ensemble that uses them. They are not watched, because the operator must run without cert-manager and cannot list
+ * Secrets.
  */
 final class OptionalObjectReader {
     private final KubernetesClient client;

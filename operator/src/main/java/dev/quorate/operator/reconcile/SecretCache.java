@@ -14,9 +14,9 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
- * Reads the Secrets of ensembles by name, and caches them. Listing or watching Secrets would need a permission that
- * exposes all of them. Without a watch, no event reports a deleted Secret, so each is read again at least every five
- * minutes.
+ * Reads each ensemble's credentials and binding Secrets by name, and caches them. Listing or watching Secrets would
+ * need a permission that exposes all of them. Without a watch, no event reports a deleted Secret, so each is read again
+ * at least every five minutes.
  */
 final class SecretCache {
     private static final long SETTLED_MS = 300_000;

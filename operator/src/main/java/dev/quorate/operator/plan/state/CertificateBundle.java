@@ -25,7 +25,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * The public contents of a Secret with {@code tls.crt}, {@code tls.key} and {@code ca.crt}.
+ * Parses and validates the certificates of a TLS Secret with {@code tls.crt}, {@code tls.key} and {@code ca.crt}, and
+ * encodes certificates and keys for such a Secret. The record holds no private key.
  *
  * @param chain starts with the certificate to which the key belongs
  * @param authorities the trusted CAs

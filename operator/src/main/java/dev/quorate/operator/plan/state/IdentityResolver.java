@@ -12,7 +12,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Determines which cluster an Ensemble is: the one recorded on its PVCs, or a new one if it has no PVCs. */
+/**
+ * Determines an ensemble's cluster id and initial members: those recorded on its PVCs, or new ones if it has no PVCs.
+ */
 public final class IdentityResolver {
     private static final Pattern REBOOTSTRAP_TOKEN = Pattern.compile("[a-z0-9]{1,20}");
 

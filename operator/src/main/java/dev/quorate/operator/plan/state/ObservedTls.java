@@ -12,7 +12,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Answers questions about the TLS state of an ensemble, all of which is recorded on its Pods, PVCs and Secrets. */
+/**
+ * Reads an ensemble's TLS state from its observed Pods, PVCs and Secrets, where all of it is recorded: the TLS modes
+ * that members use, whether they need a certificate, and the Secrets that hold it.
+ */
 public final class ObservedTls {
     private ObservedTls() {}
 

@@ -30,8 +30,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reconciles an EnsembleBackup: starts the Job of the same name, and reports its result. It only follows the Job of a
- * scheduled backup, which the CronJob starts. A finished backup is never touched again.
+ * Reconciles an EnsembleBackup: starts a Job of the same name, and reports its result in the status. For a scheduled
+ * backup the CronJob starts the Job, and this class only reports on it. A finished backup is never touched again.
  */
 @ControllerConfiguration(name = "backup", fieldManager = Actuator.FIELD_MANAGER)
 public final class BackupReconciler implements Reconciler<EnsembleBackup> {

@@ -29,7 +29,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Keeps the CronJob of {@code spec.backup.schedule}, and one EnsembleBackup for each of its recent runs. */
+/**
+ * Creates, updates or deletes the CronJob for {@code spec.backup.schedule}. It also creates an EnsembleBackup for each
+ * Job that the CronJob starts, and deletes those beyond the retention limit.
+ */
 record BackupSchedule(KubernetesClient client, Ensemble ensemble, Owner owner, BackupJobs jobs) {
     private static final int FAILURES_KEPT = 3;
 
