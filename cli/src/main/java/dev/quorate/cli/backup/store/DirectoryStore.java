@@ -10,6 +10,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
@@ -80,7 +81,15 @@ final class DirectoryStore implements BackupStore {
 
         @Override
         public void commit() throws IOException {
-            Files.move(partial, directory.resolve(name));
+            Path target = directory.resolve(name);
+            try {
+                // A move checks the name and then renames over it, so it could replace a concurrent backup.
+                Files.createLink(target, partial);
+            } catch (UnsupportedOperationException | FileSystemException e) {
+                // The file system has no hard links, or the name is taken, which the move reports too.
+                Files.move(partial, target);
+            }
+            Files.deleteIfExists(partial);
             new NioDisk().syncDir(directory.toString());
         }
 

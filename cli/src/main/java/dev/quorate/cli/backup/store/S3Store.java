@@ -34,7 +34,9 @@ final class S3Store implements BackupStore {
     /** With S3's limit of 10,000 parts, a backup can have 156 GiB. */
     private static final int PART_BYTES = 16 << 20;
 
+    private static final int PRECONDITION_FAILED = 412;
     private static final int RANGE_NOT_SATISFIABLE = 416;
+    private static final int NOT_IMPLEMENTED = 501;
 
     private final S3Client s3;
     private final String bucket;
@@ -148,22 +150,41 @@ final class S3Store implements BackupStore {
             if (uploadId != null) {
                 uploadPart();
             }
-            if (exists(name)) {
+            // Some storage ignores the write's condition, so the name is also checked first.
+            if (exists(name) || !call("write", name, this::publishIfAbsent)) {
                 throw new FileAlreadyExistsException(locate(name));
-            }
-            if (uploadId == null) {
-                call("write", name, () -> s3.putObject(put -> put.bucket(bucket).key(key), body()));
-            } else {
-                call(
-                        "write",
-                        name,
-                        () -> s3.completeMultipartUpload(complete -> complete.bucket(bucket)
-                                .key(key)
-                                .uploadId(uploadId)
-                                .multipartUpload(upload -> upload.parts(parts))));
             }
             stored = true;
             return open(name);
+        }
+
+        /** Returns false if another writer has taken the name. */
+        private boolean publishIfAbsent() {
+            try {
+                publish("*");
+            } catch (S3Exception e) {
+                if (e.statusCode() == PRECONDITION_FAILED) {
+                    return false;
+                }
+                if (e.statusCode() != NOT_IMPLEMENTED
+                        && !"NotImplemented".equals(e.awsErrorDetails().errorCode())) {
+                    throw e;
+                }
+                publish(null);
+            }
+            return true;
+        }
+
+        private void publish(@Nullable String ifNoneMatch) {
+            if (uploadId == null) {
+                s3.putObject(put -> put.bucket(bucket).key(key).ifNoneMatch(ifNoneMatch), body());
+            } else {
+                s3.completeMultipartUpload(complete -> complete.bucket(bucket)
+                        .key(key)
+                        .ifNoneMatch(ifNoneMatch)
+                        .uploadId(uploadId)
+                        .multipartUpload(upload -> upload.parts(parts)));
+            }
         }
 
         @Override

@@ -1,0 +1,137 @@
+package dev.quorate.cli.backup.store;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.InetSocketAddress;
+import java.nio.file.FileAlreadyExistsException;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
+
+/**
+ * Tests that an upload does not replace an object that appears after the store has checked the name. A fake S3 server
+ * holds one object, and never lists it.
+ */
+@Isolated
+class S3StoreTest {
+    private static final Map<String, String> PROPERTIES =
+            Map.of("aws.accessKeyId", "test", "aws.secretAccessKey", "test", "aws.disableEc2Metadata", "true");
+    private static final int ONE_PART_BYTES = 100;
+    private static final int TWO_PARTS_BYTES = 17 << 20;
+
+    /** Who wrote the object, or empty if there is none. */
+    private final AtomicReference<String> object = new AtomicReference<>("");
+
+    private volatile boolean supportsConditions = true;
+    private HttpServer server;
+    private S3Store store;
+
+    @BeforeEach
+    void start() throws IOException {
+        PROPERTIES.forEach(System::setProperty);
+        server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        server.createContext("/", this::serve);
+        server.start();
+        String endpoint = "http://127.0.0.1:" + server.getAddress().getPort();
+        S3Options options = CommandLine.populateCommand(
+                new S3Options(), "--s3-endpoint=" + endpoint, "--s3-path-style", "--s3-region=test");
+        store = new S3Store(options, "backups", "");
+    }
+
+    @AfterEach
+    void stop() {
+        store.close();
+        server.stop(0);
+        PROPERTIES.keySet().forEach(System::clearProperty);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {ONE_PART_BYTES, TWO_PARTS_BYTES})
+    void concurrentBackupIsNeitherReplacedNorDeleted(int bytes) {
+        object.set("theirs");
+
+        assertThatThrownBy(() -> upload(bytes))
+                .isInstanceOf(FileAlreadyExistsException.class)
+                .hasMessage("s3://backups/a.qbk");
+        assertThat(object).hasValue("theirs");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {ONE_PART_BYTES, TWO_PARTS_BYTES})
+    void storageWithoutConditionalWritesAcceptsTheBackup(int bytes) throws IOException {
+        supportsConditions = false;
+
+        upload(bytes);
+
+        assertThat(object).hasValue("ours");
+    }
+
+    private void upload(int bytes) throws IOException {
+        try (BackupStore.Upload upload = store.create("a.qbk")) {
+            upload.output().write(new byte[bytes]);
+            try (InputStream stored = upload.readBack()) {
+                assertThat(stored.readAllBytes()).asString(UTF_8).isEqualTo("ours");
+            }
+            upload.commit();
+        }
+    }
+
+    private void serve(HttpExchange exchange) throws IOException {
+        exchange.getRequestBody().transferTo(OutputStream.nullOutputStream());
+        String query = String.valueOf(exchange.getRequestURI().getQuery());
+        String method = exchange.getRequestMethod();
+        if (query.contains("list-type")) {
+            respond(exchange, 200, "<ListBucketResult/>");
+        } else if (query.equals("uploads")) {
+            respond(
+                    exchange,
+                    200,
+                    "<InitiateMultipartUploadResult><UploadId>1</UploadId></InitiateMultipartUploadResult>");
+        } else if (query.contains("partNumber")) {
+            respond(exchange, 200, "");
+        } else if (method.equals("GET")) {
+            respond(exchange, 200, String.valueOf(object.get()));
+        } else if (method.equals("DELETE")) {
+            if (!query.contains("uploadId")) {
+                object.set("");
+            }
+            respond(exchange, 204, "");
+        } else {
+            write(exchange, method.equals("POST") ? "<CompleteMultipartUploadResult/>" : "");
+        }
+    }
+
+    private void write(HttpExchange exchange, String result) throws IOException {
+        boolean conditional = "*".equals(exchange.getRequestHeaders().getFirst("If-None-Match"));
+        if (conditional && !supportsConditions) {
+            respond(exchange, 501, "<Error><Code>NotImplemented</Code></Error>");
+        } else if (conditional && !"".equals(object.get())) {
+            respond(exchange, 412, "<Error><Code>PreconditionFailed</Code></Error>");
+        } else {
+            object.set("ours");
+            respond(exchange, 200, result);
+        }
+    }
+
+    private static void respond(HttpExchange exchange, int status, String body) throws IOException {
+        byte[] bytes = body.getBytes(UTF_8);
+        exchange.sendResponseHeaders(status, bytes.length == 0 ? -1 : bytes.length);
+        try (exchange) {
+            if (bytes.length > 0) {
+                exchange.getResponseBody().write(bytes);
+            }
+        }
+    }
+}
