@@ -22,11 +22,10 @@ final class PeerMessages {
     /** Returns the approximate size of the encoded message in bytes. */
     static long sizeOf(Message message) {
         if (message instanceof Message.Propose propose) {
-            long bytes = FIXED_BYTES;
-            for (Entry entry : propose.entries()) {
-                bytes += PER_ITEM_BYTES + entry.payload().size();
-            }
-            return bytes;
+            return FIXED_BYTES + sizeOf(propose.entries());
+        }
+        if (message instanceof Message.Records records) {
+            return FIXED_BYTES + sizeOf(records.entries());
         }
         if (message instanceof MemberMessage.Forward forward) {
             long bytes = FIXED_BYTES;
@@ -42,6 +41,14 @@ final class PeerMessages {
             return FIXED_BYTES + 8L * touch.sessions().length;
         }
         return FIXED_BYTES;
+    }
+
+    private static long sizeOf(List<Entry> entries) {
+        long bytes = 0;
+        for (Entry entry : entries) {
+            bytes += PER_ITEM_BYTES + entry.payload().size();
+        }
+        return bytes;
     }
 
     /**
