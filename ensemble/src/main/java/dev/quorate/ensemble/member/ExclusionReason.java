@@ -90,7 +90,7 @@ public record ExclusionReason(Code code, String message) {
 
     private static ExclusionReason logDamaged(Exclusion.LogDamaged damaged) {
         String damage = "The log of this member is damaged: transactions are missing " + describe(damaged.holes());
-        List<Integer> unreachable = damaged.unreachableVoters();
+        List<Integer> unreachable = MemberIds.numbers(damaged.unreachableVoters());
         if (damaged.connected().isEmpty() && unreachable.isEmpty()) {
             return new ExclusionReason(
                     Code.LOG_UNREPAIRABLE,
@@ -98,7 +98,8 @@ public record ExclusionReason(Code code, String message) {
         }
         return new ExclusionReason(
                 Code.LOG_DAMAGED,
-                damage + ". It cannot lead until it has fetched them. Connected members: " + damaged.connected()
+                damage + ". It cannot lead until it has fetched them. Connected members: "
+                        + MemberIds.numbers(damaged.connected())
                         + (unreachable.isEmpty() ? "" : ". Unreachable voters: " + unreachable));
     }
 
@@ -114,7 +115,7 @@ public record ExclusionReason(Code code, String message) {
             return "There is no other voter to resynchronize it from. " + RESTORE_OR_RESET;
         }
         return "It is waiting for a leader to resynchronize and readmit it. That needs a majority of the voters "
-                + waiting.voters() + " with their data, or a forced recovery (POST /v1/recover)";
+                + MemberIds.numbers(waiting.voters()) + " with their data, or a forced recovery (POST /v1/recover)";
     }
 
     private static ExclusionReason newIncarnation(int memberId, @Nullable String dataLoss, String state) {

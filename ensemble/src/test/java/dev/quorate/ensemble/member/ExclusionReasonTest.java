@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.ensemble.member.port.DataLoss;
 import dev.quorate.ensemble.zab.Exclusion;
 import dev.quorate.ensemble.zab.Hole;
+import dev.quorate.ensemble.zab.MemberIds;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -65,6 +66,16 @@ class ExclusionReasonTest {
                 "the log in /data/1 ends before what was acknowledged, and how much that was is not known",
                 "LogEndLost",
                 "log in /data/1");
+    }
+
+    @Test
+    void serverZeroIsListedUnderItsNumber() {
+        List<Integer> ids = List.of(MemberIds.SERVER_ZERO, 2);
+        assertThat(ExclusionReason.of(new Exclusion.LogDamaged(HOLES, ids, ids)).message())
+                .contains("Connected members: [0, 2]", "Unreachable voters: [0, 2]");
+        assertThat(ExclusionReason.of(new Exclusion.AwaitingResync(2, null, ids))
+                        .message())
+                .contains("voters [0, 2]");
     }
 
     @Test

@@ -1,6 +1,7 @@
 package dev.quorate.ensemble.member.catchup;
 
 import dev.quorate.ensemble.member.port.Clock;
+import dev.quorate.ensemble.zab.MemberIds;
 import dev.quorate.ensemble.zab.Message;
 import dev.quorate.ensemble.zab.Zxid;
 import java.util.HashMap;
@@ -60,7 +61,7 @@ public final class CatchUpLog {
             addStep(peer, "TRUNC to zxid " + Zxid.text(trunc.zxid()));
         } else if (message instanceof Message.Snap snap) {
             addStep(peer, "SNAP");
-            log.info("{} {} in epoch {} (SNAP)", snapshotPrefix, peer, snap.epoch());
+            log.info("{} {} in epoch {} (SNAP)", snapshotPrefix, MemberIds.number(peer), snap.epoch());
         }
     }
 
@@ -77,7 +78,7 @@ public final class CatchUpLog {
             log.info(
                     "{} {} up to zxid {} in epoch {} in {} ms: {}",
                     prefix,
-                    peer,
+                    MemberIds.number(peer),
                     Zxid.text(ack.zxid()),
                     ack.epoch(),
                     clock.monotonicMs() - synchronization.startedMs,

@@ -1,6 +1,7 @@
 package dev.quorate.ensemble.member.rollback;
 
 import dev.quorate.ensemble.member.port.DataLoss;
+import dev.quorate.ensemble.zab.MemberIds;
 import dev.quorate.ensemble.zab.Zxid;
 import java.io.IOException;
 import java.util.List;
@@ -77,7 +78,7 @@ public final class DiskRollbackDetector {
     public void onEvidence(int peer, String evidence) {
         // A removed member must not be able to take votes away from the ensemble by coming back.
         if (!replication.isRemoved(peer)) {
-            onRollback.accept(DataLoss.DISK_ROLLED_BACK.encode(peer, evidence));
+            onRollback.accept(DataLoss.DISK_ROLLED_BACK.encode(MemberIds.number(peer), evidence));
         }
     }
 

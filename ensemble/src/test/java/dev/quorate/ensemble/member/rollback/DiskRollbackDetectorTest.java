@@ -2,6 +2,7 @@ package dev.quorate.ensemble.member.rollback;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.ensemble.zab.MemberIds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -98,6 +99,12 @@ class DiskRollbackDetectorTest {
         detector.onEvidence(2, "evidence");
         detector.onEvidence(3, "evidence");
         assertThat(ports.rollbacks).containsExactly("the data is an older state than member 3 has seen (evidence)");
+    }
+
+    @Test
+    void evidenceNamesServerZeroByItsNumber() {
+        detector.onEvidence(MemberIds.SERVER_ZERO, "evidence");
+        assertThat(ports.rollbacks).containsExactly("the data is an older state than member 0 has seen (evidence)");
     }
 
     @Test
