@@ -216,6 +216,18 @@ class DamageTest {
     }
 
     @Test
+    void damageWhileRunningFailsTheReadAndNamesTheSegment() {
+        FakeDisk disk = written();
+        StorageRig rig = StorageRig.open(disk).load();
+        flip(disk, WRITTEN.get(1));
+        rig.storage.readHistory(1, 0, WRITTEN.getLast().zxid(), 1 << 20);
+        assertThat(rig.run().failures)
+                .singleElement()
+                .asString()
+                .contains(": Log segment " + segments(disk).getFirst() + " is damaged at byte ");
+    }
+
+    @Test
     void repairThatBreaksTheChecksumChainIsRejected() {
         FakeDisk disk = written();
         String path = segments(disk).get(1);

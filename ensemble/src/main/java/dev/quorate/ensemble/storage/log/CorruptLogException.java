@@ -7,6 +7,6 @@ final class CorruptLogException extends IOException {
     private static final long serialVersionUID = 1;
 
     CorruptLogException(Segment segment, long position) {
-        super(segment.path + "Log segment " + segment.path + " is damaged at byte " + position);
+        super("Log segment " + segment.path + " is damaged at byte " + position);
     }
 }
