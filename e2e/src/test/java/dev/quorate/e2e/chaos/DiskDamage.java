@@ -55,7 +55,7 @@ final class DiskDamage {
     /** Cuts off the tail of the newest log segment, and describes what was lost. */
     String truncateLog() throws IOException {
         Path newest = files(data)
-                .filter(path -> path.toString().contains("log"))
+                .filter(path -> path.getFileName().toString().matches("log-\\p{XDigit}+"))
                 .max(Comparator.naturalOrder())
                 .orElseThrow(() -> new IllegalStateException("no log in " + data));
         long used = used(newest);

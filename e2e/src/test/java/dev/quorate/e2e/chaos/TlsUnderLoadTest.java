@@ -35,7 +35,7 @@ class TlsUnderLoadTest {
             cluster.startOperator();
             ensemble.start(MEMBERS, CLIENTS);
 
-            restarts(ensemble, "TLS switched on", () -> {
+            ensemble.scenario("TLS switched on", () -> {
                 ensemble.change("{\"tls\":{}}");
                 tls.awaitStatus(
                         status -> status.tls() != null && status.tls().peers().equals("Preferred"));
@@ -70,7 +70,7 @@ class TlsUnderLoadTest {
             });
             assertThat(ensemble.uids()).as("no member was restarted").isEqualTo(pods);
 
-            restarts(ensemble, "TLS switched off", () -> {
+            ensemble.scenario("TLS switched off", () -> {
                 ensemble.change("{\"tls\":null}");
                 tls.awaitStatus(
                         status -> status.tls() != null && status.tls().peers().equals("Optional"));
@@ -80,14 +80,6 @@ class TlsUnderLoadTest {
             assertThat(ensemble.status().tls()).isNull();
             assertThat(tls.binding().getData()).doesNotContainKeys("ca.crt", "secure-port");
             ensemble.finish();
-        }
-    }
-
-    private static void restarts(LoadedEnsemble ensemble, String what, LoadedEnsemble.Action action) {
-        if (MEMBERS == 1) {
-            ensemble.interruption(what, action);
-        } else {
-            ensemble.scenario(what, action);
         }
     }
 
