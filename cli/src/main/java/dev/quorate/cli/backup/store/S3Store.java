@@ -13,7 +13,9 @@ import java.nio.file.FileAlreadyExistsException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -34,6 +36,10 @@ final class S3Store implements BackupStore {
     /** With S3's limit of 10,000 parts, a backup can have 156 GiB. */
     private static final int PART_BYTES = 16 << 20;
 
+    /** The metadata key of the random token by which an upload recognizes its object. */
+    private static final String TOKEN_KEY = "quorate-upload";
+
+    private static final int BAD_REQUEST = 400;
     private static final int PRECONDITION_FAILED = 412;
     private static final int RANGE_NOT_SATISFIABLE = 416;
     private static final int NOT_IMPLEMENTED = 501;
@@ -77,6 +83,7 @@ final class S3Store implements BackupStore {
     private final class ObjectUpload implements Upload {
         private final String name;
         private final String key;
+        private final String token = UUID.randomUUID().toString();
         private final byte[] part = new byte[PART_BYTES];
         private final List<CompletedPart> parts = new ArrayList<>();
         private int length;
@@ -127,7 +134,7 @@ final class S3Store implements BackupStore {
                                 "write",
                                 name,
                                 () -> s3.createMultipartUpload(
-                                        start -> start.bucket(bucket).key(key)))
+                                        start -> start.bucket(bucket).key(key).metadata(Map.of(TOKEN_KEY, token))))
                         .uploadId();
             }
             int number = parts.size() + 1;
@@ -164,12 +171,14 @@ final class S3Store implements BackupStore {
                 publish("*");
             } catch (S3Exception e) {
                 if (e.statusCode() == PRECONDITION_FAILED) {
-                    return false;
+                    // If the SDK has repeated the request after a lost response, the object is this upload's own.
+                    var existing = s3.headObject(head -> head.bucket(bucket).key(key));
+                    return token.equals(existing.metadata().get(TOKEN_KEY));
                 }
-                if (e.statusCode() != NOT_IMPLEMENTED
-                        && !"NotImplemented".equals(e.awsErrorDetails().errorCode())) {
+                if (e.statusCode() != NOT_IMPLEMENTED && e.statusCode() != BAD_REQUEST) {
                     throw e;
                 }
+                // The storage may not know the condition. Any other cause fails the second request too.
                 publish(null);
             }
             return true;
@@ -177,7 +186,12 @@ final class S3Store implements BackupStore {
 
         private void publish(@Nullable String ifNoneMatch) {
             if (uploadId == null) {
-                s3.putObject(put -> put.bucket(bucket).key(key).ifNoneMatch(ifNoneMatch), body());
+                s3.putObject(
+                        put -> put.bucket(bucket)
+                                .key(key)
+                                .metadata(Map.of(TOKEN_KEY, token))
+                                .ifNoneMatch(ifNoneMatch),
+                        body());
             } else {
                 s3.completeMultipartUpload(complete -> complete.bucket(bucket)
                         .key(key)

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
@@ -28,13 +29,18 @@ import picocli.CommandLine;
 class S3StoreTest {
     private static final Map<String, String> PROPERTIES =
             Map.of("aws.accessKeyId", "test", "aws.secretAccessKey", "test", "aws.disableEc2Metadata", "true");
+    private static final String TOKEN_HEADER = "x-amz-meta-quorate-upload";
     private static final int ONE_PART_BYTES = 100;
     private static final int TWO_PARTS_BYTES = 17 << 20;
 
     /** Who wrote the object, or empty if there is none. */
     private final AtomicReference<String> object = new AtomicReference<>("");
 
-    private volatile boolean supportsConditions = true;
+    /** The status with which the server rejects a conditional write, or 0 if it supports them. */
+    private volatile int unsupportedStatus;
+
+    private volatile boolean loseNextResponse;
+    private volatile String uploadToken = "";
     private HttpServer server;
     private S3Store store;
 
@@ -70,8 +76,18 @@ class S3StoreTest {
 
     @ParameterizedTest
     @ValueSource(ints = {ONE_PART_BYTES, TWO_PARTS_BYTES})
-    void storageWithoutConditionalWritesAcceptsTheBackup(int bytes) throws IOException {
-        supportsConditions = false;
+    void retryAfterALostResponseDoesNotConflictWithItself(int bytes) throws IOException {
+        loseNextResponse = true;
+
+        upload(bytes);
+
+        assertThat(object).hasValue("ours");
+    }
+
+    @ParameterizedTest
+    @CsvSource({ONE_PART_BYTES + ",501", ONE_PART_BYTES + ",400", TWO_PARTS_BYTES + ",501"})
+    void storageWithoutConditionalWritesAcceptsTheBackup(int bytes, int status) throws IOException {
+        unsupportedStatus = status;
 
         upload(bytes);
 
@@ -92,7 +108,13 @@ class S3StoreTest {
         exchange.getRequestBody().transferTo(OutputStream.nullOutputStream());
         String query = String.valueOf(exchange.getRequestURI().getQuery());
         String method = exchange.getRequestMethod();
-        if (query.contains("list-type")) {
+        if (exchange.getRequestHeaders().containsKey(TOKEN_HEADER)) {
+            uploadToken = exchange.getRequestHeaders().getFirst(TOKEN_HEADER);
+        }
+        if (method.equals("HEAD")) {
+            exchange.getResponseHeaders().add(TOKEN_HEADER, "ours".equals(object.get()) ? uploadToken : "other");
+            respond(exchange, 200, "");
+        } else if (query.contains("list-type")) {
             respond(exchange, 200, "<ListBucketResult/>");
         } else if (query.equals("uploads")) {
             respond(
@@ -115,10 +137,14 @@ class S3StoreTest {
 
     private void write(HttpExchange exchange, String result) throws IOException {
         boolean conditional = "*".equals(exchange.getRequestHeaders().getFirst("If-None-Match"));
-        if (conditional && !supportsConditions) {
-            respond(exchange, 501, "<Error><Code>NotImplemented</Code></Error>");
+        if (conditional && unsupportedStatus != 0) {
+            respond(exchange, unsupportedStatus, "<Error><Code>Unsupported</Code></Error>");
         } else if (conditional && !"".equals(object.get())) {
             respond(exchange, 412, "<Error><Code>PreconditionFailed</Code></Error>");
+        } else if (loseNextResponse) {
+            loseNextResponse = false;
+            object.set("ours");
+            respond(exchange, 502, "");
         } else {
             object.set("ours");
             respond(exchange, 200, result);
