@@ -88,7 +88,7 @@ public interface Cluster extends AutoCloseable {
      */
     boolean setDnsCache(Duration ttl);
 
-    /** Provides 1Gi volumes for a StorageClass without a provisioner, or skips the test if it cannot. */
+    /** Provides volumes for a StorageClass without a provisioner, or skips the test if it cannot. */
     void offerVolumes(String storageClass);
 
     /** The nodes that a scenario may drain or take down. Empty on a single node and on an existing cluster. */

@@ -15,7 +15,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a whole backup into memory and verifies it. The record holds the backup's header and its tree. */
+/** A backup that was read whole into memory and verified, with its header and its tree. */
 public record StoredBackup(BackupSummary summary, BackupHeader header, DataTree tree) {
     public static StoredBackup read(Location location, @Nullable BackupKey key, Terminal terminal) throws IOException {
         try (InputStream in = location.open()) {

@@ -131,11 +131,6 @@ final class LoadedEnsemble implements AutoCloseable {
         runScenario(what, OUTAGE, action);
     }
 
-    /** Like {@link #scenario}, for restarts of a single voter. Service pauses, but no session may expire. */
-    void interruption(String what, Action action) {
-        keepingSessions(what, OUTAGE, action);
-    }
-
     private void keepingSessions(String what, Duration longestGap, Action action) {
         int expired = expired();
         runScenario(what, longestGap, action);

@@ -10,7 +10,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/** Test helpers for a member's data directory: copy it, delete it, or wait until it records a peer's disk watermark. */
+/**
+ * Test helpers that copy or delete a member's data directory, or wait until it records that a peer has a given zxid on
+ * disk. Members use that record to detect a peer's disk rollback.
+ */
 public final class DataFolders {
     private DataFolders() {}
 

@@ -14,9 +14,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets other threads export the snapshot and log of a running member, for example for a backup. Each piece is one task
- * of the log thread, between the appends. A failed read fails only its export, because the member itself may not need
- * those files.
+ * Lets other threads export the snapshot and log of a running member, for example for a backup. An export is read in
+ * chunks, each as one task of the log thread, between the appends. A failed read fails only its export, because the
+ * member itself may not need those files.
  */
 public final class HistoryExports {
     private static final int DISK_TIMEOUT_SECONDS = 60;

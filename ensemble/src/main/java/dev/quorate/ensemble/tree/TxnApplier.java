@@ -22,8 +22,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes a transaction and determines its outcome, with the checks of ZooKeeper 3.9 in the same order. Each operation
- * validates before it mutates, so only a multi has anything to roll back.
+ * Applies one committed transaction (a znode write, or a session, membership or migration change) and returns its
+ * outcome, with the checks of ZooKeeper 3.9 in the same order. Each operation validates before it mutates, so the
+ * caller has to roll back only a failed multi.
  */
 final class TxnApplier {
     private final TreeState state;
@@ -82,7 +83,7 @@ final class TxnApplier {
                 quotas.forgetRoot();
                 yield txn.caller().isSuper() ? migration.apply(step) : fail(ErrorCode.NO_AUTH);
             }
-            case Command.Bootstrap found -> membership.bootstrap(found);
+            case Command.Bootstrap bootstrap -> membership.bootstrap(bootstrap);
             case Command.CreateSession create -> createSession(create, txn.origin());
             case Command.AttachSession attach -> attachSession(attach, txn.origin());
             case Command.CloseSession close -> closeSession(close, txn.origin());

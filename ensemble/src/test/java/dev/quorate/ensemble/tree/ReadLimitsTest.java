@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Tests the per-client limits on watches and reply sizes. */
+/** Tests the watch limit per session, the reply size limit, and the cache of long child lists. */
 class ReadLimitsTest {
     private static final int WATCHES = 10;
 

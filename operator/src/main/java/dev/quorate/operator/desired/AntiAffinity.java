@@ -19,8 +19,9 @@ import org.jspecify.annotations.Nullable;
  * Lets a new member run next to the member that it replaces, although required anti-affinity keeps members apart.
  *
  * <p>The scheduler checks a term in both directions: the new Pod's terms against running Pods, and their terms against
- * the new Pod. Terms cannot change later. Every Pod's terms therefore ignore its future successor, which has a label
- * that names the Pod, and the successor's terms ignore the Pods that it replaces. All other Pods stay apart.
+ * the new Pod. Terms cannot change later. A successor therefore has a label that names the Pod that it replaces. Every
+ * Pod's terms ignore its future successor by that label, and the successor's terms ignore the Pods that it replaces.
+ * All other Pods stay apart.
  */
 public final class AntiAffinity {
     /**

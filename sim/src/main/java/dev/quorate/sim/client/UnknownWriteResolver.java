@@ -133,7 +133,7 @@ public final class UnknownWriteResolver {
             }
             case Command.Op op -> write(zxid, txn);
             case Command.Multi multi -> write(zxid, txn);
-            case Command.Bootstrap found -> {}
+            case Command.Bootstrap bootstrap -> {}
             case Command.SetAcl set -> write(zxid, txn);
             case Command.DeleteContainer delete ->
                 placed.put(zxid, new Op(0, Long.MAX_VALUE, 0, new Call.Expire(delete.path()), null));
