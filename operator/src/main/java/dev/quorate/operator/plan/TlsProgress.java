@@ -93,7 +93,12 @@ public final class TlsProgress {
                     "The certificate in Secret " + ObservedTls.sourceName(observed) + " expires at " + source.notAfter()
                             + ". Renew it, because members cannot connect to each other afterward"));
         }
-        return current(observed).flatMap(current -> rotation(observed, current));
+        CertificateBundle current = current(observed).orElse(null);
+        return current == null
+                ? Optional.of(new Problem(
+                        Reason.LoadingCertificates,
+                        "Copying the certificate to Secret " + observed.names().memberCertificates()))
+                : rotation(observed, current);
     }
 
     private static Optional<Problem> rotation(ObservedState observed, CertificateBundle current) {

@@ -42,6 +42,11 @@ class TlsPropertyTest {
         for (int round = 0; round < ROUNDS; round++) {
             // The cluster may change between the observation and the step, and the step may be lost.
             ObservedState observed = cluster.observe();
+            if (Diagnosis.of(observed).isEmpty()) {
+                assertThat(cluster.tls.modes())
+                        .as("TLS modes while no problem keeps the Ensemble from being Ready")
+                        .containsOnly(TlsModes.of(cluster.spec.tls()));
+            }
             injectFault(cluster, random);
             if (random.nextInt(10) > 0) {
                 actuator.perform(Planner.plan(observed).step());
