@@ -274,8 +274,15 @@ final class StatusWriter {
         return condition("Degraded", Status.True, severe.getFirst().reason().name(), messages(severe));
     }
 
-    private static String messages(List<Problem> problems) {
-        return problems.stream().map(Problem::message).collect(Collectors.joining(". "));
+    /** What follows a message with a command is a shell comment, so that a copied command does not end in a period. */
+    private String messages(List<Problem> problems) {
+        var text = new StringBuilder();
+        String separator = "";
+        for (Problem problem : problems) {
+            text.append(separator).append(problem.message());
+            separator = problem.message().contains(observed.names().kubectl()) ? " # Also: " : ". ";
+        }
+        return text.toString();
     }
 
     private Condition initialized() {

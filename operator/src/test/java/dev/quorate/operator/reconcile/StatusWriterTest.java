@@ -20,6 +20,7 @@ import dev.quorate.operator.desired.Credentials;
 import dev.quorate.operator.desired.InputHash;
 import dev.quorate.operator.desired.Owner;
 import dev.quorate.operator.desired.ResourceNames;
+import dev.quorate.operator.plan.Diagnosis;
 import dev.quorate.operator.plan.Planner;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.MemberReport.Committed;
@@ -165,6 +166,18 @@ class StatusWriterTest {
         EnsembleStatus status = status(observed(SPEC, Set.of(1), 0), DONE, null);
         assertThat(status.leader()).isNull();
         assertCondition(status, "Available", Status.False, "NoQuorum");
+    }
+
+    @Test
+    void commandInAMessageIsNotFollowedByAPeriod() {
+        ObservedState observed = observed(SPEC, Set.of(1), 0);
+        Problem other = Diagnosis.of(observed).getFirst();
+        String command = NAMES.kubectl() + "delete pod zk-1";
+        var problem = new Problem(other.reason(), "Run " + command);
+
+        EnsembleStatus status = StatusWriter.status(observed, DONE, Optional.of(problem), null, 1, NOON);
+
+        assertThat(condition(status, "Ready").message()).startsWith("Run " + command + " # Also: " + other.message());
     }
 
     /** The Service routes clients only to Ready Pods. */
