@@ -381,6 +381,10 @@ public final class Simulation {
     /** Checks that a minimal quorum serves all clients while the other members stay down. */
     private void serveWithMinimalQuorum() {
         await("an established leader of a minimal quorum", scheduler.nowNs() + LEADER_LIMIT_NS, this::hasLeader);
+        if (migration != null && migration.needsAllMembers()) {
+            faults.restartAll();
+            return;
+        }
         clients.forEach(client -> client.paused(true));
         clients.forEach(client -> client.ask(List.of(new Call.Sync("/"))));
         await(

@@ -76,6 +76,16 @@ class SimulationTest {
                 .isNotEqualTo(Simulation.run(Schedule.of(5, 20), null).traceHash());
     }
 
+    /** In this run, the first fault phase ends before the migration has raised the feature level. */
+    @Test
+    void migrationThatNeedsAllMembersBeginsAfterTheMinimalQuorum() {
+        Simulation.Result result = Simulation.run(Schedule.of(7_004_018, 30), null);
+        assertThat(result.options().faults().has(Fault.BARE_QUORUM)).isTrue();
+        assertThat(result.options().faults().has(Fault.MIGRATION)).isTrue();
+        assertThat(result.failure()).isNull();
+        assertThat(result.operations()).isPositive();
+    }
+
     @Test
     void restrictionChangesOnlyWhatItNames() {
         SimulationOptions drawn = Simulation.run(Schedule.of(7, 5), null).options();

@@ -89,6 +89,12 @@ public final class MigrationDriver {
         });
     }
 
+    /** Whether the feature level has yet to rise, which needs every member. No client has started until then. */
+    public boolean needsAllMembers() {
+        Configuration configuration = context.invariants().configuration();
+        return configuration == null || configuration.level() < FeatureLevel.TWO;
+    }
+
     /** Whether the import is adopted and no export is in progress. */
     public boolean isAtRest() {
         return check.state().phase() == Migration.Phase.IMPORTED;
