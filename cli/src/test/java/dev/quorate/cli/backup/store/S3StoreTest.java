@@ -9,6 +9,7 @@ import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.FileAlreadyExistsException;
 import java.util.Map;
@@ -47,7 +48,7 @@ class S3StoreTest {
     @BeforeEach
     void start() throws IOException {
         PROPERTIES.forEach(System::setProperty);
-        server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        server = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
         server.createContext("/", this::serve);
         server.start();
         String endpoint = "http://127.0.0.1:" + server.getAddress().getPort();
