@@ -194,6 +194,17 @@ class ClientTlsTest {
         start("quorate.handshakeTimeoutMs=500");
         stallHandshake(securePort);
         log.awaitWarning("the TLS handshake did not complete within 500 ms");
+        log.assertNoWarning("no connect request");
+    }
+
+    @Test
+    void connectionThatIsSilentAfterItsHandshakeIsClosed() throws Exception {
+        start();
+        try (var socket = secure(alice.context(), securePort)) {
+            socket.startHandshake();
+            log.awaitWarning("it sent no connect request within 5000 ms");
+            assertThat(socket.getInputStream()).isEmpty();
+        }
     }
 
     @Test

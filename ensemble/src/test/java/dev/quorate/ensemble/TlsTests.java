@@ -80,6 +80,10 @@ final class TlsTests implements AutoCloseable {
         }
     }
 
+    void assertNoWarning(String part) {
+        assertThat(warnings).noneMatch(line -> line.contains(part));
+    }
+
     void awaitWarning(String... parts) {
         await().atMost(LIMIT)
                 .untilAsserted(() ->

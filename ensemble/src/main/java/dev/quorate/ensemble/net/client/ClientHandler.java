@@ -86,7 +86,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
                         server.limits().connections().handshakeTimeoutMs()));
     }
 
-    /** Registers the new connection and starts the handshake timeout. */
+    /** Registers the new connection. */
     void onOpened() {
         server.outputBudget().register(connection);
         meter.onOpened();
@@ -94,6 +94,11 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
             connection.onClosed();
             meter.onClosed();
         });
+    }
+
+    /** Starts the timeout for the connect request. A TLS handshake comes before this, and has its own timeout. */
+    @Override
+    public void channelActive(ChannelHandlerContext context) {
         int timeoutMs = server.limits().connections().handshakeTimeoutMs();
         channel.eventLoop()
                 .schedule(
