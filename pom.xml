@@ -5,7 +5,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>dev.quorate</groupId>
   <artifactId>quorate</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.3.0</version>
   <packaging>pom</packaging>
   <name>Quorate</name>
   <description>A ZooKeeper-compatible coordination service and the Kubernetes operator that runs it.</description>
@@ -64,8 +64,6 @@
     <testcontainers.version>2.0.5</testcontainers.version>
     <bouncycastle.version>1.86</bouncycastle.version>
     <helm.version>0.0.21</helm.version>
-    <jazzer.version>0.30.0</jazzer.version>
-    <kerby.version>2.1.2</kerby.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <!-- -Pimages builds the images. BASE is any base image with glibc, preferably without a shell:
          a name in a registry, or docker://NAME for the local Docker engine. -->

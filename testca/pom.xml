@@ -6,7 +6,7 @@
   <parent>
     <groupId>dev.quorate</groupId>
     <artifactId>quorate</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.3.0</version>
   </parent>
   <artifactId>testca</artifactId>
   <description>Fixtures for tests and for the benchmark: a certificate authority, an S3 server and a relay.</description>
