@@ -16,7 +16,7 @@
     </license>
   </licenses>
   <modules>
-    <module>testca</module>
+    <module>testkit</module>
     <module>admin-api</module>
     <module>crds</module>
     <module>ensemble</module>
@@ -136,7 +136,7 @@
       </dependency>
       <dependency>
         <groupId>dev.quorate</groupId>
-        <artifactId>testca</artifactId>
+        <artifactId>testkit</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

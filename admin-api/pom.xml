@@ -18,7 +18,7 @@
     </dependency>
     <dependency>
       <groupId>dev.quorate</groupId>
-      <artifactId>testca</artifactId>
+      <artifactId>testkit</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -44,7 +44,7 @@
     </dependency>
     <dependency>
       <groupId>dev.quorate</groupId>
-      <artifactId>testca</artifactId>
+      <artifactId>testkit</artifactId>
     </dependency>
     <dependency>
       <groupId>com.tngtech.archunit</groupId>

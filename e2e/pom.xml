@@ -104,7 +104,7 @@
     </dependency>
     <dependency>
       <groupId>dev.quorate</groupId>
-      <artifactId>testca</artifactId>
+      <artifactId>testkit</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -14,7 +14,7 @@ import dev.quorate.bench.server.Members;
 import dev.quorate.bench.server.ProcessSettings;
 import dev.quorate.bench.server.Product;
 import dev.quorate.bench.server.Side;
-import dev.quorate.testca.Credential;
+import dev.quorate.testkit.Credential;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;

@@ -11,7 +11,7 @@ import dev.quorate.crds.EnsembleBackup;
 import dev.quorate.crds.EnsembleBackupStatus;
 import dev.quorate.crds.EnsembleBackupStatus.Phase;
 import dev.quorate.localcluster.Cluster;
-import dev.quorate.testca.TestS3;
+import dev.quorate.testkit.TestS3;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.dsl.Resource;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;

@@ -10,8 +10,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.ensemble.ConfiguredServers.Running;
-import dev.quorate.testca.Credential;
-import dev.quorate.testca.TestCa;
+import dev.quorate.testkit.Credential;
+import dev.quorate.testkit.TestCa;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

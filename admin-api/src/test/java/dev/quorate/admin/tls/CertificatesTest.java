@@ -2,7 +2,7 @@ package dev.quorate.admin.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.testca.TestCa;
+import dev.quorate.testkit.TestCa;
 import java.security.cert.X509Certificate;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

@@ -3,7 +3,7 @@ package dev.quorate.admin.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.quorate.testca.TestCa;
+import dev.quorate.testkit.TestCa;
 import java.nio.charset.StandardCharsets;
 import java.security.AlgorithmParameters;
 import java.util.Base64;

@@ -1,6 +1,6 @@
 package dev.quorate.bench.server;
 
-import dev.quorate.testca.Credential;
+import dev.quorate.testkit.Credential;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package dev.quorate.bench.server;
 
-import dev.quorate.testca.Credential;
-import dev.quorate.testca.TestCa;
+import dev.quorate.testkit.Credential;
+import dev.quorate.testkit.TestCa;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;

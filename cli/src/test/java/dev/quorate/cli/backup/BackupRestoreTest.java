@@ -9,7 +9,7 @@ import static org.awaitility.Awaitility.await;
 import dev.quorate.admin.AdminClient;
 import dev.quorate.cli.Cli;
 import dev.quorate.ensemble.InProcessEnsemble;
-import dev.quorate.testca.CuttingRelay;
+import dev.quorate.testkit.CuttingRelay;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

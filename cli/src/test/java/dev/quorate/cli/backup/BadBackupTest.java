@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.cli.Cli;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.ensemble.InProcessEnsemble;
-import dev.quorate.testca.CuttingRelay;
+import dev.quorate.testkit.CuttingRelay;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

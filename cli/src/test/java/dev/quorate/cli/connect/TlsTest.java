@@ -7,7 +7,7 @@ import dev.quorate.cli.Cli;
 import dev.quorate.cli.Main;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.ensemble.InProcessEnsemble;
-import dev.quorate.testca.TestCa;
+import dev.quorate.testkit.TestCa;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -8,7 +8,7 @@ import dev.quorate.admin.MigrationStatus.Phase;
 import dev.quorate.cli.Cli;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.ensemble.InProcessEnsemble;
-import dev.quorate.testca.CuttingRelay;
+import dev.quorate.testkit.CuttingRelay;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -2,8 +2,8 @@ package dev.quorate.e2e.compat;
 
 import dev.quorate.e2e.process.EnsembleProcesses;
 import dev.quorate.e2e.process.ServerKind;
-import dev.quorate.testca.Credential;
-import dev.quorate.testca.TestCa;
+import dev.quorate.testkit.Credential;
+import dev.quorate.testkit.TestCa;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.quorate.admin.MigrationStatus.Phase;
 import dev.quorate.e2e.process.EnsembleProcesses;
 import dev.quorate.e2e.process.MemberProcess;
-import dev.quorate.testca.TestCa;
+import dev.quorate.testkit.TestCa;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -8,7 +8,7 @@ import dev.quorate.ensemble.net.client.ClientLimits;
 import dev.quorate.ensemble.settings.Setting;
 import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.tree.model.ServerLine;
-import dev.quorate.testca.TestCa;
+import dev.quorate.testkit.TestCa;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

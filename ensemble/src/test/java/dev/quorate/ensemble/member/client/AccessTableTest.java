@@ -18,7 +18,7 @@ import dev.quorate.ensemble.tree.model.FeatureLevel;
 import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.ensemble.tree.model.Response;
 import dev.quorate.ensemble.tree.model.WatchEvent;
-import dev.quorate.testca.TestCa;
+import dev.quorate.testkit.TestCa;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;

@@ -14,7 +14,7 @@ import dev.quorate.ensemble.tree.model.CreateMode;
 import dev.quorate.ensemble.tree.model.ErrorCode;
 import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.ensemble.tree.model.Response;
-import dev.quorate.testca.TestCa;
+import dev.quorate.testkit.TestCa;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Set;

@@ -8,7 +8,7 @@
     <artifactId>quorate</artifactId>
     <version>0.3.0</version>
   </parent>
-  <artifactId>testca</artifactId>
+  <artifactId>testkit</artifactId>
   <description>Fixtures for tests and for the benchmark: a certificate authority, an S3 server and a relay.</description>
 
   <dependencies>

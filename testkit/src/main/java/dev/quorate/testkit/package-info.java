@@ -1,3 +1,3 @@
 /** Fixtures for tests and for the benchmark, such as throwaway certificates. No released artifact contains them. */
 @org.jspecify.annotations.NullMarked
-package dev.quorate.testca;
+package dev.quorate.testkit;

@@ -1,4 +1,4 @@
-package dev.quorate.testca;
+package dev.quorate.testkit;
 
 import java.io.IOException;
 import java.math.BigInteger;
