@@ -14,7 +14,9 @@ import dev.quorate.cli.connect.TlsOptions;
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Terminal;
+import dev.quorate.crds.AuthSpec;
 import dev.quorate.crds.Ensemble;
+import dev.quorate.crds.EnsembleNames;
 import dev.quorate.crds.TlsSpec;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -44,10 +46,6 @@ import picocli.CommandLine.Parameters;
 
 /** An Ensemble, reached through port-forwards to its Pods with the credentials from its Secrets. */
 public final class KubeTarget implements Target {
-    private static final int CLIENT_PORT = 2181;
-    private static final int ADMIN_PORT = 8080;
-    private static final String ADMIN_SCHEME = "quorate.dev/admin-scheme";
-
     private final EnsembleName ensemble = new EnsembleName();
     private final KubeOptions kube = new KubeOptions();
     private final LoginOptions login = new LoginOptions();
@@ -133,8 +131,9 @@ public final class KubeTarget implements Target {
                         ExitCode.UNREACHABLE,
                         "No member of " + name() + " is Ready: see 'kubectl quorate status " + name() + "'");
             }
-            String servers =
-                    ready.stream().map(pod -> forward(pod, CLIENT_PORT)).collect(Collectors.joining(","));
+            String servers = ready.stream()
+                    .map(pod -> forward(pod, EnsembleNames.CLIENT_PORT))
+                    .collect(Collectors.joining(","));
             boolean secure = ClientPort.usesTls(spec, tls.tls(), this::hasSecurePort);
             session = Session.open(servers, secure ? certificates() : null, login(), timeout.timeout());
         }
@@ -151,7 +150,7 @@ public final class KubeTarget implements Target {
         if (secret == null) {
             return given;
         }
-        String password = new String(secretValue(secret.toString(), "password"), StandardCharsets.UTF_8);
+        String password = new String(secretValue(secret.toString(), AuthSpec.PASSWORD_KEY), StandardCharsets.UTF_8);
         return new Login.Password("super", SecretFiles.trim(password), true);
     }
 
@@ -168,7 +167,7 @@ public final class KubeTarget implements Target {
         List<Endpoint> current = pods.stream()
                 .map(pod -> new Endpoint(
                         pod.getMetadata().getName(),
-                        URI.create((usesHttps(pod) ? "https://" : "http://") + forward(pod, ADMIN_PORT))))
+                        URI.create((usesHttps(pod) ? "https://" : "http://") + forward(pod, EnsembleNames.ADMIN_PORT))))
                 .toList();
         if (admin == null || !current.equals(endpoints)) {
             if (admin != null) {
@@ -183,12 +182,7 @@ public final class KubeTarget implements Target {
 
     /** Returns the Pods of the members that run. */
     public List<Pod> runningPods() {
-        return client()
-                .pods()
-                .withLabels(Map.of("quorate.dev/ensemble", name(), "app.kubernetes.io/component", "member"))
-                .list()
-                .getItems()
-                .stream()
+        return client().pods().withLabels(EnsembleNames.memberLabels(name())).list().getItems().stream()
                 .filter(pod -> pod.getStatus() != null
                         && "Running".equals(pod.getStatus().getPhase()))
                 .toList();
@@ -196,7 +190,7 @@ public final class KubeTarget implements Target {
 
     /** Returns whether the admin port of this member requires HTTPS. */
     public static boolean usesHttps(Pod pod) {
-        return "https".equals(pod.getMetadata().getAnnotations().get(ADMIN_SCHEME));
+        return "https".equals(pod.getMetadata().getAnnotations().get(EnsembleNames.ADMIN_SCHEME_ANNOTATION));
     }
 
     /** Returns the loopback address that leads to a port of the Pod. */
@@ -233,24 +227,25 @@ public final class KubeTarget implements Target {
     }
 
     private String token() {
-        return new String(secretValue(name() + "-credentials", "admin.token"), StandardCharsets.UTF_8).strip();
+        byte[] token = secretValue(EnsembleNames.credentialsSecret(name()), EnsembleNames.ADMIN_TOKEN_KEY);
+        return new String(token, StandardCharsets.UTF_8).strip();
     }
 
     private boolean hasSecurePort() {
-        return secretData(name() + "-binding").containsKey("secure-port");
+        return secretData(EnsembleNames.bindingSecret(name())).containsKey(EnsembleNames.SECURE_PORT_KEY);
     }
 
     /** Returns the certificates of the options, with the CAs of the binding Secret unless --cacert is given. */
     private Tls certificates() {
         Tls given = Objects.requireNonNullElse(tls.tls(), new Tls(List.of(), null, null));
-        String binding = name() + "-binding";
+        String binding = EnsembleNames.bindingSecret(name());
         try {
             return new Tls(
                     given.authorities().isEmpty()
-                            ? Pem.certificates(secretValue(binding, "ca.crt"))
+                            ? Pem.certificates(secretValue(binding, EnsembleNames.CA_BUNDLE_KEY))
                             : given.authorities(),
                     given.identity(),
-                    name() + "-client." + client().getNamespace() + ".svc");
+                    EnsembleNames.clientService(name()) + "." + client().getNamespace() + ".svc");
         } catch (GeneralSecurityException e) {
             throw new CliException(ExitCode.FAILED, "Cannot use ca.crt of " + binding + ": " + e.getMessage(), e);
         }

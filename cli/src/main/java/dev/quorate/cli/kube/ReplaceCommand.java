@@ -1,5 +1,7 @@
 package dev.quorate.cli.kube;
 
+import static dev.quorate.crds.EnsembleNames.REPLACE_ANNOTATION;
+
 import dev.quorate.cli.command.ConfirmOption;
 import dev.quorate.cli.command.Examples;
 import dev.quorate.cli.command.OutputOption;
@@ -17,12 +19,10 @@ import picocli.CommandLine.Parameters;
         name = "replace",
         description = {
             "Have the operator replace a member with a new one that has a new id and an empty volume.",
-            "It adds the member to the annotation quorate.dev/replace and returns."
+            "It adds the member to the annotation " + REPLACE_ANNOTATION + " and returns."
         })
 @Examples({"quorate replace 2", "quorate replace zk-2 --yes"})
 public final class ReplaceCommand extends KubeCommand {
-    private static final String ANNOTATION = "quorate.dev/replace";
-
     @Parameters(index = "0", paramLabel = "MEMBER", description = "The member's id, or the name of its Pod.")
     private String member = "";
 
@@ -39,13 +39,13 @@ public final class ReplaceCommand extends KubeCommand {
         confirm.require(terminal(), "Replace member " + id + " of " + kube().name() + "? It can never rejoin.");
         // Read again, because another replacement may have been requested while the question was open.
         Ensemble ensemble = kube().ensemble();
-        String earlier = ensemble.getMetadata().getAnnotations().getOrDefault(ANNOTATION, "");
+        String earlier = ensemble.getMetadata().getAnnotations().getOrDefault(REPLACE_ANNOTATION, "");
         String all = Stream.concat(Arrays.stream(earlier.split(",")), Stream.of(Integer.toString(id)))
                 .map(String::strip)
                 .filter(entry -> !entry.isEmpty())
                 .distinct()
                 .collect(Collectors.joining(","));
-        kube().patch(Map.of("metadata", Map.of("annotations", Map.of(ANNOTATION, all))));
+        kube().patch(Map.of("metadata", Map.of("annotations", Map.of(REPLACE_ANNOTATION, all))));
         noteIfPaused(ensemble);
         output.print(
                 terminal(),

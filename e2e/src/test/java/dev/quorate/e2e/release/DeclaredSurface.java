@@ -131,7 +131,9 @@ final class DeclaredSurface {
             Arrays.stream(reasons.getEnumConstants()).forEach(reason -> add("condition-reason", reason.toString()));
         }
         constants(Labels.class).forEach(name -> add(name.contains("/") ? "label-or-annotation" : "label-value", name));
-        addMatches("label-or-annotation", "String \\w+ = \"(quorate\\.dev/[^\"]+)\"", "operator/src/main/java");
+        for (String sources : List.of("operator/src/main/java", "crds/src/main/java")) {
+            addMatches("label-or-annotation", "String \\w+ = \"(quorate\\.dev/[^\"]+)\"", sources);
+        }
         addMatches("planner-rule", "(?:[rR]ule|Blocker|Decision)\\(\"([a-z-]+)\"", "operator/src/main/java");
         addMatches("operator-environment", "\"(QUORATE_[A-Z_]+)\"", "operator/src/main/java");
         addMatches("operator-exit-code", "int (EXIT_\\w+ = \\d+)", "operator/src/main/java");

@@ -1,6 +1,7 @@
 package dev.quorate.operator.desired;
 
 import dev.quorate.admin.PeerKeyId;
+import dev.quorate.crds.EnsembleNames;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import java.nio.charset.StandardCharsets;
@@ -20,7 +21,7 @@ public final class Credentials {
     public static final String PEER_KEY = "peer.key";
 
     /** The token that mutating admin commands require. */
-    public static final String ADMIN_TOKEN = "admin.token";
+    public static final String ADMIN_TOKEN = EnsembleNames.ADMIN_TOKEN_KEY;
 
     /** The keys of the Secret outside a rotation. */
     public static final List<String> KEYS = List.of(PEER_KEY, ADMIN_TOKEN);

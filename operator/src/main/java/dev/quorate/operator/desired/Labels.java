@@ -1,5 +1,6 @@
 package dev.quorate.operator.desired;
 
+import dev.quorate.crds.EnsembleNames;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import java.util.Map;
@@ -79,7 +80,7 @@ public final class Labels {
     public static final String REQUIREMENTS_MET = "quorate.dev/requirements-met";
 
     /** Annotation on Ensembles: the ids of members to replace, such as {@code 2} or {@code 2,3}. */
-    public static final String REPLACE = "quorate.dev/replace";
+    public static final String REPLACE = EnsembleNames.REPLACE_ANNOTATION;
 
     /** The prefix of a label on Pods. The rest of the key is the name of a Pod that this one replaces. */
     public static final String REPLACES = "quorate.dev/replaces-";
@@ -188,10 +189,6 @@ public final class Labels {
 
     /** Returns the labels that Services select. They never change during an ensemble's lifetime. */
     static Map<String, String> selector(ResourceNames names) {
-        var labels = new TreeMap<String, String>();
-        labels.put(APP, "quorate");
-        labels.put(INSTANCE, names.ensemble());
-        labels.put(COMPONENT, "member");
-        return labels;
+        return new TreeMap<>(EnsembleNames.memberLabels(names.ensemble()));
     }
 }

@@ -1,5 +1,6 @@
 package dev.quorate.operator.desired;
 
+import dev.quorate.crds.EnsembleNames;
 import dev.quorate.crds.EnsembleSpec;
 import dev.quorate.crds.PodTemplate;
 import dev.quorate.crds.ResourceSpec;
@@ -43,7 +44,7 @@ final class Pods {
     /** Incremented when the operator's part of the template changes. A member gets it when its Pod is next created. */
     static final int TEMPLATE_REVISION = 9;
 
-    static final String CONTAINER = "member";
+    static final String CONTAINER = EnsembleNames.MEMBER_CONTAINER;
 
     private static final String PVC_UID = "QUORATE_CLAIM_UID";
 

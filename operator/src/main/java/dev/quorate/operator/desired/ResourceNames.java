@@ -1,5 +1,7 @@
 package dev.quorate.operator.desired;
 
+import dev.quorate.crds.EnsembleNames;
+
 /** The names of the Kubernetes objects and DNS records of one ensemble. */
 public record ResourceNames(String namespace, String ensemble) {
     /** The prefix of a kubectl command in a message. It includes the namespace, so it works in any context. */
@@ -14,7 +16,7 @@ public record ResourceNames(String namespace, String ensemble) {
 
     /** The Service for clients, which selects the Ready members. */
     public String client() {
-        return ensemble + "-client";
+        return EnsembleNames.clientService(ensemble);
     }
 
     /** The Service that selects the Ready Pod with the leader label. */
@@ -29,17 +31,17 @@ public record ResourceNames(String namespace, String ensemble) {
 
     /** The Secret that tells applications how to connect. */
     public String binding() {
-        return ensemble + "-binding";
+        return EnsembleNames.bindingSecret(ensemble);
     }
 
     /** The Secret with the peer key and the admin token. */
     public String credentials() {
-        return ensemble + "-credentials";
+        return EnsembleNames.credentialsSecret(ensemble);
     }
 
     /** The Secret with the certificate, its key and the trusted CAs, which members mount. */
     public String memberCertificates() {
-        return ensemble + "-member-certs";
+        return EnsembleNames.memberCertificatesSecret(ensemble);
     }
 
     /** The Secret with the operator's CA and the last certificate that it issued. */

@@ -1,5 +1,6 @@
 package dev.quorate.operator.desired;
 
+import dev.quorate.crds.EnsembleNames;
 import dev.quorate.crds.EnsembleSpec;
 import java.util.List;
 import java.util.TreeMap;
@@ -10,13 +11,13 @@ import java.util.TreeMap;
  * for those with a log volume.
  */
 final class ServerConfig {
-    static final int CLIENT_PORT = 2181;
+    static final int CLIENT_PORT = EnsembleNames.CLIENT_PORT;
     static final int PEER_PORT = 2888;
 
     /** Required by the {@code server.N} syntax. Members do not listen on this port. */
     static final int ELECTION_PORT = 3888;
 
-    static final int ADMIN_PORT = 8080;
+    static final int ADMIN_PORT = EnsembleNames.ADMIN_PORT;
     static final String CONFIG_FILE = "/etc/quorate/zoo.cfg";
     static final String CREDENTIALS_DIRECTORY = "/etc/quorate/credentials";
     static final String DATA_DIRECTORY = "/data";

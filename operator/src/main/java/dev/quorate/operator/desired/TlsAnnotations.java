@@ -1,5 +1,7 @@
 package dev.quorate.operator.desired;
 
+import dev.quorate.crds.EnsembleNames;
+
 /** The annotations that request TLS changes, and those that record their progress. */
 public final class TlsAnnotations {
     /** On Ensembles: each new value requests a new certificate from the operator's CA. The CA's Secret repeats it. */
@@ -12,7 +14,7 @@ public final class TlsAnnotations {
     public static final String DISCONNECT_CLIENTS = "quorate.dev/disconnect-clients";
 
     /** On Pods: {@code https} if the member's admin port requires it. */
-    public static final String ADMIN_SCHEME = "quorate.dev/admin-scheme";
+    public static final String ADMIN_SCHEME = EnsembleNames.ADMIN_SCHEME_ANNOTATION;
 
     /** On the members' Secret: the Secret from which it is filled. It outlives {@code spec.tls}. */
     public static final String SOURCE = "quorate.dev/certificate-source";

@@ -1,5 +1,6 @@
 package dev.quorate.operator.desired;
 
+import dev.quorate.crds.EnsembleNames;
 import dev.quorate.crds.IssuerRef;
 import dev.quorate.crds.TlsSpec;
 import io.fabric8.certmanager.api.model.v1.Certificate;
@@ -23,13 +24,13 @@ public final class TlsObjects {
     public static final String KEY = "tls.key";
 
     /** The key of the trusted CAs. */
-    public static final String CA = "ca.crt";
+    public static final String CA = EnsembleNames.CA_BUNDLE_KEY;
 
     /** The key of the private key of the operator's CA. No Pod mounts it. */
     public static final String CA_KEY = "ca.key";
 
     /** The key in the binding Secret of the port that accepts TLS. */
-    public static final String SECURE_PORT = "secure-port";
+    public static final String SECURE_PORT = EnsembleNames.SECURE_PORT_KEY;
 
     private static final String DEFAULT_CLUSTER_DOMAIN = ".cluster.local";
 

@@ -2,6 +2,7 @@ package dev.quorate.cli.migrate.kube;
 
 import dev.quorate.cli.kube.KubeTarget;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.crds.EnsembleNames;
 import io.fabric8.kubernetes.api.model.Affinity;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
@@ -31,7 +32,6 @@ import java.util.stream.Collectors;
 /** Builds the Job that runs the live migration ({@link BridgeCommand}), and its ServiceAccount and RBAC objects. */
 record BridgeJob(MigrationNames names, MigrationPlan plan) {
     static final String CONTAINER = "bridge";
-    static final int MEMBER_ADMIN_PORT = 8080;
 
     /** With these codes the bridge has left nothing half done. After any other, and after a crash, it runs again. */
     static final List<ExitCode> FINAL_FAILURES = Arrays.stream(ExitCode.values())
@@ -153,7 +153,7 @@ record BridgeJob(MigrationNames names, MigrationPlan plan) {
     /** Admission webhooks may put their containers first. */
     static Container memberContainer(Pod member) {
         return member.getSpec().getContainers().stream()
-                .filter(each -> each.getName().equals("member"))
+                .filter(each -> each.getName().equals(EnsembleNames.MEMBER_CONTAINER))
                 .findFirst()
                 .orElseThrow();
     }
@@ -162,13 +162,15 @@ record BridgeJob(MigrationNames names, MigrationPlan plan) {
         var options = new ArrayList<String>();
         options.add(members.stream()
                 .map(pod -> pod.getMetadata().getName() + "." + pod.getSpec().getSubdomain() + "." + names.namespace()
-                        + ".svc:" + MEMBER_ADMIN_PORT)
+                        + ".svc:" + EnsembleNames.ADMIN_PORT)
                 .collect(Collectors.joining(",", "--endpoints=", "")));
-        options.add("--token-file="
-                + addSecret(volumes, "credentials", names.ensemble() + "-credentials", "admin.token") + "/admin.token");
+        String credentials = EnsembleNames.credentialsSecret(names.ensemble());
+        String token = EnsembleNames.ADMIN_TOKEN_KEY;
+        options.add("--token-file=" + addSecret(volumes, "credentials", credentials, token) + "/" + token);
         if (members.stream().anyMatch(KubeTarget::usesHttps)) {
-            options.add("--cacert=" + addSecret(volumes, "member-ca", names.ensemble() + "-member-certs", "ca.crt")
-                    + "/ca.crt");
+            String certificates = EnsembleNames.memberCertificatesSecret(names.ensemble());
+            String ca = EnsembleNames.CA_BUNDLE_KEY;
+            options.add("--cacert=" + addSecret(volumes, "member-ca", certificates, ca) + "/" + ca);
         }
         BridgeSpec bridge = plan.bridge();
         if (bridge.tlsSecret() != null) {

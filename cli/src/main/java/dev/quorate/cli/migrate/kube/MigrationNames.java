@@ -1,5 +1,6 @@
 package dev.quorate.cli.migrate.kube;
 
+import dev.quorate.crds.EnsembleNames;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import java.util.Map;
@@ -35,10 +36,7 @@ record MigrationNames(String namespace, String ensemble) {
     }
 
     Map<String, String> memberLabels() {
-        return Map.of(
-                "app.kubernetes.io/name", "quorate",
-                "app.kubernetes.io/instance", ensemble,
-                "app.kubernetes.io/component", "member");
+        return EnsembleNames.memberLabels(ensemble);
     }
 
     Map<String, String> bridgeLabels() {

@@ -1,5 +1,6 @@
 package dev.quorate.cli.migrate.kube;
 
+import dev.quorate.crds.EnsembleNames;
 import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.LabelSelector;
 import io.fabric8.kubernetes.api.model.LabelSelectorBuilder;
@@ -58,7 +59,7 @@ record MigrationPolicies(
                     names.bridge() + "-admin",
                     Selectors.of(names.memberLabels()),
                     bridge,
-                    List.of(BridgeJob.MEMBER_ADMIN_PORT)));
+                    List.of(EnsembleNames.ADMIN_PORT)));
         }
         if (isolates(names.bridgeLabels(), EGRESS)) {
             // No selector can name the API server.
@@ -83,7 +84,7 @@ record MigrationPolicies(
                                     .distinct()
                                     .toList();
             policies.add(
-                    ingress(name, Selectors.of(names.memberLabels()), clients, List.of(Routes.MEMBER_CLIENT_PORT)));
+                    ingress(name, Selectors.of(names.memberLabels()), clients, List.of(EnsembleNames.CLIENT_PORT)));
         }
         for (NetworkPolicy policy : existing) {
             if (hasType(policy, EGRESS) && policy.getSpec().getEgress().stream().anyMatch(this::namesSource)) {
@@ -91,7 +92,7 @@ record MigrationPolicies(
                         name + "." + policy.getMetadata().getName(),
                         policy.getSpec().getPodSelector(),
                         new NetworkPolicyEgressRule(
-                                ports(List.of(Routes.MEMBER_CLIENT_PORT)), List.of(pods(names.memberLabels())))));
+                                ports(List.of(EnsembleNames.CLIENT_PORT)), List.of(pods(names.memberLabels())))));
             }
         }
         return policies;
@@ -116,7 +117,7 @@ record MigrationPolicies(
 
     private boolean namesSource(NetworkPolicyEgressRule rule) {
         // A rule without destinations covers the members too, unless it names a port that they do not have.
-        boolean anywhere = rule.getTo().isEmpty() && !covers(rule.getPorts(), Routes.MEMBER_CLIENT_PORT);
+        boolean anywhere = rule.getTo().isEmpty() && !covers(rule.getPorts(), EnsembleNames.CLIENT_PORT);
         return coversClientPort(rule.getPorts())
                 && (anywhere
                         || rule.getTo().stream()

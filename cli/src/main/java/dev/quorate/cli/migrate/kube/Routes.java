@@ -1,5 +1,6 @@
 package dev.quorate.cli.migrate.kube;
 
+import dev.quorate.crds.EnsembleNames;
 import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceBuilder;
@@ -24,9 +25,8 @@ import java.util.TreeSet;
  */
 record Routes(MigrationNames names, SourceStatefulSet source) {
     /** Members accept plain text and TLS on the same port. */
-    static final int MEMBER_CLIENT_PORT = 2181;
-
     static final String MANAGED_BY = "endpointslice.kubernetes.io/managed-by";
+
     static final String MANAGER = "quorate.dev";
 
     /** Returns the alias as it is while the old server runs. Its peers use the name too, so it has all ports. */
@@ -65,7 +65,7 @@ record Routes(MigrationNames names, SourceStatefulSet source) {
                 .withSelector(names.memberLabels())
                 .withPorts(clientPorts(original).stream()
                         .map(port -> new ServicePortBuilder(port)
-                                .withTargetPort(new IntOrString(MEMBER_CLIENT_PORT))
+                                .withTargetPort(new IntOrString(EnsembleNames.CLIENT_PORT))
                                 .build())
                         .toList())
                 .build();

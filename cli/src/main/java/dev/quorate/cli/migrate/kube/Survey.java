@@ -2,6 +2,7 @@ package dev.quorate.cli.migrate.kube;
 
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.crds.EnsembleNames;
 import dev.quorate.crds.TlsSpec;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -52,11 +53,11 @@ record Survey(
                     "The StatefulSet's Service " + source.headlessService()
                             + " is missing, is not headless, or does not select its Pods");
         }
-        if (used.stream().anyMatch(service -> name(service).equals(names.ensemble() + "-client"))) {
+        String clientService = EnsembleNames.clientService(names.ensemble());
+        if (used.stream().anyMatch(service -> name(service).equals(clientService))) {
             throw new CliException(
                     ExitCode.CONFLICT,
-                    "The Ensemble needs another name, because ZooKeeper has the Service " + names.ensemble()
-                            + "-client");
+                    "The Ensemble needs another name, because ZooKeeper has the Service " + clientService);
         }
         requireSameClientSecurity();
         Container zooKeeper = statefulSet.getSpec().getTemplate().getSpec().getContainers().stream()
