@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * Generates custom-resources.md and ensemble-backup.md in docs/reference from the CRDs, and checks that the committed
- * pages match. {@code -Dquorate.rewrite=true} rewrites them.
+ * Generates docs/reference/custom-resources.md from the CRDs, and checks that the committed page matches.
+ * {@code -Dquorate.rewrite=true} rewrites it.
  */
 class ReferencePageTest {
     private static final Path PAGE = Path.of("..", "docs", "reference", "custom-resources.md");
@@ -32,29 +32,26 @@ class ReferencePageTest {
 
     @Test
     void pageMatchesTheCrd() throws IOException {
-        compare(PAGE, page());
-        compare(PAGE.resolveSibling("ensemble-backup.md"), backupPage());
-    }
+        String page = """
+                # Custom resources
 
-    private static void compare(Path file, String page) throws IOException {
+                [Ensemble](#ensemble) and [EnsembleBackup](#ensemblebackup) have the API version `%s/%s`.
+                This page is generated from their CRDs. `kubectl explain ens.spec` shows the same text.
+                """.formatted(Ensemble.GROUP, Ensemble.VERSION) + ensemble() + backup();
         if (Boolean.getBoolean("quorate.rewrite")) {
-            Files.writeString(file, page, StandardCharsets.UTF_8);
+            Files.writeString(PAGE, page, StandardCharsets.UTF_8);
         }
-        assertThat(file)
+        assertThat(PAGE)
                 .as("stale: run the tests of crds with -Dtest.jvm.args=-Dquorate.rewrite=true")
                 .content()
                 .isEqualTo(page);
     }
 
-    private static String page() {
+    private static String ensemble() {
         CustomResourceDefinitionVersion version =
                 DefinitionGenerator.generate().getSpec().getVersions().getFirst();
         JSONSchemaProps root = version.getSchema().getOpenAPIV3Schema();
-        var text = new StringBuilder("# Ensemble, `")
-                .append(Ensemble.GROUP)
-                .append('/')
-                .append(version.getName())
-                .append("`\n\nThis page is generated from the CRD. `kubectl explain ens.spec` shows the same text.\n\n")
+        var text = new StringBuilder("\n## Ensemble\n\n")
                 .append("    kubectl get ens")
                 .append(" ".repeat(10))
                 .append("# ")
@@ -66,7 +63,7 @@ class ReferencePageTest {
                 .append("\n    kubectl scale ens/zk --replicas=5\n");
         section("spec", root, text);
         section("status", root, text);
-        text.append("\n## Validation\n\nThe API server rejects an Ensemble with these messages:\n\n");
+        text.append("\n### Validation\n\nThe API server rejects an Ensemble with these messages:\n\n");
         Stream.concat(Stream.of(root), fields("", root).stream().map(Field::schema))
                 .flatMap(schema -> Stream.ofNullable(schema.getXKubernetesValidations()))
                 .flatMap(List::stream)
@@ -74,15 +71,14 @@ class ReferencePageTest {
         return text.toString();
     }
 
-    private static String backupPage() {
+    private static String backup() {
         JSONSchemaProps root = DefinitionGenerator.generateBackup()
                 .getSpec()
                 .getVersions()
                 .getFirst()
                 .getSchema()
                 .getOpenAPIV3Schema();
-        var text = new StringBuilder("# EnsembleBackup, `" + Ensemble.GROUP + "/" + Ensemble.VERSION + "`\n\n"
-                + root.getDescription() + " This page is generated from the CRD.\n");
+        var text = new StringBuilder("\n## EnsembleBackup\n\n" + root.getDescription() + "\n");
         section("spec", root, text);
         section("status", root, text);
         return text.toString();
@@ -106,7 +102,7 @@ class ReferencePageTest {
 
     private static void section(String name, JSONSchemaProps root, StringBuilder text) {
         JSONSchemaProps schema = Objects.requireNonNull(root.getProperties().get(name));
-        text.append("\n## `")
+        text.append("\n### `")
                 .append(name)
                 .append("`\n\n")
                 .append(schema.getDescription())
@@ -131,7 +127,7 @@ class ReferencePageTest {
                         .append('\n');
             }
         }
-        text.append("\n### Notes on `").append(name).append("`\n\n").append(details);
+        text.append("\n#### Notes on `").append(name).append("`\n\n").append(details);
     }
 
     /** Returns all fields below a schema, depth first and sorted by name. */
