@@ -84,7 +84,7 @@ public final class Benchmark implements Callable<Integer> {
     @Option(
             names = "--out",
             paramLabel = "FILE",
-            description = "write the tables between the file's markers, and a chart")
+            description = "write the table between the file's markers, and an SVG and a CSV file beside it")
     private @Nullable Path out;
 
     @Option(names = "--no-build", description = "use the compiled classes as they are, without running Maven")

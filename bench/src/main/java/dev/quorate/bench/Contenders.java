@@ -3,7 +3,6 @@ package dev.quorate.bench;
 import dev.quorate.bench.server.Build;
 import dev.quorate.bench.server.ClassArchives;
 import dev.quorate.bench.server.ProcessSettings;
-import dev.quorate.bench.server.Product;
 import dev.quorate.bench.server.Side;
 import java.io.IOException;
 
@@ -36,8 +35,6 @@ final class Contenders {
     }
 
     private Contender warm(Side side, ProcessSettings chosen) throws IOException, InterruptedException {
-        return side.product() == Product.FLOOR
-                ? new FloorContender(side, chosen, plan.window().dividedBy(2))
-                : new LoadContender(side, chosen.withFlag(TOUCHED_HEAP), plan, plan.ensembleWarmUp());
+        return new LoadContender(side, chosen.withFlag(TOUCHED_HEAP), plan, plan.ensembleWarmUp());
     }
 }

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** A Markdown file whose text between two markers is replaced with the results. The chart goes beside it. */
+/** A Markdown file whose text between two markers is replaced with the results. The chart and details go beside it. */
 record ResultsPage(Path file) {
     static final String BEGIN = "<!-- results -->";
     static final String END = "<!-- end of results -->";
@@ -20,17 +20,12 @@ record ResultsPage(Path file) {
             throw new IOException(file + " has lost its markers during the run.");
         }
         var tables = new Tables(results);
+        String details = writeSibling(".csv", tables.detailsCsv());
         String block = """
 
                 %s%s
-                %s
-                <details>
-                <summary>Spread, latencies and CPU time</summary>
-
-                %s
-                </details>
-
-                """.formatted(writeChart(results), tables.summary(), conditions, tables.details());
+                %s[%s](%4$s) has the spread, the latencies and the CPU time of each row.
+                """.formatted(writeChart(results), tables.summary(), conditions, details);
         String text = Files.readString(file);
         Files.writeString(
                 file,
@@ -43,8 +38,13 @@ record ResultsPage(Path file) {
             return "";
         }
         var chart = new Chart(results, results.sides().get(1));
-        String name = file.getFileName().toString().replaceFirst("\\.md$", "") + ".svg";
-        Files.writeString(file.resolveSibling(name), chart.svg());
-        return "![" + chart.title() + "](" + name + ")\n\n";
+        return "![" + chart.title() + "](" + writeSibling(".svg", chart.svg()) + ")\n\n";
+    }
+
+    /** Writes the file that has the page's name with another extension, and returns its name. */
+    private String writeSibling(String extension, String content) throws IOException {
+        String name = file.getFileName().toString().replaceFirst("\\.md$", "") + extension;
+        Files.writeString(file.resolveSibling(name), content);
+        return name;
     }
 }

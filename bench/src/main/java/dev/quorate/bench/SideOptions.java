@@ -77,18 +77,7 @@ final class SideOptions {
         if (sides.stream().noneMatch(side -> applies(rows, side.product()))) {
             throw usage.apply("None of the selected sides can run these rows.");
         }
-        if (applies(rows, Product.FLOOR)) {
-            addFloor(sides);
-        }
         return sides;
-    }
-
-    private static void addFloor(List<Side> sides) throws InterruptedException {
-        try {
-            sides.add(new Side("floor", Product.FLOOR, Build.compile("floor").toString()));
-        } catch (IOException e) {
-            System.err.println("Skipping the floor, which needs the C compiler cc: " + e.getMessage());
-        }
     }
 
     private static boolean applies(List<Row> rows, Product product) {

@@ -10,11 +10,24 @@ import java.util.DoubleSummaryStatistics;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** Formats the results as Markdown. Rows and sides without samples are omitted. */
+/** Formats the results as Markdown and CSV. Rows and sides without samples are omitted. */
 final class Tables {
     private static final double PERCENT = 100;
     private static final List<Figure> PERCENTILES = List.of(Figure.P50, Figure.P99, Figure.P999, Figure.MAX);
+    private static final List<String> DETAIL_HEADINGS = List.of(
+            "row",
+            "side",
+            "spread %",
+            "p50 ms",
+            "p99 ms",
+            "p99.9 ms",
+            "max ms",
+            "CPU µs",
+            "generator's CPU %",
+            "disconnects");
 
     private final Results results;
     private final List<Row> rows;
@@ -56,29 +69,32 @@ final class Tables {
 
     /** Returns the spread, the latencies and the CPU times, without the figures that the summary has. */
     String details() {
-        var table = new StringBuilder(heading(List.of(
-                "row",
-                "side",
-                "spread",
-                "p50 ms",
-                "p99 ms",
-                "p99.9 ms",
-                "max ms",
-                "CPU µs",
-                "generator's CPU",
-                "disconnects")));
+        return heading(DETAIL_HEADINGS)
+                + detailLines().stream().map(Tables::line).collect(Collectors.joining());
+    }
+
+    /** Returns the details as CSV. Numbers lose their thousands separators, so no cell needs quotes. */
+    String detailsCsv() {
+        return Stream.concat(Stream.of(DETAIL_HEADINGS), detailLines().stream())
+                .map(cells ->
+                        cells.stream().map(cell -> cell.replace(",", "")).collect(Collectors.joining(",", "", "\n")))
+                .collect(Collectors.joining());
+    }
+
+    private List<List<String>> detailLines() {
+        var lines = new ArrayList<List<String>>();
         var shown = new HashSet<List<?>>();
         for (Row row : rows) {
             boolean firstOfWorkload = shown.add(List.of(row.stage(), row.workload()));
             for (Side side : sides) {
                 if (results.has(row, side)) {
-                    var cells = new ArrayList<>(List.of("`" + row.name() + "`", side.title(), spread(row, side)));
+                    var cells = new ArrayList<>(List.of(row.name(), side.title(), spread(row, side)));
                     workloadCells(row, side).forEach(cell -> cells.add(firstOfWorkload ? cell : ""));
-                    table.append(line(cells));
+                    lines.add(cells);
                 }
             }
         }
-        return table.toString();
+        return lines;
     }
 
     private List<String> workloadCells(Row row, Side side) {
@@ -88,10 +104,10 @@ final class Tables {
                     .anyMatch(other -> other.stage() == row.stage()
                             && other.workload().equals(row.workload())
                             && other.figure() == percentile);
-            cells.add(inSummary ? "" : medianCell(results.values(row, side, percentile::of), ""));
+            cells.add(inSummary ? "" : medianCell(results.values(row, side, percentile::of)));
         }
-        cells.add(medianCell(results.values(row, side, Sample::memberCpuMicros), ""));
-        cells.add(medianCell(results.values(row, side, sample -> PERCENT * sample.generatorShare()), " %"));
+        cells.add(medianCell(results.values(row, side, Sample::memberCpuMicros)));
+        cells.add(medianCell(results.values(row, side, sample -> PERCENT * sample.generatorShare())));
         double[] disconnects = results.values(row, side, Sample::disconnects);
         cells.add(
                 disconnects.length == 0
@@ -106,11 +122,11 @@ final class Tables {
         DoubleSummaryStatistics range = Arrays.stream(figures).summaryStatistics();
         return figures.length < 2
                 ? ""
-                : String.format(Locale.ROOT, "%.0f %%", PERCENT * (range.getMax() - range.getMin()) / median(figures));
+                : String.format(Locale.ROOT, "%.0f", PERCENT * (range.getMax() - range.getMin()) / median(figures));
     }
 
-    private static String medianCell(double[] values, String suffix) {
-        return values.length == 0 ? "" : number(median(values)) + suffix;
+    private static String medianCell(double[] values) {
+        return values.length == 0 ? "" : number(median(values));
     }
 
     /** The first two columns are text, and the others are numbers. */

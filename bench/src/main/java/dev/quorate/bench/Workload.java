@@ -22,11 +22,7 @@ sealed interface Workload {
     record Requests(Load load, boolean leaderOnly) implements Workload {
         @Override
         public boolean appliesTo(Product product) {
-            return switch (product) {
-                case QUORATE, ZOOKEEPER -> true;
-                case ETCD -> load.mix() != Load.Mix.CREATES; // a put does not differ from a create
-                case FLOOR -> load.alternating();
-            };
+            return product != Product.ETCD || load.mix() != Load.Mix.CREATES; // a put does not differ from a create
         }
     }
 
@@ -37,7 +33,7 @@ sealed interface Workload {
     record Watchers(int count) implements Workload {
         @Override
         public boolean appliesTo(Product product) {
-            return product != Product.FLOOR;
+            return true;
         }
     }
 

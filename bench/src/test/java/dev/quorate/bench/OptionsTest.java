@@ -71,8 +71,8 @@ class OptionsTest {
     void pageDescribesEveryRow() throws IOException {
         Path page = Path.of("../docs/reference/performance.md");
         assertThat(new ResultsPage(page).hasMarkers()).isTrue();
-        String text = Files.readString(page);
-        String method = text.substring(text.indexOf("\n## Method"));
+        String text = Files.readString(Path.of("../docs/internals/benchmark.md"));
+        String method = text.substring(text.indexOf("\n## Rows"));
         assertThat(rows(true, "--large"))
                 .doesNotHaveDuplicates()
                 .allSatisfy(name -> assertThat(method).contains("`" + name + "`"));

@@ -18,10 +18,10 @@ import org.junit.jupiter.api.io.TempDir;
 class ReportTest {
     private static final Side OURS = new Side("Quorate", Product.QUORATE, "");
     private static final Side THEIRS = new Side("ZooKeeper", Product.ZOOKEEPER, "");
-    private static final Side FLOOR = new Side("floor", Product.FLOOR, "");
+    private static final Side ETCD = new Side("etcd", Product.ETCD, "");
     private static final List<Row> ROWS = Row.all(1_000_000);
 
-    private final Results results = new Results(ROWS, List.of(OURS, THEIRS, FLOOR));
+    private final Results results = new Results(ROWS, List.of(OURS, THEIRS, ETCD));
 
     private static Row row(String name) {
         return ROWS.stream().filter(row -> row.name().equals(name)).findFirst().orElseThrow();
@@ -81,18 +81,18 @@ class ReportTest {
                 | leader killed: write gap | ms | 50.0 | 400 (**8.00 ×**) |
                 """);
         assertThat(new Tables(results).details())
-                .contains("| `leader-kill` | Quorate | 42 % |  |  |  |  |  |  | 0 |")
-                .contains("| `leader-kill` | ZooKeeper | 5 % |  |  |  |  |  |  | 12 |");
+                .contains("| leader-kill | Quorate | 42 |  |  |  |  |  |  | 0 |")
+                .contains("| leader-kill | ZooKeeper | 5 |  |  |  |  |  |  | 12 |");
     }
 
     @Test
     void failedCellDiffersFromOneWithoutMeaning() {
         results.add(row("one-write"), OURS, Sample.of(NaN, new Latencies(0.5, 1, 2, 3)));
-        results.add(row("one-write"), FLOOR, Sample.of(NaN, new Latencies(0.25, 1, 2, 3)));
-        results.add(row("reads"), THEIRS, Sample.of(1_000));
+        results.add(row("one-write"), ETCD, Sample.of(NaN, new Latencies(0.25, 1, 2, 3)));
+        results.add(row("creates"), THEIRS, Sample.of(1_000));
         assertThat(new Tables(results).summary())
                 .contains("| one write in flight, p50 | ms | 0.500 | failed | 0.250 (**0.500 ×**) |")
-                .contains("| reads | ops/s | failed | 1,000 |  |");
+                .contains("| creates | ops/s | failed | 1,000 |  |");
     }
 
     @Test
@@ -104,8 +104,8 @@ class ReportTest {
         assertThat(tables.summary())
                 .endsWith("| creates | ops/s | 5,000 |\n| creates during snapshots, p99.9 | ms | 3.00 |\n");
         assertThat(tables.details()).endsWith("""
-                | `creates` | Quorate |  | 1.00 | 2.00 |  | 4.00 | 30.0 | 12.5 % |  |
-                | `snapshot-tail` | Quorate |  |  |  |  |  |  |  |  |
+                | creates | Quorate |  | 1.00 | 2.00 |  | 4.00 | 30.0 | 12.5 |  |
+                | snapshot-tail | Quorate |  |  |  |  |  |  |  |  |
                 """);
     }
 
@@ -120,6 +120,22 @@ class ReportTest {
                 .satisfiesExactly(
                         better -> assertThat(better).contains("x='540.0'", "width='190.0'"),
                         worse -> assertThat(worse).contains("x='350.0'", "width='190.0'"));
+    }
+
+    @Test
+    void detailsGoIntoADataFileBesideThePage(@TempDir Path folder) throws IOException {
+        Path file = Files.writeString(folder.resolve("page.md"), ResultsPage.BEGIN + "\n" + ResultsPage.END);
+        results.add(row("lock"), OURS, new Sample(450, new Latencies(1, 2, NaN, 4), 1_500, 0.3, NaN));
+        results.add(row("lock"), OURS, new Sample(550, new Latencies(1, 2, NaN, 4), 1_700, 0.3, NaN));
+        new ResultsPage(file).write(results, "Measured here.\n");
+        assertThat(folder.resolve("page.csv")).hasContent("""
+                row,side,spread %,p50 ms,p99 ms,p99.9 ms,max ms,CPU µs,generator's CPU %,disconnects
+                lock,Quorate,20,1.00,2.00,,4.00,1600,30.0,
+                """);
+        assertThat(file)
+                .content()
+                .contains("Measured here.\n[page.csv](page.csv) has")
+                .doesNotContain("p99 ms");
     }
 
     @Test
