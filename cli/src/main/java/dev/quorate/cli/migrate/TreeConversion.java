@@ -1,28 +1,21 @@
 package dev.quorate.cli.migrate;
 
-import dev.quorate.cli.migrate.files.Owners;
 import dev.quorate.cli.migrate.files.ZooKeeperState;
 import dev.quorate.ensemble.tree.DataTree;
 import dev.quorate.ensemble.tree.FeatureLevels;
 import dev.quorate.ensemble.tree.SnapshotLoader;
 import dev.quorate.ensemble.tree.ZooKeeperPassword;
-import dev.quorate.ensemble.tree.model.Acl;
-import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.FeatureLevel;
 import dev.quorate.ensemble.tree.model.Membership;
 import dev.quorate.ensemble.tree.model.Session;
 import dev.quorate.ensemble.tree.model.SnapshotRecord;
+import dev.quorate.ensemble.tree.model.ZnodeState;
 import dev.quorate.ensemble.zab.ConfigMember;
 import dev.quorate.ensemble.zab.Configuration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.atomic.LongAccumulator;
-import org.apache.zookeeper.data.ACL;
-import org.apache.zookeeper.data.StatPersisted;
 import org.apache.zookeeper.server.DataNode;
 
 /** Converts ZooKeeper's tree and sessions to Quorate's. Equal states give equal trees, whichever server had them. */
@@ -33,7 +26,6 @@ public final class TreeConversion {
 
     private final ZooKeeperState source;
     private final SnapshotLoader loader = new SnapshotLoader(event -> {}, FeatureLevels.SUPPORTED);
-    private final Map<List<ACL>, List<Acl>> acls = new HashMap<>();
 
     /** The ids of the last znode and its ancestors, by depth. */
     private final List<Integer> ancestors = new ArrayList<>();
@@ -55,7 +47,8 @@ public final class TreeConversion {
 
     private DataTree run(long lastZxid) {
         var lastTimeMs = new LongAccumulator(Math::max, 0);
-        source.forEach((path, node) -> lastTimeMs.accumulate(stat(path, node).getMtime()));
+        source.forEach(
+                (path, node) -> lastTimeMs.accumulate(path.equals(ZooKeeperState.CONFIG) ? 0 : node.stat.getMtime()));
         var placeholder = new Configuration(0, FeatureLevel.TWO, 1, List.of(new ConfigMember(1, 0, true, "")), null);
         loader.load(new SnapshotRecord.Header(
                 lastZxid, lastTimeMs.get(), 0, "", new Bytes(new byte[1]), new Membership(placeholder, 0, null)));
@@ -68,45 +61,22 @@ public final class TreeConversion {
     }
 
     /** The configuration's stat differs between ZooKeeper's servers, and the new ensemble overwrites it. */
-    private static StatPersisted stat(String path, DataNode node) {
+    private ZnodeState convert(String path, DataNode node) {
+        ZnodeState znode = source.convert(node);
         return path.equals(ZooKeeperState.CONFIG)
-                ? new StatPersisted(0, 0, 0, 0, 0, 0, node.stat.getAversion(), 0, 0)
-                : node.stat;
+                ? new ZnodeState(0, 0, 0, 0, 0, 0, 0, znode.aversion(), 0, false, znode.acl(), Bytes.EMPTY, 0)
+                : znode;
     }
 
     private void add(String path, DataNode node) {
         int depth =
                 path.equals("/") ? 0 : (int) path.chars().filter(c -> c == '/').count();
         ancestors.subList(depth, ancestors.size()).clear();
-        StatPersisted stat = stat(path, node);
-        byte[] data = path.equals(ZooKeeperState.CONFIG) ? new byte[0] : node.getData();
         loader.load(new SnapshotRecord.Znode(
                 znodeCount,
                 depth == 0 ? NO_PARENT : ancestors.getLast(),
                 Bytes.utf8(path.substring(path.lastIndexOf('/') + 1)),
-                stat.getCzxid(),
-                stat.getMzxid(),
-                stat.getPzxid(),
-                stat.getCtime(),
-                stat.getMtime(),
-                stat.getVersion(),
-                stat.getCversion(),
-                stat.getAversion(),
-                source.sessionOf(node),
-                stat.getEphemeralOwner() == Owners.CONTAINER,
-                acls.computeIfAbsent(source.tree().getACL(node), TreeConversion::convertAcl),
-                data == null ? null : new Bytes(data),
-                source.ttlMsOf(node)));
+                convert(path, node)));
         ancestors.add(znodeCount++);
-    }
-
-    public static List<Acl> convertAcl(List<ACL> acl) {
-        return acl.stream()
-                .map(entry -> new Acl(
-                        entry.getPerms(),
-                        new AuthIdentity(
-                                entry.getId().getScheme(),
-                                Objects.requireNonNullElse(entry.getId().getId(), ""))))
-                .toList();
     }
 }

@@ -16,6 +16,7 @@ import dev.quorate.ensemble.tree.ZooKeeperPassword;
 import dev.quorate.ensemble.tree.model.Acl;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.ImportChange;
+import dev.quorate.ensemble.tree.model.ZnodeState;
 import dev.quorate.ensemble.wire.ImportCodec;
 import dev.quorate.ensemble.zab.Zxid;
 import java.net.URI;
@@ -64,7 +65,7 @@ class MigrationApiTest {
 
     private static ImportChange znode(String path, long owner, int bytes) {
         return new ImportChange.PutZnode(
-                path, 1, 1, 1, 1, 1, 0, 0, 0, owner, false, Acl.OPEN, new Bytes(new byte[bytes]), 0);
+                path, new ZnodeState(1, 1, 1, 1, 1, 0, 0, 0, owner, false, Acl.OPEN, new Bytes(new byte[bytes]), 0));
     }
 
     private static MigrationRequest batch(long number, List<ImportChange> changes) {

@@ -18,6 +18,7 @@ import dev.quorate.ensemble.tree.ZooKeeperPassword;
 import dev.quorate.ensemble.tree.model.Acl;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.ImportChange;
+import dev.quorate.ensemble.tree.model.ZnodeState;
 import dev.quorate.ensemble.wire.ImportCodec;
 import dev.quorate.ensemble.zab.Zxid;
 import java.io.IOException;
@@ -140,7 +141,7 @@ final class LevelTwoFixtureWriter {
     private static ImportChange znode(String path, long owner, boolean container, long ttlMs) {
         long nowMs = System.currentTimeMillis();
         return new ImportChange.PutZnode(
-                path, 1, 2, 3, 4, nowMs, 5, 6, 7, owner, container, Acl.OPEN, Bytes.utf8(path), ttlMs);
+                path, new ZnodeState(1, 2, 3, 4, nowMs, 5, 6, 7, owner, container, Acl.OPEN, Bytes.utf8(path), ttlMs));
     }
 
     private void copy(long attempt) {

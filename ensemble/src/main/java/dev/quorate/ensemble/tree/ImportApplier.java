@@ -6,7 +6,7 @@ import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.Hash;
 import dev.quorate.ensemble.tree.model.ImportChange;
 import dev.quorate.ensemble.tree.model.Session;
-import dev.quorate.ensemble.tree.model.SnapshotRecord;
+import dev.quorate.ensemble.tree.model.ZnodeState;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +32,7 @@ final class ImportApplier {
     @Nullable
     String apply(ImportChange change) {
         return switch (change) {
-            case ImportChange.PutZnode znode -> put(znode);
+            case ImportChange.PutZnode znode -> put(znode.path(), znode.state());
             case ImportChange.PutChildCounters counters -> put(counters);
             case ImportChange.RemoveZnode remove -> removeZnode(remove.path());
             case ImportChange.PutSession session -> put(session);
@@ -48,8 +48,7 @@ final class ImportApplier {
         putConfig(config, Acl.READ_ONLY, 0);
     }
 
-    private @Nullable String put(ImportChange.PutZnode znode) {
-        String path = znode.path();
+    private @Nullable String put(String path, ZnodeState znode) {
         if (!ZnodePaths.isValid(path)) {
             return invalidPath(path);
         }
@@ -89,21 +88,7 @@ final class ImportApplier {
     /** Sets {@code /zookeeper/config} to the data and stat of {@code config}, with another ACL. */
     private void putConfig(byte[] config, List<Acl> acl, int aversion) {
         Place place = find(ZnodePaths.CONFIG);
-        var znode = new ImportChange.PutZnode(
-                ZnodePaths.CONFIG,
-                Znode.czxid(config),
-                Znode.mzxid(config),
-                Znode.pzxid(config),
-                Znode.ctimeMs(config),
-                Znode.mtimeMs(config),
-                Znode.version(config),
-                Znode.createdChildren(config),
-                aversion,
-                0,
-                false,
-                acl,
-                Znode.data(config),
-                0);
+        ZnodeState znode = Znode.state(Znode.withAcl(config, AclTable.OPEN, aversion), acl);
         overwrite(place, encode(place.name(), znode));
     }
 
@@ -115,25 +100,8 @@ final class ImportApplier {
         }
     }
 
-    private byte[] encode(Bytes name, ImportChange.PutZnode znode) {
-        var row = new SnapshotRecord.Znode(
-                ZnodeTable.NONE,
-                ZnodeTable.NONE,
-                name,
-                znode.czxid(),
-                znode.mzxid(),
-                znode.pzxid(),
-                znode.ctimeMs(),
-                znode.mtimeMs(),
-                znode.version(),
-                znode.createdChildren(),
-                znode.aversion(),
-                znode.ephemeralOwner(),
-                znode.container(),
-                znode.acl(),
-                znode.data(),
-                znode.ttlMs());
-        return Znode.load(row, state.acls.intern(znode.acl()));
+    private byte[] encode(Bytes name, ZnodeState znode) {
+        return Znode.load(name, znode, state.acls.intern(znode.acl()));
     }
 
     private @Nullable String put(ImportChange.PutChildCounters counters) {

@@ -112,8 +112,8 @@ public final class SnapshotLoader {
         if (root != (row.parent() == ZnodeTable.NONE) || row.parent() > MAX_ID || row.parent() < ZnodeTable.NONE) {
             throw damaged("znode " + row.id() + " has parent " + row.parent());
         }
-        int acl = state.acls.intern(row.acl());
-        znodes.place(row.id(), row.parent(), Znode.load(row, acl));
+        int acl = state.acls.intern(row.state().acl());
+        znodes.place(row.id(), row.parent(), Znode.load(row.name(), row.state(), acl));
     }
 
     /** Walks the tree depth-first, registering each znode with the state and counting its children. */

@@ -93,22 +93,7 @@ final class SnapshotWalk {
     private void emit(int id) {
         byte[] node = znodes.node(id);
         sink.record(new SnapshotRecord.Znode(
-                id,
-                znodes.parent(id),
-                Znode.name(node),
-                Znode.czxid(node),
-                Znode.mzxid(node),
-                Znode.pzxid(node),
-                Znode.ctimeMs(node),
-                Znode.mtimeMs(node),
-                Znode.version(node),
-                Znode.createdChildren(node),
-                Znode.aversion(node),
-                Znode.owner(node),
-                Znode.isContainer(node),
-                acls.acl(Znode.acl(node)),
-                Znode.data(node),
-                Znode.ttlMs(node)));
+                id, znodes.parent(id), Znode.name(node), Znode.state(node, acls.acl(Znode.acl(node)))));
     }
 
     private boolean isDone(int id) {

@@ -1,12 +1,14 @@
 package dev.quorate.ensemble.tree;
 
+import dev.quorate.ensemble.tree.model.Acl;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Hash;
-import dev.quorate.ensemble.tree.model.SnapshotRecord;
 import dev.quorate.ensemble.tree.model.Stat;
+import dev.quorate.ensemble.tree.model.ZnodeState;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,32 +76,32 @@ final class Znode {
         return copy;
     }
 
-    /** Encodes a znode from a snapshot. Its child count is set later, when the tree is linked. */
-    static byte[] load(SnapshotRecord.Znode row, int acl) {
-        boolean children = row.createdChildren() != 0 || row.pzxid() != row.czxid();
-        boolean changed = row.mzxid() != row.czxid() || row.mtimeMs() != row.ctimeMs() || row.version() != 0;
-        boolean access = acl != AclTable.OPEN || row.aversion() != 0;
+    /** Encodes a znode from a snapshot or an import. Its child count is set later, when the tree is linked. */
+    static byte[] load(Bytes name, ZnodeState state, int acl) {
+        boolean children = state.createdChildren() != 0 || state.pzxid() != state.czxid();
+        boolean changed = state.mzxid() != state.czxid() || state.mtimeMs() != state.ctimeMs() || state.version() != 0;
+        boolean access = acl != AclTable.OPEN || state.aversion() != 0;
         int flags = (children ? CHILDREN : 0)
                 | (changed ? CHANGED : 0)
                 | (access ? ACCESS : 0)
-                | (row.ephemeralOwner() != 0 ? EPHEMERAL : 0)
-                | (row.container() ? CONTAINER : 0);
-        byte[] node = allocate(flags, row.name(), row.data());
-        LONG.set(node, CZXID_AT, row.czxid());
-        LONG.set(node, CTIME_AT, row.ctimeMs());
+                | (state.ephemeralOwner() != 0 ? EPHEMERAL : 0)
+                | (state.container() ? CONTAINER : 0);
+        byte[] node = allocate(flags, name, state.data());
+        LONG.set(node, CZXID_AT, state.czxid());
+        LONG.set(node, CTIME_AT, state.ctimeMs());
         if (children) {
-            setChildren(node, row.createdChildren(), 0, row.pzxid());
+            setChildren(node, state.createdChildren(), 0, state.pzxid());
         }
         if (changed) {
-            setChanged(node, row.mzxid(), row.mtimeMs(), row.version());
+            setChanged(node, state.mzxid(), state.mtimeMs(), state.version());
         }
         if (access) {
-            setAccess(node, acl, row.aversion());
+            setAccess(node, acl, state.aversion());
         }
-        if (row.ephemeralOwner() != 0) {
-            LONG.set(node, at(node, EPHEMERAL), row.ephemeralOwner());
+        if (state.ephemeralOwner() != 0) {
+            LONG.set(node, at(node, EPHEMERAL), state.ephemeralOwner());
         }
-        return row.ttlMs() == 0 ? node : withTtl(node, row.ttlMs());
+        return state.ttlMs() == 0 ? node : withTtl(node, state.ttlMs());
     }
 
     /** Returns a copy with new data. */
@@ -262,6 +264,24 @@ final class Znode {
     /** Returns the size of the name plus the data. */
     static int contentBytes(byte[] node) {
         return node.length - nameAt(node);
+    }
+
+    /** The inverse of {@link #load}. */
+    static ZnodeState state(byte[] node, List<Acl> acl) {
+        return new ZnodeState(
+                czxid(node),
+                mzxid(node),
+                pzxid(node),
+                ctimeMs(node),
+                mtimeMs(node),
+                version(node),
+                createdChildren(node),
+                aversion(node),
+                owner(node),
+                isContainer(node),
+                acl,
+                data(node),
+                ttlMs(node));
     }
 
     static Stat stat(byte[] node) {

@@ -43,7 +43,11 @@ public final class ImportCodec {
         out.writeInt(changes.size());
         for (ImportChange change : changes) {
             switch (change) {
-                case ImportChange.PutZnode znode -> write(out, znode);
+                case ImportChange.PutZnode znode -> {
+                    out.writeByte(PUT_ZNODE);
+                    out.writeString(znode.path());
+                    ZnodeCodec.write(znode.state(), false, out);
+                }
                 case ImportChange.PutChildCounters counters -> {
                     out.writeByte(PUT_CHILD_COUNTERS);
                     out.writeString(counters.path());
@@ -67,24 +71,6 @@ public final class ImportCodec {
         }
     }
 
-    private static void write(ByteWriter out, ImportChange.PutZnode znode) {
-        out.writeByte(PUT_ZNODE);
-        out.writeString(znode.path());
-        out.writeLong(znode.czxid());
-        out.writeLong(znode.mzxid());
-        out.writeLong(znode.pzxid());
-        out.writeLong(znode.ctimeMs());
-        out.writeLong(znode.mtimeMs());
-        out.writeInt(znode.version());
-        out.writeInt(znode.createdChildren());
-        out.writeInt(znode.aversion());
-        out.writeLong(znode.ephemeralOwner());
-        out.writeBoolean(znode.container());
-        out.writeAcl(znode.acl());
-        out.writeBytes(znode.data());
-        out.writeLong(znode.ttlMs());
-    }
-
     static List<ImportChange> read(ByteReader in) throws MalformedPacketException {
         int count = in.readCount(MIN_CHANGE_BYTES);
         var changes = new ArrayList<ImportChange>(count);
@@ -97,22 +83,7 @@ public final class ImportCodec {
     private static ImportChange readChange(ByteReader in) throws MalformedPacketException {
         int type = in.readByte();
         return switch (type) {
-            case PUT_ZNODE ->
-                new ImportChange.PutZnode(
-                        in.readString(),
-                        in.readLong(),
-                        in.readLong(),
-                        in.readLong(),
-                        in.readLong(),
-                        in.readLong(),
-                        in.readInt(),
-                        in.readInt(),
-                        in.readInt(),
-                        in.readLong(),
-                        in.readBoolean(),
-                        in.readAcl(),
-                        in.readNullableBytes(),
-                        in.readLong());
+            case PUT_ZNODE -> new ImportChange.PutZnode(in.readString(), ZnodeCodec.read(false, 0, in));
             case PUT_CHILD_COUNTERS -> new ImportChange.PutChildCounters(in.readString(), in.readInt(), in.readLong());
             case REMOVE_ZNODE -> new ImportChange.RemoveZnode(in.readString());
             case PUT_SESSION -> new ImportChange.PutSession(in.readLong(), in.readInt());

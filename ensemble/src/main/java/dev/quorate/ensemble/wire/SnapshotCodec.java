@@ -3,7 +3,6 @@ package dev.quorate.ensemble.wire;
 import dev.quorate.ensemble.tree.DataTree;
 import dev.quorate.ensemble.tree.FeatureLevels;
 import dev.quorate.ensemble.tree.SnapshotLoader;
-import dev.quorate.ensemble.tree.model.Acl;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Migration;
 import dev.quorate.ensemble.tree.model.Origin;
@@ -13,7 +12,6 @@ import dev.quorate.ensemble.tree.model.SnapshotRecord;
 import dev.quorate.ensemble.tree.model.SnapshotSink;
 import dev.quorate.ensemble.tree.model.WatchSink;
 import java.util.Arrays;
-import java.util.List;
 
 /**
  * Encodes the content of a snapshot as a stream of records. The stream may be split into chunks at any byte, and has no
@@ -227,31 +225,16 @@ public final class SnapshotCodec {
     }
 
     private static void writeZnode(SnapshotRecord.Znode znode, ByteWriter out) {
-        if (znode.ttlMs() == 0) {
+        if (znode.state().ttlMs() == 0) {
             out.writeByte(ZNODE);
         } else {
             out.writeByte(TTL_ZNODE);
-            out.writeLong(znode.ttlMs());
+            out.writeLong(znode.state().ttlMs());
         }
         out.writeInt(znode.id());
         out.writeInt(znode.parent());
         out.writeBytes(znode.name());
-        out.writeLong(znode.czxid());
-        out.writeLong(znode.mzxid());
-        out.writeLong(znode.pzxid());
-        out.writeLong(znode.ctimeMs());
-        out.writeLong(znode.mtimeMs());
-        out.writeInt(znode.version());
-        out.writeInt(znode.createdChildren());
-        out.writeInt(znode.aversion());
-        out.writeLong(znode.ephemeralOwner());
-        out.writeBoolean(znode.container());
-        boolean open = znode.acl().equals(Acl.OPEN);
-        out.writeBoolean(open);
-        if (!open) {
-            out.writeAcl(znode.acl());
-        }
-        out.writeBytes(znode.data());
+        ZnodeCodec.write(znode.state(), true, out);
     }
 
     private static SnapshotRecord read(ByteReader in) throws MalformedPacketException {
@@ -302,36 +285,6 @@ public final class SnapshotCodec {
     }
 
     private static SnapshotRecord.Znode readZnode(long ttlMs, ByteReader in) throws MalformedPacketException {
-        int id = in.readInt();
-        int parent = in.readInt();
-        Bytes name = in.readBytes();
-        long czxid = in.readLong();
-        long mzxid = in.readLong();
-        long pzxid = in.readLong();
-        long ctimeMs = in.readLong();
-        long mtimeMs = in.readLong();
-        int version = in.readInt();
-        int createdChildren = in.readInt();
-        int aversion = in.readInt();
-        long ephemeralOwner = in.readLong();
-        boolean container = in.readBoolean();
-        List<Acl> acl = in.readBoolean() ? Acl.OPEN : in.readAcl();
-        return new SnapshotRecord.Znode(
-                id,
-                parent,
-                name,
-                czxid,
-                mzxid,
-                pzxid,
-                ctimeMs,
-                mtimeMs,
-                version,
-                createdChildren,
-                aversion,
-                ephemeralOwner,
-                container,
-                acl,
-                in.readNullableBytes(),
-                ttlMs);
+        return new SnapshotRecord.Znode(in.readInt(), in.readInt(), in.readBytes(), ZnodeCodec.read(true, ttlMs, in));
     }
 }

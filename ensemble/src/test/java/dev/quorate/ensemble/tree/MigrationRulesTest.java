@@ -23,6 +23,7 @@ import dev.quorate.ensemble.tree.model.MigrationReport;
 import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.ensemble.tree.model.Stat;
 import dev.quorate.ensemble.tree.model.Txn;
+import dev.quorate.ensemble.tree.model.ZnodeState;
 import dev.quorate.ensemble.wire.MalformedPacketException;
 import dev.quorate.ensemble.wire.SnapshotCodec;
 import dev.quorate.ensemble.wire.TxnCodec;
@@ -49,11 +50,11 @@ class MigrationRulesTest {
     }
 
     private static PutZnode znode(String path, long owner) {
-        return new PutZnode(path, 1, 2, 3, 4, 5, 6, 7, 8, owner, false, Acl.OPEN, Bytes.utf8(path), 0);
+        return new PutZnode(path, new ZnodeState(1, 2, 3, 4, 5, 6, 7, 8, owner, false, Acl.OPEN, Bytes.utf8(path), 0));
     }
 
     private static PutZnode znode(String path, boolean container, long ttlMs, List<Acl> acl) {
-        return new PutZnode(path, 1, 1, 1, 4, 4, 0, 0, 0, 0, container, acl, null, ttlMs);
+        return new PutZnode(path, new ZnodeState(1, 1, 1, 4, 4, 0, 0, 0, 0, container, acl, null, ttlMs));
     }
 
     private Outcome step(Command.MigrationStep step) {

@@ -15,6 +15,7 @@ import dev.quorate.ensemble.tree.model.Origin;
 import dev.quorate.ensemble.tree.model.Session;
 import dev.quorate.ensemble.tree.model.SnapshotRecord;
 import dev.quorate.ensemble.tree.model.Txn;
+import dev.quorate.ensemble.tree.model.ZnodeState;
 import dev.quorate.ensemble.zab.ConfigMember;
 import dev.quorate.sim.check.MigrationCheck;
 import dev.quorate.sim.kernel.SimRandom;
@@ -81,7 +82,7 @@ final class ImportSource {
             case 0 -> putSession(session, (int) random.between(2_000, 10_000), batch);
             case 1 -> {
                 List.copyOf(znodes.values()).stream()
-                        .filter(znode -> znode.ephemeralOwner() == session)
+                        .filter(znode -> znode.state().ephemeralOwner() == session)
                         .forEach(znode -> remove(znode.path(), batch));
                 sessions.remove(session);
                 batch.add(new ImportChange.RemoveSession(session));
@@ -92,7 +93,7 @@ final class ImportSource {
                 }
             }
             default -> {
-                if (some.ephemeralOwner() == 0) {
+                if (some.state().ephemeralOwner() == 0) {
                     putAnyKind(some.path() + "/n" + random.below(NAMES), batch);
                 }
             }
@@ -112,8 +113,7 @@ final class ImportSource {
 
     /** The stat fields are small, so that they often have their default values. */
     private PutZnode znode(String path, long owner, boolean container, long ttlMs) {
-        return new PutZnode(
-                path,
+        var state = new ZnodeState(
                 random.below(2),
                 random.below(2),
                 random.below(2),
@@ -127,6 +127,7 @@ final class ImportSource {
                 random.chance(0.7) ? Acl.OPEN : Acl.READ_ONLY,
                 random.chance(0.2) ? null : Bytes.utf8("v" + random.below(1_000)),
                 ttlMs);
+        return new PutZnode(path, state);
     }
 
     private void put(PutZnode znode, List<ImportChange> batch) {
@@ -167,19 +168,7 @@ final class ImportSource {
                     id,
                     ids.getOrDefault(znode.path().substring(0, slash), 0),
                     Bytes.utf8(znode.path().substring(slash + 1)),
-                    znode.czxid(),
-                    znode.mzxid(),
-                    znode.pzxid(),
-                    znode.ctimeMs(),
-                    znode.mtimeMs(),
-                    znode.version(),
-                    znode.createdChildren(),
-                    znode.aversion(),
-                    znode.ephemeralOwner(),
-                    znode.container(),
-                    znode.acl(),
-                    znode.data(),
-                    znode.ttlMs()));
+                    znode.state()));
         }
         loader.load(new SnapshotRecord.End(empty.znodeCount() + znodes.size(), sessions.size()));
         return new MigrationCheck.Copy(loader.finishWithoutDigest().contentDigest(), new TreeMap<>(sessions));

@@ -4,6 +4,7 @@ import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Progress;
 import dev.quorate.ensemble.tree.model.SnapshotRecord;
+import dev.quorate.ensemble.tree.model.ZnodeState;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -46,7 +47,11 @@ public final class SubtreeRestore {
     private final List<Placed> sequenceParents = new ArrayList<>();
     private long ephemerals;
 
-    private record Placed(String path, SnapshotRecord.Znode znode) {}
+    private record Placed(String path, SnapshotRecord.Znode znode) {
+        ZnodeState state() {
+            return znode.state();
+        }
+    }
 
     /**
      * @param kept znodes that existed and were not changed
@@ -84,7 +89,7 @@ public final class SubtreeRestore {
             overwritten += overwrite && overwrite(each) ? 1 : 0;
         }
         for (Placed each : sequenceParents) {
-            SequenceCounter.advance(client, each.path(), each.znode().createdChildren(), warnings);
+            SequenceCounter.advance(client, each.path(), each.state().createdChildren(), warnings);
         }
         return new Result(created.get(), overwritten, existing.size() - overwritten, ephemerals);
     }
@@ -107,7 +112,7 @@ public final class SubtreeRestore {
 
     /** A session's requests take effect in order, so a child need not wait for its parent's response. */
     private void copy(String source, Placed placed) throws KeeperException, InterruptedException {
-        if (placed.znode().ephemeralOwner() != 0) {
+        if (placed.state().ephemeralOwner() != 0) {
             ephemerals++;
             return;
         }
@@ -118,7 +123,7 @@ public final class SubtreeRestore {
         for (SnapshotRecord.Znode child : znodes.children(placed.znode())) {
             String name = child.name().text();
             hasSequentialChild |=
-                    SequenceCounter.isSequential(name, placed.znode().createdChildren());
+                    SequenceCounter.isSequential(name, placed.state().createdChildren());
             if (!Znodes.child(source, name).equals(SYSTEM_PATH)) {
                 copy(Znodes.child(source, name), new Placed(Znodes.child(placed.path(), name), child));
             }
@@ -129,7 +134,7 @@ public final class SubtreeRestore {
     }
 
     private void create(Placed placed) throws KeeperException, InterruptedException {
-        SnapshotRecord.Znode znode = placed.znode();
+        ZnodeState znode = placed.state();
         byte[] data = data(znode);
         int permits = Math.min(WINDOW, 1 + (data == null ? 0 : data.length / BYTES_PER_PERMIT));
         window.acquire(permits);
@@ -174,26 +179,26 @@ public final class SubtreeRestore {
     /** Returns whether the znode differed. An ephemeral znode belongs to a live session, and is left alone. */
     private boolean overwrite(Placed placed) throws KeeperException, InterruptedException {
         var stat = new Stat();
-        boolean otherData = !Arrays.equals(client.getData(placed.path(), false, stat), data(placed.znode()));
+        boolean otherData = !Arrays.equals(client.getData(placed.path(), false, stat), data(placed.state()));
         if (stat.getEphemeralOwner() != 0) {
             return false;
         }
-        boolean otherAcl = !client.getACL(placed.path(), stat).equals(acl(placed.znode()));
+        boolean otherAcl = !client.getACL(placed.path(), stat).equals(acl(placed.state()));
         if (otherData) {
-            client.setData(placed.path(), data(placed.znode()), -1);
+            client.setData(placed.path(), data(placed.state()), -1);
         }
         if (otherAcl) {
-            client.setACL(placed.path(), acl(placed.znode()), -1);
+            client.setACL(placed.path(), acl(placed.state()), -1);
         }
         return otherData || otherAcl;
     }
 
-    private static byte @Nullable [] data(SnapshotRecord.Znode znode) {
+    private static byte @Nullable [] data(ZnodeState znode) {
         return znode.data() == null ? null : znode.data().toArray();
     }
 
     /** The client calls {@code contains(null)}, which an immutable list rejects. */
-    private static List<ACL> acl(SnapshotRecord.Znode znode) {
+    private static List<ACL> acl(ZnodeState znode) {
         return znode.acl().stream()
                 .map(line -> new ACL(
                         line.perms(),

@@ -26,7 +26,9 @@ public final class Znodes {
         });
         tree.continueSnapshot(Integer.MAX_VALUE);
         // Some applications order children by their czxid.
-        byParent.values().forEach(children -> children.sort(Comparator.comparingLong(SnapshotRecord.Znode::czxid)));
+        byParent.values()
+                .forEach(children -> children.sort(
+                        Comparator.comparingLong(child -> child.state().czxid())));
     }
 
     /** Returns the children in the order of their creation. */

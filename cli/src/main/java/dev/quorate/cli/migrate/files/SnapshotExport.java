@@ -8,6 +8,7 @@ import dev.quorate.ensemble.tree.model.Acl;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Session;
 import dev.quorate.ensemble.tree.model.SnapshotRecord;
+import dev.quorate.ensemble.tree.model.ZnodeState;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -56,7 +57,7 @@ public final class SnapshotExport {
         this.tree = tree;
         znodes = new Znodes(tree);
         for (Deque<Visit> pending = root(); !pending.isEmpty(); ) {
-            SnapshotRecord.Znode znode = next(pending).znode();
+            ZnodeState znode = next(pending).znode().state();
             aclKeys.putIfAbsent(znode.acl(), aclKeys.size() + 1L);
             containers += znode.container() ? 1 : 0;
             ttlZnodes += znode.ttlMs() == 0 ? 0 : 1;
@@ -143,7 +144,7 @@ public final class SnapshotExport {
     }
 
     private DataNode convert(Visit visit) {
-        SnapshotRecord.Znode znode = visit.znode();
+        ZnodeState znode = visit.znode().state();
         // Clients such as Curator follow the members in this znode, so it must not name Quorate's.
         Bytes data = visit.path().equals(ZooKeeperState.CONFIG) ? Bytes.EMPTY : znode.data();
         long owner = znode.ttlMs() == 0 ? znode.ephemeralOwner() : Owners.ofTtl(znode.ttlMs());

@@ -1,11 +1,17 @@
 package dev.quorate.cli.migrate.files;
 
+import dev.quorate.ensemble.tree.model.Acl;
+import dev.quorate.ensemble.tree.model.AuthIdentity;
+import dev.quorate.ensemble.tree.model.Bytes;
+import dev.quorate.ensemble.tree.model.ZnodeState;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import org.apache.jute.InputArchive;
@@ -13,6 +19,7 @@ import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Id;
+import org.apache.zookeeper.data.StatPersisted;
 import org.apache.zookeeper.server.DataNode;
 import org.apache.zookeeper.server.DataTree;
 import org.apache.zookeeper.server.TxnLogEntry;
@@ -33,6 +40,7 @@ public final class ZooKeeperState {
 
     private final DataTree tree = new DataTree();
     private final Map<Long, Integer> sessions = new TreeMap<>();
+    private final Map<List<ACL>, List<Acl>> convertedAcls = new HashMap<>();
 
     /** Reads the sessions and znodes of a fuzzy snapshot, from a file or from a leader. */
     public static ZooKeeperState read(InputArchive archive) throws IOException {
@@ -135,8 +143,34 @@ public final class ZooKeeperState {
         return orphans.size();
     }
 
+    /** Returns the znode in Quorate's form. */
+    public ZnodeState convert(DataNode node) {
+        StatPersisted stat = node.stat;
+        return new ZnodeState(
+                stat.getCzxid(),
+                stat.getMzxid(),
+                stat.getPzxid(),
+                stat.getCtime(),
+                stat.getMtime(),
+                stat.getVersion(),
+                stat.getCversion(),
+                stat.getAversion(),
+                sessionOf(node),
+                stat.getEphemeralOwner() == Owners.CONTAINER,
+                convertedAcls.computeIfAbsent(
+                        tree.getACL(node),
+                        acl -> acl.stream().map(ZooKeeperState::convert).toList()),
+                node.getData() == null ? null : new Bytes(node.getData()),
+                ttlMsOf(node));
+    }
+
+    private static Acl convert(ACL entry) {
+        Id id = entry.getId();
+        return new Acl(entry.getPerms(), new AuthIdentity(id.getScheme(), Objects.requireNonNullElse(id.getId(), "")));
+    }
+
     /** Returns the session that owns the znode, or 0. */
-    public long sessionOf(DataNode node) {
+    private long sessionOf(DataNode node) {
         long owner = node.stat.getEphemeralOwner();
         return owner == Owners.CONTAINER || ttlMsOf(node) != 0 ? 0 : owner;
     }

@@ -8,6 +8,7 @@ import dev.quorate.cli.terminal.Progress;
 import dev.quorate.cli.terminal.Units;
 import dev.quorate.ensemble.tree.model.Acl;
 import dev.quorate.ensemble.tree.model.ImportChange;
+import dev.quorate.ensemble.tree.model.ZnodeState;
 import java.io.Closeable;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -102,8 +103,9 @@ final class Replicator implements Closeable {
     private static long sizeOf(ImportChange change) {
         return CHANGE_BYTES
                 + switch (change) {
-                    case ImportChange.PutZnode znode -> {
-                        long bytes = (long) znode.path().length()
+                    case ImportChange.PutZnode put -> {
+                        ZnodeState znode = put.state();
+                        long bytes = (long) put.path().length()
                                 + (znode.data() == null ? 0 : znode.data().length());
                         for (Acl entry : znode.acl()) {
                             bytes += ACL_ENTRY_BYTES + entry.identity().id().length();

@@ -1,23 +1,15 @@
 package dev.quorate.cli.migrate.live;
 
-import dev.quorate.cli.migrate.TreeConversion;
-import dev.quorate.cli.migrate.files.Owners;
 import dev.quorate.cli.migrate.files.Transactions;
 import dev.quorate.cli.migrate.files.ZooKeeperState;
-import dev.quorate.ensemble.tree.model.Acl;
-import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.ImportChange;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.apache.zookeeper.Quotas;
 import org.apache.zookeeper.ZooDefs;
-import org.apache.zookeeper.data.ACL;
-import org.apache.zookeeper.data.StatPersisted;
 import org.apache.zookeeper.server.DataNode;
 import org.apache.zookeeper.server.DataTree.ProcessTxnResult;
 import org.apache.zookeeper.server.TxnLogEntry;
@@ -32,7 +24,6 @@ import org.apache.zookeeper.txn.TxnHeader;
  */
 final class TreeMirror {
     private final ZooKeeperState state;
-    private final Map<List<ACL>, List<Acl>> acls = new HashMap<>();
     /** The zxid since which every digest has been wrong; 0 if the last one was right. */
     private volatile long wrongDigestZxid;
 
@@ -114,22 +105,7 @@ final class TreeMirror {
     }
 
     private ImportChange put(String path, DataNode node) {
-        StatPersisted stat = node.stat;
-        return new ImportChange.PutZnode(
-                path,
-                stat.getCzxid(),
-                stat.getMzxid(),
-                stat.getPzxid(),
-                stat.getCtime(),
-                stat.getMtime(),
-                stat.getVersion(),
-                stat.getCversion(),
-                stat.getAversion(),
-                state.sessionOf(node),
-                stat.getEphemeralOwner() == Owners.CONTAINER,
-                acls.computeIfAbsent(state.tree().getACL(node), TreeConversion::convertAcl),
-                node.getData() == null ? null : new Bytes(node.getData()),
-                state.ttlMsOf(node));
+        return new ImportChange.PutZnode(path, state.convert(node));
     }
 
     /** The digest covers the whole tree, so only the last comparison decides. */

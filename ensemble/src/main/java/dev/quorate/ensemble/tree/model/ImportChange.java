@@ -1,8 +1,5 @@
 package dev.quorate.ensemble.tree.model;
 
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-
 /**
  * One change to a znode or session while the tree is being imported from a running Apache ZooKeeper. It states the
  * resulting value, so no ACL, version or quota is checked.
@@ -11,27 +8,8 @@ public sealed interface ImportChange {
     /**
      * Adds a znode below an existing parent, or overwrites it and keeps its children. The parent's pzxid and sequence
      * counter stay. {@code /zookeeper/config} takes only the ACL and its version.
-     *
-     * @param createdChildren the number of children ever created
-     * @param ephemeralOwner the owning session's id, or 0
-     * @param ttlMs the time to live, or 0
      */
-    record PutZnode(
-            String path,
-            long czxid,
-            long mzxid,
-            long pzxid,
-            long ctimeMs,
-            long mtimeMs,
-            int version,
-            int createdChildren,
-            int aversion,
-            long ephemeralOwner,
-            boolean container,
-            List<Acl> acl,
-            @Nullable Bytes data,
-            long ttlMs)
-            implements ImportChange {}
+    record PutZnode(String path, ZnodeState state) implements ImportChange {}
 
     /** Sets the fields of an existing znode that change with its children. */
     record PutChildCounters(String path, int createdChildren, long pzxid) implements ImportChange {}

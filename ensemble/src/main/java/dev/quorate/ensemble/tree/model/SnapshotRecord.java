@@ -1,6 +1,5 @@
 package dev.quorate.ensemble.tree.model;
 
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** One record of a snapshot. {@link Header} comes first, {@link End} last, and the others in any order. */
@@ -56,31 +55,11 @@ public sealed interface SnapshotRecord {
      *
      * @param id the id by which its children refer to it; 0 for the root
      * @param parent the parent's id; -1 for the root
-     * @param createdChildren the number of children ever created, which may overflow
-     * @param ephemeralOwner the owning session's id, or 0
-     * @param ttlMs the time to live, or 0
      */
-    record Znode(
-            int id,
-            int parent,
-            Bytes name,
-            long czxid,
-            long mzxid,
-            long pzxid,
-            long ctimeMs,
-            long mtimeMs,
-            int version,
-            int createdChildren,
-            int aversion,
-            long ephemeralOwner,
-            boolean container,
-            List<Acl> acl,
-            @Nullable Bytes data,
-            long ttlMs)
-            implements SnapshotRecord {
+    record Znode(int id, int parent, Bytes name, ZnodeState state) implements SnapshotRecord {
         @Override
         public int requiredLevel() {
-            return ttlMs == 0 ? FeatureLevel.ONE : FeatureLevel.TWO;
+            return state.ttlMs() == 0 ? FeatureLevel.ONE : FeatureLevel.TWO;
         }
     }
 
