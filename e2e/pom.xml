@@ -105,7 +105,6 @@
     <dependency>
       <groupId>dev.quorate</groupId>
       <artifactId>testkit</artifactId>
-      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.fabric8</groupId>
@@ -126,7 +125,6 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
-            <quorate.fork>$${surefire.forkNumber}</quorate.fork>
             <quorate.archive>${project.build.directory}/member-tests.jsa</quorate.archive>
           </systemPropertyVariables>
         </configuration>

@@ -21,6 +21,10 @@
       <artifactId>operator</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.quorate</groupId>
+      <artifactId>testkit</artifactId>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>

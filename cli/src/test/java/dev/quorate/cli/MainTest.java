@@ -3,7 +3,7 @@ package dev.quorate.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.cli.terminal.ExitCode;
-import dev.quorate.ensemble.InProcessEnsemble;
+import dev.quorate.testkit.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -101,11 +101,11 @@ class MainTest {
                 current-context: test
                 contexts: [{name: test, context: {cluster: test}}]
                 clusters: [{name: test, cluster: {server: "http://127.0.0.1:%d"}}]
-                """.formatted(InProcessEnsemble.freePort()));
+                """.formatted(FreePorts.next()));
     }
 
     private Cli unreachable() {
-        String address = "127.0.0.1:" + InProcessEnsemble.freePort();
+        String address = "127.0.0.1:" + FreePorts.next();
         return cli.env("QUORATE_SERVER", address).env("QUORATE_ENDPOINTS", address);
     }
 }

@@ -7,9 +7,8 @@ import dev.quorate.admin.AdminClient;
 import dev.quorate.admin.MemberStatus;
 import dev.quorate.cli.Cli;
 import dev.quorate.ensemble.config.Config;
+import dev.quorate.testkit.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,8 +19,6 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -33,10 +30,6 @@ public final class InProcessEnsemble implements AutoCloseable {
     public static final String TOKEN = "token-of-the-test-ensemble";
 
     private static final Duration LIMIT = Duration.ofSeconds(60);
-
-    /** Below the kernel's range of ephemeral ports. */
-    private static final AtomicInteger PORTS =
-            new AtomicInteger(ThreadLocalRandom.current().nextInt(12_000, 30_000));
 
     private final Path folder;
     private final String sharedLines;
@@ -64,20 +57,9 @@ public final class InProcessEnsemble implements AutoCloseable {
         awaitServing();
     }
 
-    /** Returns a port on which nothing listens. */
-    public static int freePort() {
-        while (true) {
-            int port = PORTS.incrementAndGet();
-            try (var socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-                return port;
-            } catch (IOException taken) {
-                // Try the next port.
-            }
-        }
-    }
-
     private Ports ports(int id) {
-        return ports.computeIfAbsent(id, unused -> new Ports(freePort(), freePort(), freePort(), freePort()));
+        return ports.computeIfAbsent(
+                id, unused -> new Ports(FreePorts.next(), FreePorts.next(), FreePorts.next(), FreePorts.next()));
     }
 
     public String serverLine(int id) {

@@ -6,10 +6,10 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.quorate.testkit.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -226,7 +226,7 @@ class AdminToolsTest {
 
     @Test
     void commandPagesHaveZooKeepersFields() throws Exception {
-        var admin = freeAddress();
+        var admin = FreePorts.nextAddress();
         try (var ensemble = withAdminPort(admin, "quorate.adminDetails=true");
                 var clients = new TestClients()) {
             var client = clients.connect(ensemble.address(1));
@@ -273,8 +273,8 @@ class AdminToolsTest {
 
     @Test
     void defaultsRevealNoPathsOrSessions() throws Exception {
-        var admin = freeAddress();
-        var metrics = freeAddress();
+        var admin = FreePorts.nextAddress();
+        var metrics = FreePorts.nextAddress();
         try (var ensemble = withAdminPort(
                         admin,
                         "metricsProvider.httpHost=127.0.0.1\nmetricsProvider.httpPort="
@@ -320,12 +320,6 @@ class AdminToolsTest {
     private static void lockAndWatch(ZooKeeper client) throws Exception {
         client.create("/lock", new byte[0], Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
         client.getData("/lock", true, null);
-    }
-
-    private static InetSocketAddress freeAddress() throws IOException {
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return (InetSocketAddress) socket.getLocalSocketAddress();
-        }
     }
 
     private static JsonNode command(InetSocketAddress admin, String name) throws IOException {

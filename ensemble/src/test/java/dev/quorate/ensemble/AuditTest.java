@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.quorate.testkit.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -30,7 +31,7 @@ class AuditTest {
         try (var servers = new ConfiguredServers(folder)) {
             var member = servers.start(
                             "member",
-                            "clientPort=" + servers.freePort(),
+                            "clientPort=" + FreePorts.next(),
                             "audit.enable=true",
                             "quorate.auditFile=" + file)
                     .awaitServing();

@@ -19,6 +19,7 @@ import dev.quorate.admin.tls.Certificates;
 import dev.quorate.ensemble.ConfiguredServers.Running;
 import dev.quorate.ensemble.net.client.RawClient;
 import dev.quorate.testkit.Credential;
+import dev.quorate.testkit.FreePorts;
 import dev.quorate.testkit.TestCa;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -62,7 +63,7 @@ class ClientTlsTest {
     ClientTlsTest(@TempDir Path folder) {
         this.folder = folder;
         this.servers = new ConfiguredServers(folder);
-        this.securePort = servers.freePort();
+        this.securePort = FreePorts.next();
     }
 
     @AfterEach
@@ -137,7 +138,7 @@ class ClientTlsTest {
     })
     void clientWithBadCertificateIsRefusedOnBothPorts(String fault, String warning) throws Exception {
         var revoked = ca.issue("CN=revoked", HOST);
-        int unifiedPort = servers.freePort();
+        int unifiedPort = FreePorts.next();
         var member = start(
                 "clientPort=" + unifiedPort,
                 "client.portUnification=true",
@@ -163,7 +164,7 @@ class ClientTlsTest {
 
     @Test
     void plainTextIsAcceptedOnlyOnTheUnifiedPort() throws Exception {
-        int unifiedPort = servers.freePort();
+        int unifiedPort = FreePorts.next();
         start("clientPort=" + unifiedPort, "client.portUnification=true");
         assertThat(exchange(plain(unifiedPort), "ruok")).isEqualTo("imok");
         assertThat(exchange(plain(securePort), "ruok")).isEmpty();
@@ -174,7 +175,7 @@ class ClientTlsTest {
     void securePortReplacesTheClientPortOfTheServerLine() throws Exception {
         servers.writeMyId("member", 1);
         var member =
-                start("standaloneEnabled=false", "server.1=%s:%d:1;%d".formatted(HOST, servers.freePort(), securePort));
+                start("standaloneEnabled=false", "server.1=%s:%d:1;%d".formatted(HOST, FreePorts.next(), securePort));
         assertThat(ruok(alice.context(), securePort)).isEqualTo("imok");
         assertThat(exchange(plain(securePort), "ruok")).isEmpty();
         assertThat(status(member).clientPort()).isEqualTo(TlsStatus.TLS);

@@ -5,9 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quorate.ensemble.admin.MemberView;
 import dev.quorate.ensemble.config.Config;
+import dev.quorate.testkit.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -21,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
 /** Runs members in this process from configuration files that a test writes itself. */
@@ -31,8 +29,6 @@ final class ConfiguredServers implements AutoCloseable {
 
     private final Path folder;
     private final List<Running> running = new ArrayList<>();
-    /** Below the kernel's range of ephemeral ports. */
-    private int port = ThreadLocalRandom.current().nextInt(12_000, 31_000);
 
     /** A started member. */
     record Running(Server server, Config config) {
@@ -92,19 +88,10 @@ final class ConfiguredServers implements AutoCloseable {
         this.folder = folder;
     }
 
-    int freePort() {
-        while (true) {
-            try (var socket = new ServerSocket(++port, 1, InetAddress.getLoopbackAddress())) {
-                return socket.getLocalPort();
-            } catch (IOException taken) {
-                // Try the next port.
-            }
-        }
-    }
-
     /** Returns a server line with free ports on the loopback address. */
     String serverLine(int number) {
-        return "server.%d=127.0.0.1:%d:1:participant;127.0.0.1:%d".formatted(number, freePort(), freePort());
+        return "server.%d=127.0.0.1:%d:1:participant;127.0.0.1:%d"
+                .formatted(number, FreePorts.next(), FreePorts.next());
     }
 
     /** Writes {@code myid} into the data directory of this name. */
@@ -117,7 +104,7 @@ final class ConfiguredServers implements AutoCloseable {
         var text = "dataDir=%s\nadmin.serverPort=%d\nquorate.adminTokenFile=%s\nquorate.drainMs=0\n%s\n"
                 .formatted(
                         folder.resolve(name),
-                        freePort(),
+                        FreePorts.next(),
                         Files.writeString(folder.resolve("token"), TOKEN),
                         String.join("\n", lines));
         return Config.load(Files.writeString(folder.resolve(name + ".cfg"), text), Map.of(), "127.0.0.1");

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.testkit.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,7 +45,7 @@ class KerberosTest {
         kdc.setKdcRealm("EXAMPLE.COM");
         kdc.setKdcHost("127.0.0.1");
         kdc.setAllowUdp(false);
-        kdc.setKdcTcpPort(servers.freePort());
+        kdc.setKdcTcpPort(FreePorts.next());
         kdc.init();
         kdc.start();
         kdc.createPrincipals(SERVICE, OTHER_HOST, ALICE, BROKER);
@@ -96,7 +97,7 @@ class KerberosTest {
     @Test
     void keytabAloneTurnsKerberosOnAndIsReadAgainWhenItChanges() throws Exception {
         Path keytab = folder.resolve("server.keytab");
-        String address = servers.start("member", "clientPort=" + servers.freePort(), "quorate.kerberosKeytab=" + keytab)
+        String address = servers.start("member", "clientPort=" + FreePorts.next(), "quorate.kerberosKeytab=" + keytab)
                 .awaitServing()
                 .config()
                 .clientAddress();
@@ -126,7 +127,7 @@ class KerberosTest {
                 };
                 """.formatted(folder.resolve("server.keytab"), principal));
         var lines = Stream.concat(
-                Stream.of("clientPort=" + servers.freePort(), "java.security.auth.login.config=" + jaas),
+                Stream.of("clientPort=" + FreePorts.next(), "java.security.auth.login.config=" + jaas),
                 Stream.of(settings));
         return servers.start("member", lines.toArray(String[]::new))
                 .awaitServing()

@@ -3,8 +3,7 @@ package dev.quorate.ensemble;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import dev.quorate.testkit.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,10 +17,7 @@ class MainTest {
     /** Fails if a logger is created while the configuration is read, which is before logging is configured. */
     @Test
     void startUpSummaryIsLoggedInTheConfiguredFormat(@TempDir Path folder) throws Exception {
-        int port;
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = socket.getLocalPort();
-        }
+        int port = FreePorts.next();
         var config = Files.write(
                 folder.resolve("zoo.cfg"),
                 List.of(

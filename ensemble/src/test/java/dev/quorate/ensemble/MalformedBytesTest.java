@@ -5,11 +5,10 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quorate.ensemble.config.Config;
 import dev.quorate.ensemble.net.client.RawClient;
+import dev.quorate.testkit.FreePorts;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -92,7 +91,7 @@ class MalformedBytesTest {
 
     @BeforeEach
     void start() throws Exception {
-        address = new InetSocketAddress(InetAddress.getLoopbackAddress(), freePort());
+        address = FreePorts.nextAddress();
         var file = folder.resolve("zoo.cfg");
         Files.writeString(
                 file,
@@ -337,11 +336,5 @@ class MalformedBytesTest {
                 assertThat(client.handshake()).isPositive();
             }
         });
-    }
-
-    private static int freePort() throws IOException {
-        try (var socket = new ServerSocket(0)) {
-            return socket.getLocalPort();
-        }
     }
 }

@@ -11,6 +11,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quorate.ensemble.ConfiguredServers.Running;
 import dev.quorate.testkit.Credential;
+import dev.quorate.testkit.FreePorts;
 import dev.quorate.testkit.TestCa;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -225,9 +226,9 @@ class PeerTlsTest {
 
     private void addServerLines(String... hosts) {
         for (var host : hosts) {
-            peerPorts.add(servers.freePort());
+            peerPorts.add(FreePorts.next());
             serverLines.add(
-                    "server.%d=%s:%d:1;%d".formatted(peerPorts.size(), host, peerPorts.getLast(), servers.freePort()));
+                    "server.%d=%s:%d:1;%d".formatted(peerPorts.size(), host, peerPorts.getLast(), FreePorts.next()));
         }
     }
 

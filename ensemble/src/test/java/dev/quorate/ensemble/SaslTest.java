@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.testkit.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -152,7 +153,7 @@ class SaslTest {
                 };
                 """);
         var lines = Stream.concat(
-                Stream.of("clientPort=" + servers.freePort(), "java.security.auth.login.config=" + jaas),
+                Stream.of("clientPort=" + FreePorts.next(), "java.security.auth.login.config=" + jaas),
                 Stream.of(settings));
         return servers.start("member", lines.toArray(String[]::new))
                 .awaitServing()

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.quorate.admin.AdminJson;
 import dev.quorate.admin.MemberStatus;
 import dev.quorate.ensemble.ConfiguredServers.Running;
+import dev.quorate.testkit.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -69,7 +70,7 @@ class SecretRotationTest {
         try (var servers = new ConfiguredServers(folder);
                 var log = new CapturedLog()) {
             var member =
-                    servers.start("member", "clientPort=" + servers.freePort()).awaitServing();
+                    servers.start("member", "clientPort=" + FreePorts.next()).awaitServing();
             write("token", "another");
             await().atMost(LIMIT).until(() -> commandStatus(member) == 401);
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.testkit.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
@@ -30,7 +31,7 @@ class ServerLinesInFileTest {
 
     @Test
     void singleLinePublishesNoAddressThatWouldRedirectClients() throws Exception {
-        var member = servers.start("one", "server.1=localhost:2888:3888;" + servers.freePort())
+        var member = servers.start("one", "server.1=localhost:2888:3888;" + FreePorts.next())
                 .awaitServing();
         assertThat(member.publishedConfig()).doesNotContain("server.");
     }

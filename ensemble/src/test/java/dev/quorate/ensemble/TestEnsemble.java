@@ -7,10 +7,8 @@ import dev.quorate.ensemble.config.Config;
 import dev.quorate.ensemble.storage.io.NioDisk;
 import dev.quorate.ensemble.zab.PeerView;
 import dev.quorate.ensemble.zab.PeerView.RoleName;
-import java.io.IOException;
-import java.net.InetAddress;
+import dev.quorate.testkit.FreePorts;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,33 +18,27 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
 /** Runs an ensemble of real members in this process, on real sockets and files. */
 public final class TestEnsemble implements AutoCloseable {
     private static final Duration LIMIT = Duration.ofSeconds(60);
-    /** Below the kernel's range of ephemeral ports. */
-    private static final int FIRST_PORT = 12_000;
-
-    private static final int LAST_PORT = 31_000;
 
     final CopyOnWriteArrayList<String> fatalFailures = new CopyOnWriteArrayList<>();
     private final CountDownLatch closing = new CountDownLatch(1);
     private final Map<Integer, Config> configs = new TreeMap<>();
     private final Map<Integer, GatedDisk> disks = new TreeMap<>();
     private final Map<Integer, Server> servers = new TreeMap<>();
-    private int port = ThreadLocalRandom.current().nextInt(FIRST_PORT, LAST_PORT);
 
     /** @param settings additional lines for every zoo.cfg */
     public TestEnsemble(Path folder, int size, String... settings) throws Exception {
         var lines = new StringBuilder("admin.enableServer=false\n" + String.join("\n", settings) + "\n");
         var clientPorts = new TreeMap<Integer, Integer>();
         for (int id = 1; id <= size; id++) {
-            clientPorts.put(id, nextPort());
+            clientPorts.put(id, FreePorts.next());
             if (size > 1) {
                 lines.append("server.%d=127.0.0.1:%d:%d;127.0.0.1:%d\n"
-                        .formatted(id, nextPort(), nextPort(), clientPorts.get(id)));
+                        .formatted(id, FreePorts.next(), FreePorts.next(), clientPorts.get(id)));
             }
         }
         for (int id = 1; id <= size; id++) {
@@ -61,19 +53,6 @@ public final class TestEnsemble implements AutoCloseable {
             start(id);
         }
         await().atMost(LIMIT).until(() -> servers.keySet().stream().allMatch(this::isInSync));
-    }
-
-    private int nextPort() {
-        while (true) {
-            port++;
-            try (var socket = new ServerSocket()) {
-                socket.setReuseAddress(true);
-                socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-                return port;
-            } catch (IOException taken) {
-                // Try the next port.
-            }
-        }
     }
 
     void start(int id) throws Exception {

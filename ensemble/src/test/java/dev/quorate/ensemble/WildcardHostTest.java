@@ -6,8 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.quorate.ensemble.admin.MemberView;
 import dev.quorate.ensemble.config.Config;
 import dev.quorate.ensemble.zab.ConfigMember;
-import java.io.IOException;
-import java.net.ServerSocket;
+import dev.quorate.testkit.FreePorts;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.apache.zookeeper.admin.ZooKeeperAdmin;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -35,7 +35,7 @@ class WildcardHostTest {
 
     @Test
     void ensembleBootstrapsWithAddressesKnownToPeers() throws Exception {
-        int[] ports = freePorts(5);
+        int[] ports = IntStream.generate(FreePorts::next).limit(5).toArray();
         for (int id = 1; id <= 2; id++) {
             var file = Files.writeString(folder.resolve(id + ".cfg"), """
                     dataDir=%s
@@ -71,7 +71,7 @@ class WildcardHostTest {
 
     @Test
     void newMemberJoinsALoopbackEnsembleByItsWildcardAddress() throws Exception {
-        int[] ports = freePorts(6);
+        int[] ports = IntStream.generate(FreePorts::next).limit(6).toArray();
         var lines = new StringBuilder("admin.enableServer=false\nreconfigEnabled=true\nskipACL=yes\n");
         for (int id = 1; id <= 2; id++) {
             lines.append("server.%d=127.0.0.1:%d:1;127.0.0.1:%d\n".formatted(id, ports[id + 2], ports[id - 1]));
@@ -103,16 +103,5 @@ class WildcardHostTest {
         var view = new CompletableFuture<MemberView>();
         server.loop().post(() -> view.complete(server.observe()));
         return view.orTimeout(20, TimeUnit.SECONDS).join();
-    }
-
-    private static int[] freePorts(int count) throws IOException {
-        var sockets = new ArrayList<ServerSocket>();
-        for (int i = 0; i < count; i++) {
-            sockets.add(new ServerSocket(0));
-        }
-        for (var socket : sockets) {
-            socket.close();
-        }
-        return sockets.stream().mapToInt(ServerSocket::getLocalPort).toArray();
     }
 }

@@ -14,6 +14,7 @@ import dev.quorate.admin.Routes;
 import dev.quorate.ensemble.ConfiguredServers.Running;
 import dev.quorate.ensemble.net.client.RawClient;
 import dev.quorate.ensemble.tree.ZnodePaths;
+import dev.quorate.testkit.FreePorts;
 import java.io.ByteArrayOutputStream;
 import java.net.Socket;
 import java.net.URI;
@@ -336,7 +337,7 @@ class ZooKeeperCveTest {
     }
 
     private Running start(String... settings) throws Exception {
-        return servers.start("member", "clientPort=" + servers.freePort(), String.join("\n", settings))
+        return servers.start("member", "clientPort=" + FreePorts.next(), String.join("\n", settings))
                 .awaitServing();
     }
 

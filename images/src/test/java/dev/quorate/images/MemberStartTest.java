@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.testkit.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,7 +49,7 @@ class MemberStartTest {
     }
 
     private static Duration timeUntilServing(Path folder, String logFlag) throws Exception {
-        int port = freePort();
+        int port = FreePorts.next();
         var command = command(Files.createDirectories(folder), port, logFlag)
                 .directory(ROOT.toFile())
                 .redirectErrorStream(true)
@@ -101,11 +101,5 @@ class MemberStartTest {
                 staged.classPathHere(),
                 "dev.quorate.ensemble.Main",
                 config.toString());
-    }
-
-    private static int freePort() throws IOException {
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 }

@@ -1,8 +1,6 @@
 package dev.quorate.testkit;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -49,10 +47,7 @@ public final class TestS3 implements AutoCloseable {
     public TestS3(Path folder, String host, @Nullable Credential certificate) throws IOException, InterruptedException {
         Path root = folder.resolve("objects");
         bucket = Files.createDirectories(root.resolve(BUCKET));
-        String address;
-        try (var socket = new ServerSocket(0, 1, InetAddress.getByName(host))) {
-            address = host + ":" + socket.getLocalPort();
-        }
+        String address = host + ":" + FreePorts.next();
         endpoint = (certificate == null ? "http://" : "https://") + address;
         var command = new ArrayList<>(List.of("rclone", "serve", "s3", root.toString(), "--addr", address));
         command.addAll(List.of("--auth-key", ACCESS_KEY + "," + SECRET_KEY, "--dir-cache-time", "0", "--config", ""));

@@ -1,5 +1,6 @@
 package dev.quorate.bench.server;
 
+import dev.quorate.testkit.MemberPorts;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -10,8 +11,8 @@ final class EtcdCommand {
     private EtcdCommand() {}
 
     /** @param ports the ports of all members, in the order of their ids */
-    static List<String> of(Side side, Path folder, int id, List<Ports> ports) {
-        Ports own = ports.get(id - 1);
+    static List<String> of(Side side, Path folder, int id, List<MemberPorts> ports) {
+        MemberPorts own = ports.get(id - 1);
         String cluster = IntStream.range(0, ports.size())
                 .mapToObj(i -> "member-" + (i + 1) + "=" + url(ports.get(i).peer()))
                 .collect(Collectors.joining(","));

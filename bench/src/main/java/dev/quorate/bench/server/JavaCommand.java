@@ -1,6 +1,7 @@
 package dev.quorate.bench.server;
 
 import dev.quorate.testkit.Credential;
+import dev.quorate.testkit.MemberPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +24,7 @@ final class JavaCommand {
     private JavaCommand() {}
 
     /** @param ports the ports of all members, in the order of their ids */
-    static List<String> prepare(Side side, ProcessSettings settings, Path folder, int id, List<Ports> ports)
+    static List<String> prepare(Side side, ProcessSettings settings, Path folder, int id, List<MemberPorts> ports)
             throws IOException {
         var command = new ArrayList<String>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -52,7 +53,7 @@ final class JavaCommand {
         return command;
     }
 
-    private static List<String> sharedConfig(ProcessSettings settings, Path folder, int id, List<Ports> ports)
+    private static List<String> sharedConfig(ProcessSettings settings, Path folder, int id, List<MemberPorts> ports)
             throws IOException {
         Path data = Files.createDirectories(folder.resolve("data"));
         var config = new ArrayList<>(List.of(
@@ -74,9 +75,7 @@ final class JavaCommand {
         if (ports.size() > 1) {
             Files.writeString(data.resolve("myid"), id + "\n");
             for (int other = 1; other <= ports.size(); other++) {
-                Ports its = ports.get(other - 1);
-                config.add("server.%d=%s:%d:%d;%s:%d"
-                        .formatted(other, Members.HOST, its.peer(), its.election(), Members.HOST, its.client()));
+                config.add(ports.get(other - 1).serverLine(other));
             }
         }
         return config;

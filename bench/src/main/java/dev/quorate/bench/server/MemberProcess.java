@@ -1,5 +1,6 @@
 package dev.quorate.bench.server;
 
+import dev.quorate.testkit.MemberPorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -26,7 +27,7 @@ public final class MemberProcess {
     private Process process;
 
     /** Starts the process. */
-    MemberProcess(Side side, Path folder, int id, Ports ports, List<String> command) throws IOException {
+    MemberProcess(Side side, Path folder, int id, MemberPorts ports, List<String> command) throws IOException {
         this.side = side;
         this.folder = folder;
         this.id = id;

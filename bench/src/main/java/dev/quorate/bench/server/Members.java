@@ -1,5 +1,6 @@
 package dev.quorate.bench.server;
 
+import dev.quorate.testkit.MemberPorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -11,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * An ensemble of processes on the loopback address, each with a new directory. Closing it stops the processes and
@@ -84,7 +86,8 @@ public final class Members implements AutoCloseable {
     }
 
     private void startAll(Side side, int count, ProcessSettings settings) throws IOException {
-        List<Ports> ports = Ports.free(count);
+        List<MemberPorts> ports =
+                Stream.generate(MemberPorts::allocate).limit(count).toList();
         for (int id = 1; id <= count; id++) {
             Path folder = Files.createDirectories(root.resolve("member-" + id));
             List<String> command = side.product() == Product.ETCD

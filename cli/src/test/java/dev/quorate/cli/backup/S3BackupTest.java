@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.quorate.cli.Cli;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.ensemble.InProcessEnsemble;
+import dev.quorate.testkit.FreePorts;
 import dev.quorate.testkit.TestCa;
 import dev.quorate.testkit.TestS3;
 import java.io.IOException;
@@ -118,7 +119,7 @@ class S3BackupTest {
     @Test
     void unusableStorageIsNamedAndGetsNoObject() throws IOException {
         String place = "s3://backups/failed/";
-        String closed = "--s3-endpoint=http://127.0.0.1:" + InProcessEnsemble.freePort();
+        String closed = "--s3-endpoint=http://127.0.0.1:" + FreePorts.next();
         Cli cli = ensemble.cli();
 
         assertThat(cli.fails(ExitCode.UNREACHABLE, line("backup", place, closed, "--s3-path-style")))

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.cli.Cli;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.ensemble.InProcessEnsemble;
+import dev.quorate.testkit.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.apache.kerby.kerberos.kerb.server.SimpleKdcServer;
@@ -34,7 +35,7 @@ class KerberosLoginTest {
         kdc.setKdcRealm("EXAMPLE.COM");
         kdc.setKdcHost("127.0.0.1");
         kdc.setAllowUdp(false);
-        kdc.setKdcTcpPort(InProcessEnsemble.freePort());
+        kdc.setKdcTcpPort(FreePorts.next());
         kdc.init();
         kdc.start();
         try {

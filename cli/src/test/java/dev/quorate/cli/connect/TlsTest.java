@@ -7,6 +7,7 @@ import dev.quorate.cli.Cli;
 import dev.quorate.cli.Main;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.ensemble.InProcessEnsemble;
+import dev.quorate.testkit.FreePorts;
 import dev.quorate.testkit.TestCa;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs the tool against a member that asks for a client certificate on its client port and on its admin port. */
 class TlsTest {
     private final TestCa ca = new TestCa("ca");
-    private final int securePort = InProcessEnsemble.freePort();
+    private final int securePort = FreePorts.next();
     private final Path folder;
     private final InProcessEnsemble ensemble;
     private final Cli alice;

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.quorate.cli.Cli;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.ensemble.InProcessEnsemble;
+import dev.quorate.testkit.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -210,7 +211,7 @@ class ImportTest {
     @EnabledOnOs(OS.LINUX)
     void idleServerIsRefusedButChecked() throws Exception {
         Path data = folder.resolve("zk/data");
-        String address = "127.0.0.1:" + InProcessEnsemble.freePort();
+        String address = "127.0.0.1:" + FreePorts.next();
         try (var server = new ZooKeeperProcess(ZooKeeperProcess.CURRENT, data, data, address, "")) {
             server.connect().close();
 

@@ -9,6 +9,7 @@ import dev.quorate.cli.Cli;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.ensemble.InProcessEnsemble;
 import dev.quorate.testkit.CuttingRelay;
+import dev.quorate.testkit.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -46,7 +47,7 @@ class LiveExportTest {
 
     @Test
     void clientKeepsItsSessionItsWatchAndEveryAcknowledgedWrite() throws Exception {
-        String zooKeeperAddress = "127.0.0.1:" + InProcessEnsemble.freePort();
+        String zooKeeperAddress = "127.0.0.1:" + FreePorts.next();
         Path data = folder.resolve("zookeeper/data");
         var zooKeeperServes = new AtomicBoolean();
         // The relay turns the client away while ZooKeeper starts; see ZooKeeperProcess.

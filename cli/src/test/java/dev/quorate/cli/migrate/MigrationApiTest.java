@@ -19,6 +19,7 @@ import dev.quorate.ensemble.tree.model.ImportChange;
 import dev.quorate.ensemble.tree.model.ZnodeState;
 import dev.quorate.ensemble.wire.ImportCodec;
 import dev.quorate.ensemble.zab.Zxid;
+import dev.quorate.testkit.FreePorts;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -129,8 +130,7 @@ class MigrationApiTest {
         try (var ensemble = new InProcessEnsemble(folder.resolve("ensemble"), 3)) {
             var servers = new StringBuilder();
             for (int id = 1; id <= 3; id++) {
-                servers.append("server.%d=127.0.0.1:%d:%d\n"
-                        .formatted(id, InProcessEnsemble.freePort(), InProcessEnsemble.freePort()));
+                servers.append("server.%d=127.0.0.1:%d:%d\n".formatted(id, FreePorts.next(), FreePorts.next()));
             }
             Path config = Files.writeString(folder.resolve("zoo.cfg"), servers);
             String[] dryRun = line("migrate", "--dry-run", "--zookeeper-config", config);

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quorate.cli.Cli;
 import dev.quorate.ensemble.InProcessEnsemble;
+import dev.quorate.testkit.FreePorts;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -55,7 +56,7 @@ class ZooKeeperReleasesTest {
     void treeAndSessionsSurviveTheImportAndTheExport(String release, String compression) throws Exception {
         Path data = folder.resolve("zoo keeper/data");
         Path log = folder.resolve("zoo keeper/log");
-        String elsewhere = "127.0.0.1:" + InProcessEnsemble.freePort();
+        String elsewhere = "127.0.0.1:" + FreePorts.next();
         try (var quorate = new InProcessEnsemble(
                 folder.resolve("quorate"), 0, "maxSessionTimeout=600000", "znode.container.checkIntervalMs=3600000")) {
             String address = quorate.clientAddress(1);

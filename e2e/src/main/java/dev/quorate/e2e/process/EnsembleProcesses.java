@@ -2,6 +2,7 @@ package dev.quorate.e2e.process;
 
 import dev.quorate.localcluster.process.ServerClasses;
 import dev.quorate.localcluster.process.Tether;
+import dev.quorate.testkit.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -223,7 +224,7 @@ public final class EnsembleProcesses implements AutoCloseable {
                 classPath -> command(options.runFrom(classPath), config));
     }
 
-    private static String server(int clientPort) throws IOException {
+    private static String server(int clientPort) {
         return "127.0.0.1:" + FreePorts.next() + ":" + FreePorts.next() + ":participant;127.0.0.1:" + clientPort;
     }
 

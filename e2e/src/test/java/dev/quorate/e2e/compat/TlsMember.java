@@ -3,10 +3,9 @@ package dev.quorate.e2e.compat;
 import dev.quorate.e2e.process.EnsembleProcesses;
 import dev.quorate.e2e.process.ServerKind;
 import dev.quorate.testkit.Credential;
+import dev.quorate.testkit.FreePorts;
 import dev.quorate.testkit.TestCa;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.Map;
 
@@ -18,10 +17,7 @@ record TlsMember(EnsembleProcesses ensemble, String address, Credential client) 
         var client = ca.issue("CN=client");
         client.writePem(folder);
         var files = ca.issue("CN=member", "localhost", "127.0.0.1").writePem(folder.resolve("member-tls"));
-        int port;
-        try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
+        int port = FreePorts.next();
         var options = new EnsembleProcesses.Options(ServerKind.QUORATE, folder.resolve("ensemble"), 1)
                 .with(Map.of(
                         "secureClientPort", Integer.toString(port),

@@ -1,9 +1,8 @@
 package dev.quorate.localcluster.process;
 
+import dev.quorate.testkit.FreePorts;
 import java.io.File;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -111,7 +110,7 @@ public final class ServerClasses {
                 work.resolve("zoo.cfg"),
                 List.of(
                         "dataDir=" + work.resolve("data"),
-                        "clientPort=" + freePort(),
+                        "clientPort=" + FreePorts.next(),
                         "clientPortAddress=127.0.0.1",
                         "admin.enableServer=false"));
         var classList = work.resolve("classes.list");
@@ -135,12 +134,6 @@ public final class ServerClasses {
             member.waitFor();
         }
         return classList;
-    }
-
-    private static int freePort() throws IOException {
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 
     private static ProcessBuilder java(String... arguments) {

@@ -13,10 +13,9 @@ import dev.quorate.ensemble.member.rollback.FakeRollbackPorts;
 import dev.quorate.ensemble.net.Network;
 import dev.quorate.ensemble.zab.Message;
 import dev.quorate.ensemble.zab.PeerInfo;
+import dev.quorate.testkit.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 
@@ -55,19 +55,9 @@ public final class TestPeer implements Listener, AutoCloseable {
         return new DiskWatermark(id, 1000 + id, 7, 70, 0);
     }
 
-    /** Returns loopback addresses with currently free ports for members 1 to count. */
-    public static List<InetSocketAddress> addresses(int count) throws IOException {
-        var sockets = new ArrayList<ServerSocket>();
-        var addresses = new ArrayList<InetSocketAddress>();
-        for (int i = 0; i < count; i++) {
-            var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-            sockets.add(socket);
-            addresses.add((InetSocketAddress) socket.getLocalSocketAddress());
-        }
-        for (var socket : sockets) {
-            socket.close();
-        }
-        return addresses;
+    /** Returns loopback addresses with free ports for members 1 to count. */
+    public static List<InetSocketAddress> addresses(int count) {
+        return Stream.generate(FreePorts::nextAddress).limit(count).toList();
     }
 
     TestPeer(int id, List<InetSocketAddress> addresses, byte @Nullable [] key, long maxQueuedBytes) throws IOException {
