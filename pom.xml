@@ -81,15 +81,15 @@
     <nullaway.version>0.14.3</nullaway.version>
     <spotless.version>3.11.0</spotless.version>
     <palantir.version>2.103.0</palantir.version>
-    <spotless.check.phase>process-sources</spotless.check.phase>
     <errorprone.options>-XepDisableWarningsInGeneratedCode -Xep:MissingBraces:ERROR -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:HandleTestAssertionLibraries=true -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:StringSplitter:OFF -Xep:ArrayRecordComponent:OFF -Xep:DoNotCallSuggester:OFF -Xep:UnnamedVariable:OFF</errorprone.options>
-    <!-- Error Prone warnings slow down the compilation of tests, so only -Pci and -Pfull enable them there. -->
-    <errorprone.tests>-XepDisableAllWarnings</errorprone.tests>
-    <!-- -Pfull runs the long variants of the tests. -->
+    <!-- The tier, as a JUnit tag expression. See docs/internals/testing.md. -->
+    <test.tier>!integration &amp; !full</test.tier>
+    <!-- Whether tests run their long forms and check durations. -->
     <quorate.full>false</quorate.full>
     <!-- Whether a test fails, instead of being skipped, if a tool that it needs is missing. -->
     <quorate.test.requireTools>false</quorate.test.requireTools>
-    <test.jit.level>4</test.jit.level>
+    <!-- Most test code runs briefly, so the optimizing compiler would cost more CPU than it saves. -->
+    <test.jit.level>1</test.jit.level>
     <test.jvm.args></test.jvm.args>
   </properties>
   <dependencyManagement>
@@ -410,6 +410,8 @@
           <configuration>
             <!-- Every JDK HTTP client completes its responses on the common pool, which has one thread on two cores. -->
             <argLine>-XX:+UseSerialGC -Djava.util.concurrent.ForkJoinPool.common.parallelism=8 -XX:TieredStopAtLevel=${test.jit.level} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dquorate.full=${quorate.full} -Dquorate.test.requireTools=${quorate.test.requireTools} ${test.jvm.args}</argLine>
+            <groups>${test.tier}</groups>
+            <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
           </configuration>
@@ -469,13 +471,6 @@
             <endWithNewline/>
           </java>
         </configuration>
-        <executions>
-          <execution>
-            <id>style</id>
-            <phase>${spotless.check.phase}</phase>
-            <goals><goal>check</goal></goals>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -485,61 +480,20 @@
           <fork>true</fork>
           <showWarnings>true</showWarnings>
           <compilerArgs>
-            <arg>-XDcompilePolicy=simple</arg>
-            <arg>--should-stop=ifError=FLOW</arg>
             <arg>-Xlint:all,-processing,-serial,-classfile,-options,-try</arg>
             <arg>-Werror</arg>
             <arg>-parameters</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-            <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-            <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
             <arg>-J-XX:+UseSerialGC</arg>
+            <arg>-J-Xms512m</arg>
             <arg>-J-XX:TieredStopAtLevel=1</arg>
           </compilerArgs>
-          <annotationProcessorPaths>
-            <path>
-              <groupId>com.google.errorprone</groupId>
-              <artifactId>error_prone_core</artifactId>
-              <version>${errorprone.version}</version>
-            </path>
-            <path>
-              <groupId>com.uber.nullaway</groupId>
-              <artifactId>nullaway</artifactId>
-              <version>${nullaway.version}</version>
-            </path>
-          </annotationProcessorPaths>
         </configuration>
-        <executions>
-          <execution>
-            <id>default-compile</id>
-            <configuration>
-              <compilerArgs combine.children="append">
-                <arg>-Xplugin:ErrorProne ${errorprone.options}</arg>
-              </compilerArgs>
-            </configuration>
-          </execution>
-          <execution>
-            <id>default-testCompile</id>
-            <configuration>
-              <compilerArgs combine.children="append">
-                <arg>-Xplugin:ErrorProne ${errorprone.options} ${errorprone.tests}</arg>
-              </compilerArgs>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>
   <profiles>
     <profile>
-      <!-- -DskipTests also skips test compilation and the source checks. -->
+      <!-- -DskipTests also skips test compilation. -->
       <id>product</id>
       <activation>
         <property>
@@ -549,24 +503,85 @@
       </activation>
       <properties>
         <maven.test.skip>true</maven.test.skip>
-        <errorprone.options>-XepDisableAllChecks</errorprone.options>
-        <spotless.check.phase>none</spotless.check.phase>
       </properties>
     </profile>
     <profile>
-      <!-- What .ci/run adds to `mvn verify`: the short forms of all end-to-end tests, and Error Prone's warnings for tests. -->
+      <!-- The formatter, Error Prone and NullAway. The compiler checks only what it compiles, so use it with `clean`. -->
+      <id>lint</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>style</id>
+                <phase>process-sources</phase>
+                <goals><goal>check</goal></goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <compilerArgs combine.children="append">
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-Xplugin:ErrorProne ${errorprone.options}</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
+                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
+                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
+              </compilerArgs>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${errorprone.version}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Adds the tests that start servers or processes. -->
       <id>ci</id>
       <properties>
+        <test.tier>!full</test.tier>
         <quorate.test.requireTools>true</quorate.test.requireTools>
-        <errorprone.tests/>
       </properties>
     </profile>
     <profile>
-      <!-- Runs the long forms of the tests. -->
+      <!-- A test that -Dtest names runs whatever its tier. -->
+      <id>named-tests</id>
+      <activation>
+        <property><name>test</name></property>
+      </activation>
+      <properties>
+        <test.tier>any() | none()</test.tier>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Runs all tests, in their long forms. -->
       <id>full</id>
       <properties>
+        <test.tier>any() | none()</test.tier>
+        <test.jit.level>4</test.jit.level>
         <quorate.full>true</quorate.full>
-        <errorprone.tests/>
       </properties>
     </profile>
     <profile>

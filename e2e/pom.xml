@@ -16,9 +16,11 @@
     <forkCount>2</forkCount>
     <!-- Most code runs briefly, so the optimizing compiler would cost more CPU than it saves. -->
     <test.jit.level>1</test.jit.level>
-    <!-- The tiers, as JUnit tag expressions. Plain `mvn verify` runs the smoke tests. -->
+    <!-- All tests here start processes, so plain `mvn verify` runs only those tagged as smoke tests. -->
     <e2e.tier>smoke</e2e.tier>
-    <e2e.kubernetes.tier>cluster &amp; !longest</e2e.kubernetes.tier>
+    <e2e.kubernetes.tier>lifecycle</e2e.kubernetes.tier>
+    <!-- Leaves only the tests on Kubernetes. -->
+    <e2e.local.skip>false</e2e.local.skip>
   </properties>
 
   <dependencies>
@@ -132,16 +134,8 @@
           <execution>
             <id>default-test</id>
             <configuration>
-              <groups>(${e2e.tier}) &amp; !timed</groups>
-            </configuration>
-          </execution>
-          <execution>
-            <!-- Tests that check a duration run alone. -->
-            <id>timed</id>
-            <goals><goal>test</goal></goals>
-            <configuration>
-              <groups>(${e2e.tier}) &amp; timed</groups>
-              <forkCount>1</forkCount>
+              <groups>(${test.tier}) &amp; (${e2e.tier})</groups>
+              <skipTests>${e2e.local.skip}</skipTests>
             </configuration>
           </execution>
         </executions>
@@ -157,16 +151,46 @@
       </properties>
     </profile>
     <profile>
-      <id>full</id>
+      <id>named-tests</id>
+      <activation>
+        <property><name>test</name></property>
+      </activation>
       <properties>
         <e2e.tier>any() | none()</e2e.tier>
+        <e2e.kubernetes.tier>cluster</e2e.kubernetes.tier>
+      </properties>
+    </profile>
+    <profile>
+      <id>full</id>
+      <properties>
+        <e2e.tier>!timed</e2e.tier>
         <e2e.kubernetes.tier>cluster</e2e.kubernetes.tier>
         <!-- The failpoint tests kill hundreds of operators, whose leftover threads would disturb later tests. -->
         <reuseForks>false</reuseForks>
       </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <!-- Tests that check a duration run alone. -->
+                <id>timed</id>
+                <goals><goal>test</goal></goals>
+                <configuration>
+                  <groups>timed</groups>
+                  <skipTests>${e2e.local.skip}</skipTests>
+                  <forkCount>1</forkCount>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
-      <!-- Runs the scenarios again, on a real Kubernetes. -->
+      <!-- Runs scenarios on a real Kubernetes. -->
       <id>kubernetes</id>
       <build>
         <plugins>
@@ -175,31 +199,17 @@
             <artifactId>maven-surefire-plugin</artifactId>
             <executions>
               <execution>
-                <id>default-test</id>
-                <configuration>
-                  <!-- The longest scenarios run only on Kubernetes. -->
-                  <excludedGroups>longest</excludedGroups>
-                </configuration>
-              </execution>
-              <execution>
-                <id>timed</id>
-                <configuration>
-                  <excludedGroups>longest</excludedGroups>
-                </configuration>
-              </execution>
-              <execution>
                 <id>kubernetes</id>
                 <phase>integration-test</phase>
                 <goals><goal>test</goal></goals>
                 <configuration>
-                  <groups>${e2e.kubernetes.tier}</groups>
+                  <groups>(${test.tier}) &amp; (${e2e.kubernetes.tier})</groups>
                   <!-- All classes share one Kubernetes, which lives as long as this JVM. -->
                   <forkCount>1</forkCount>
                   <reuseForks>true</reuseForks>
                   <reportNameSuffix>kubernetes</reportNameSuffix>
                   <systemPropertyVariables>
                     <quorate.cluster>kubernetes</quorate.cluster>
-                    <quorate.full>true</quorate.full>
                     <quorate.test.image>quorate/ensemble:${project.version}</quorate.test.image>
                     <quorate.test.toolsImage>quorate/tools:${project.version}</quorate.test.toolsImage>
                     <quorate.test.operatorImage>quorate/operator:${project.version}</quorate.test.operatorImage>

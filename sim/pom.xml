@@ -11,6 +11,10 @@
   <artifactId>sim</artifactId>
   <description>The simulator and the history checker.</description>
 
+  <properties>
+    <!-- The simulations run long enough to gain from the optimizing compiler. -->
+    <test.jit.level>4</test.jit.level>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>dev.quorate</groupId>

@@ -11,6 +11,7 @@ import dev.quorate.bench.server.Side;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests that the benchmark's settings for the big tree lift Quorate's tree size limit, which otherwise refuses the
  * znodes. The heap and the tree are scaled down.
  */
+@Tag("integration")
 class TreeContenderTest {
     /** With 1 KiB each, these znodes take more than a quarter of {@link #HEAP}. */
     private static final int ZNODES = 40_000;

@@ -19,8 +19,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Tests that an Ensemble keeps its data when its volumes are restored from a volume backup and recovery is authorized.
  * The volumes are either restored as new PVCs that name a deleted node, or reverted in place.
  */
-@EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+@Tag("full")
 class BackupTest {
     @Test
     void commandInTheConditionMessageRecoversTheRestoredData(@TempDir Path folder) throws Exception {

@@ -127,7 +127,7 @@ class KubernetesMigrationTest {
     }
 
     @Test
-    @Tag("longest")
+    @Tag("full")
     void movesThePravegaShapeAfterAnAbortAndACrash() throws IOException {
         ConfigMap owner = client.resource(new ConfigMapBuilder()
                         .withNewMetadata()
@@ -176,7 +176,7 @@ class KubernetesMigrationTest {
     }
 
     @Test
-    @Tag("longest")
+    @Tag("full")
     void movesAnEnsembleWithQuorumTlsAndSasl() throws IOException {
         List<HasMetadata> zooKeeper = manifests("bitnami");
         secure((StatefulSet) zooKeeper.getFirst());

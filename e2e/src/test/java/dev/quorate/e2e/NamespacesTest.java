@@ -16,15 +16,15 @@ import java.util.Objects;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.retry.ExponentialBackoffRetry;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests that one operator keeps Ensembles in several namespaces independent, even if they have the same name, and
  * ignores a namespace that it does not watch.
  */
-@EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+@Tag("full")
 class NamespacesTest {
     private static final Duration LIMIT = Duration.ofMinutes(3);
 

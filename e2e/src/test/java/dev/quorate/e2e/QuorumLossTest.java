@@ -21,12 +21,11 @@ import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.retry.ExponentialBackoffRetry;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two of three volumes are lost. Once recovery is authorized, the third member continues and new members join it. */
 @Tag("cluster")
-@EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+@Tag("full")
 class QuorumLossTest {
     static final Duration LIMIT = Duration.ofMinutes(5);
     static final String KEPT = "/kept";

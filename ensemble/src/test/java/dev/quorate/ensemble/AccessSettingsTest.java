@@ -23,10 +23,12 @@ import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.ClientInfo;
 import org.apache.zookeeper.data.Id;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the settings for authentication and ACLs with ZooKeeper's client. */
+@Tag("integration")
 class AccessSettingsTest {
     private static final byte[] DATA = {1};
 

@@ -32,10 +32,12 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests HTTPS on the admin port of a running member, and in the admin client. */
+@Tag("integration")
 class AdminTlsTest {
     private static final String FORCE = "admin.forceHttps=true";
 

@@ -21,10 +21,12 @@ import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks the four-letter words, the {@code /commands} pages and the metrics port on running members. */
+@Tag("integration")
 class AdminToolsTest {
     private static final String ALL_WORDS = "4lw.commands.whitelist=*";
     private static final String CLIENT = " /127\\.0\\.0\\.1:\\d+\\[[01]]\\(queued=\\d+,recved=\\d+,sent=\\d+";

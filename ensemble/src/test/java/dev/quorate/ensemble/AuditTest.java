@@ -17,10 +17,12 @@ import java.util.List;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.admin.ZooKeeperAdmin;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a member's audit log records each write with its identity, address and result, but never znode data. */
+@Tag("integration")
 class AuditTest {
     private static final byte[] DATA = "confidential".getBytes(UTF_8);
 

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests which data directories a member accepts at startup. It uses directories that a volume or a script has prepared,
  * and refuses those that hold ZooKeeper's data, are broken links or are not writable.
  */
+@Tag("integration")
 class DataDirectoriesTest {
     private static final String ANY_PORT = "clientPort=0";
 

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooDefs;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a member serves clients and restarts with extreme values that ZooKeeper's settings accept. */
+@Tag("integration")
 class ExtremeSettingsTest {
     /** The session lasts 6 days. From about 6.2 days, the Java client overflows an int and expires it at once. */
     @Test

@@ -13,10 +13,12 @@ import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests real members whose disks are low on space or fail, with ZooKeeper's client library. */
+@Tag("integration")
 class FullDiskTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final long AMPLE_BYTES = 1L << 40;

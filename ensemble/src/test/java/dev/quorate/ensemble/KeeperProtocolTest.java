@@ -13,10 +13,12 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests ClickHouse Keeper's opcodes byte for byte, as ClickHouse sends and reads them. */
+@Tag("integration")
 class KeeperProtocolTest {
     private static final String FLAGS = "/keeper/feature_flags";
     private static final int NO_NODE = -101;

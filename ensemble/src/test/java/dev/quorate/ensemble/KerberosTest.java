@@ -17,12 +17,14 @@ import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** Tests GSSAPI with ZooKeeper's client and tickets from a real KDC, Apache Kerby. */
 @Isolated("replaces the JVM's login and Kerberos configuration")
+@Tag("integration")
 class KerberosTest {
     private static final String SERVICE = "zookeeper/localhost@EXAMPLE.COM";
     private static final String OTHER_HOST = "zookeeper/other.localhost@EXAMPLE.COM";

@@ -20,8 +20,8 @@ import java.util.concurrent.TimeUnit;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooDefs;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * replies, the leader keeps its epoch, and queues stay bounded. Members and clients run in this process, on real
  * sockets and files.
  */
+@Tag("integration")
 class LoopNeverBlocksTest {
     private static final boolean FULL = Boolean.getBoolean("quorate.full");
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -63,7 +64,7 @@ class LoopNeverBlocksTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @Tag("full")
     void followerWithFullLogQueueDoesNotDisturbOthers() throws Exception {
         try (var ensemble = new TestEnsemble(folder, 3, PEER_TIMEOUT)) {
             int leader = ensemble.leader();
@@ -97,7 +98,7 @@ class LoopNeverBlocksTest {
             long loadedBytes = clients.loadedBytes();
             TimeUnit.MILLISECONDS.sleep(STALL_MS);
             assertThat(clients.loadedBytes()).as("writes wait").isLessThan(loadedBytes + 4 * MEGABYTE);
-            assertThat(clients.probes()).as("reads are answered").isGreaterThan(probes + STALL_MS / 20);
+            assertThat(clients.probes()).as("reads are answered").isGreaterThan(probes + (FULL ? STALL_MS / 20 : 0));
             ensemble.disk(1).setStalled(false);
             await().atMost(LIMIT).until(() -> clients.loadedBytes() > loadedBytes + 4 * MEGABYTE);
             assertUndisturbed(ensemble, ensemble.peer(1));
@@ -105,7 +106,7 @@ class LoopNeverBlocksTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @Tag("full")
     void peerThatDoesNotReadDoesNotDisturbOthers() throws Exception {
         try (var ensemble = new TestEnsemble(folder, 3, PEER_TIMEOUT, "quorate.peerQueueBytesLimit=" + 8 * MEGABYTE)) {
             int leader = ensemble.leader();
@@ -182,7 +183,7 @@ class LoopNeverBlocksTest {
      * Without a short log queue, the leader would write more during the learner's disk read than it keeps in memory.
      */
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @Tag("full")
     void catchUpCompletesWhileLeaderDiskIsSaturated() throws Exception {
         try (var ensemble = new TestEnsemble(folder, 3, PEER_TIMEOUT)) {
             int leader = ensemble.leader();
@@ -210,7 +211,9 @@ class LoopNeverBlocksTest {
         assertThat(now.elections()).isEqualTo(before.elections());
         assertThat(clients.losses()).as("lost connections and failed requests").isZero();
         assertThat(clients.probes()).isPositive();
-        assertThat(clients.slowestMs(10)).isLessThan(SLOW_MS);
+        if (FULL) {
+            assertThat(clients.slowestMs(10)).isLessThan(SLOW_MS);
+        }
         assertThat(ensemble.fatalFailures).isEmpty();
     }
 

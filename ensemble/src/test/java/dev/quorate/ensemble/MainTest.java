@@ -9,10 +9,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the start-up log of the server. It runs as a process, because logging is configured once per JVM. */
+@Tag("integration")
 class MainTest {
     /** Fails if a logger is created while the configuration is read, which is before logging is configured. */
     @Test

@@ -23,6 +23,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Sends malformed packets to a running member. The member must reply or close the connection, without failing or
  * affecting another client. {@code -Dquorate.seed=N} replays a run.
  */
+@Tag("integration")
 class MalformedBytesTest {
     private static final int CASES = Boolean.getBoolean("quorate.full") ? 100_000 : 5000;
     private static final int CASES_BETWEEN_CHECKS = 500;

@@ -25,6 +25,7 @@ import jdk.jfr.consumer.RecordingFile;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooDefs;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests TLS between running members. */
+@Tag("integration")
 class PeerTlsTest {
     private static final String TLS_ONLY = "sslQuorum=true";
     private static final String DIALS_PLAIN = "portUnification=true";

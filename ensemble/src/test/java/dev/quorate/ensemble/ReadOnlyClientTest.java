@@ -15,10 +15,12 @@ import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.client.FourLetterWordMain;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests read-only mode with real members and ZooKeeper's client. */
+@Tag("integration")
 class ReadOnlyClientTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final byte[] DATA = {1, 2, 3};

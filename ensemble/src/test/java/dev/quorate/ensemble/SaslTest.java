@@ -22,12 +22,14 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Id;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** Tests DIGEST-MD5 with ZooKeeper's client. */
 @Isolated("replaces the JVM's login configuration")
+@Tag("integration")
 class SaslTest {
     private static final byte[] DATA = {1};
 

@@ -13,6 +13,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests that running members reload the peer key and the admin token from their files, and accept both the old and the
  * new secret during a rotation. The steps are those of the manual for hosts without Kubernetes.
  */
+@Tag("integration")
 class SecretRotationTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final String OLD_KEY = "the old key of the ensemble";

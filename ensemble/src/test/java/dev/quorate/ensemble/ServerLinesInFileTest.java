@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests startup, the published configuration and reconfig for members whose zoo.cfg has a single server line, or a line
  * for {@code server.0}.
  */
+@Tag("integration")
 class ServerLinesInFileTest {
     private ConfiguredServers servers;
 

@@ -53,12 +53,14 @@ import org.apache.zookeeper.proto.DeleteRequest;
 import org.apache.zookeeper.proto.RequestHeader;
 import org.apache.zookeeper.proto.SetWatches;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** One regression test for each of ZooKeeper's vulnerabilities that could apply here. The TLS tests have the rest. */
 @Isolated("captures the log and replaces the JVM's login configuration")
+@Tag("integration")
 class ZooKeeperCveTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final byte[] DATA = {1};

@@ -15,10 +15,12 @@ import org.apache.zookeeper.server.NIOServerCnxnFactory;
 import org.apache.zookeeper.server.ZooKeeperServer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the benchmark's client workloads against an in-process ZooKeeper, and checks their effects and results. */
+@Tag("integration")
 class LoadTest {
     @TempDir
     private static Path folder;

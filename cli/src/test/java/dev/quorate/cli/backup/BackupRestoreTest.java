@@ -30,10 +30,12 @@ import org.apache.zookeeper.Watcher.Event.KeeperState;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Backs up ensembles of three members, and restores them as new ones on the same addresses. */
+@Tag("integration")
 class BackupRestoreTest {
     private static final List<Integer> IDS = List.of(1, 2, 3);
 

@@ -23,10 +23,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.apache.zookeeper.KeeperException;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests {@code quorate inspect}, backups from damaged or partial files, and the retention of backups. */
+@Tag("integration")
 class InspectTest {
     private final Cli cli = new Cli();
 

@@ -9,12 +9,14 @@ import dev.quorate.testkit.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.apache.kerby.kerberos.kerb.server.SimpleKdcServer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** Tests that the tool logs in with a Kerberos keytab. */
 @Isolated("replaces the JVM's login and Kerberos configuration")
+@Tag("integration")
 class KerberosLoginTest {
     private static final String SERVICE = "zookeeper/localhost@EXAMPLE.COM";
     private static final String ALICE = "alice@EXAMPLE.COM";

@@ -7,10 +7,12 @@ import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.ensemble.InProcessEnsemble;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that the tool logs in by SASL, with a user from its options or from a JAAS file. */
+@Tag("integration")
 class LoginTest {
     @Test
     void saslUserFromOptionsOrFromAJaasFile(@TempDir Path folder) throws Exception {

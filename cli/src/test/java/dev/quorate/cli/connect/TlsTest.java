@@ -16,10 +16,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the tool against a member that asks for a client certificate on its client port and on its admin port. */
+@Tag("integration")
 class TlsTest {
     private final TestCa ca = new TestCa("ca");
     private final int securePort = FreePorts.next();

@@ -19,6 +19,7 @@ import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Id;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests {@code quorate import} on generated ZooKeeper data directories: what it imports, which damage it tolerates or
  * refuses, and what {@code --check} reports.
  */
+@Tag("integration")
 class ImportTest {
     private static final String FIRST_LOG = "log.100000001";
     private static final int SYSTEM_ZNODES = 4;

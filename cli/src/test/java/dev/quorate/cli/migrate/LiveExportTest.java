@@ -23,6 +23,7 @@ import org.apache.zookeeper.WatchedEvent;
 import org.apache.zookeeper.Watcher.Event.EventType;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * its session, its watch and every acknowledged write. After a failed export or {@code --reopen}, the ensemble must
  * serve.
  */
+@Tag("integration")
 class LiveExportTest {
     private static final String LONG_SESSIONS = "maxSessionTimeout=600000";
 

@@ -30,6 +30,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.zookeeper.Watcher.Event.KeeperState;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests {@code POST /v1/migration}, through which real members receive a copy of ZooKeeper's tree and sessions, and
  * {@code quorate migrate --dry-run}. With {@code -Dquorate.full=true} it copies 1,000,000 znodes.
  */
+@Tag("integration")
 class MigrationApiTest {
     private static final int ZNODES = Boolean.getBoolean("quorate.full") ? 1_000_000 : 6_000;
     private static final int ZNODES_PER_BATCH = 3_000;

@@ -25,12 +25,14 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Id;
 import org.apache.zookeeper.data.Stat;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Moves the data of real ZooKeeper servers, killed under load, to Quorate and back. */
+@Tag("integration")
 class ZooKeeperReleasesTest {
     private static final int WRITES = 2_000;
     private static final int PATHS = 100;

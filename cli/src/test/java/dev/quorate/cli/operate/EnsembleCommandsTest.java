@@ -17,10 +17,12 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the commands that use the admin API, such as status, members and recover, against real members. */
+@Tag("integration")
 class EnsembleCommandsTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 

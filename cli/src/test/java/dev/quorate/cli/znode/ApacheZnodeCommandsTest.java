@@ -9,9 +9,11 @@ import org.apache.zookeeper.server.ZooKeeperServer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the tests of the znode commands against Apache ZooKeeper. */
+@Tag("integration")
 class ApacheZnodeCommandsTest extends ZnodeCommandsContract {
     private @Nullable ServerCnxnFactory server;
 

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * then makes authentication required, and checks SASL logins and that an anonymous client is refused.
  */
 @Tag("cluster")
-@Tag("longest")
+@Tag("full")
 @EnabledIfSystemProperty(named = "quorate.cluster", matches = "kubernetes")
 class AuthUnderLoadTest {
     private static final String LOGIN_PREFIX = "login:";

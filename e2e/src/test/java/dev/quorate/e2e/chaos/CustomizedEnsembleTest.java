@@ -43,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
  * unset.
  */
 @Tag("cluster")
-@Tag("longest")
+@Tag("full")
 @Tag("timed")
 @EnabledIfSystemProperty(named = "quorate.cluster", matches = "kubernetes")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

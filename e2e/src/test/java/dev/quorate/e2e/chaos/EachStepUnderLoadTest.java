@@ -10,7 +10,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -19,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * calls.
  */
 @Tag("timed")
-@EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+@Tag("full")
 class EachStepUnderLoadTest {
     private static final int CLIENTS = 4;
 

@@ -102,9 +102,11 @@ class FailoverTest {
             ensemble.checkConnections(stays, before, "round " + round);
         }
         System.out.printf("%s: longest gaps of writes, ms: %s, before: %s%n", end, gapsMs, calmMs);
-        assertThat(median(gapsMs))
-                .as("median of the gaps %s; before: %s", gapsMs, calmMs)
-                .isLessThan(end.limitMs + CALM_GAPS * median(calmMs));
+        if (FULL) {
+            assertThat(median(gapsMs))
+                    .as("median of the gaps %s; before: %s", gapsMs, calmMs)
+                    .isLessThan(end.limitMs + CALM_GAPS * median(calmMs));
+        }
         if (end == Trigger.SIGTERM) {
             // The gap alone does not distinguish a hand-over from a kill. On a busy machine some hand-overs time out.
             assertThat(followedSuccessor)

@@ -23,7 +23,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -33,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("timed")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("lifecycle")
 class LifeCycleUnderLoadTest {
     private static final int CLIENTS = 4;
 
@@ -81,7 +81,7 @@ class LifeCycleUnderLoadTest {
 
     @Test
     @Order(3)
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @Tag("full")
     void scalesToOneAndToAnEvenNumber() {
         ensemble.quietScenario("scaled from 3 to 1", () -> ensemble.scale(1));
         ensemble.quietScenario("scaled from 1 to 3", () -> ensemble.scale(3));
@@ -121,7 +121,7 @@ class LifeCycleUnderLoadTest {
 
     @Test
     @Order(5)
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @Tag("full")
     void badImageHaltsAtTheFirstMemberAndCanBeReverted() {
         List<String> before = ensemble.uids();
         ensemble.scenario("a bad image, then reverted", () -> {
@@ -151,7 +151,7 @@ class LifeCycleUnderLoadTest {
 
     @Test
     @Order(6)
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @Tag("full")
     void survivesDeletionOfTheLeaderDuringARollingUpdate() {
         List<String> before = ensemble.uids();
         // Two of three members can be down for as long as a process takes to start.
@@ -166,7 +166,7 @@ class LifeCycleUnderLoadTest {
 
     @Test
     @Order(7)
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @Tag("full")
     void unfinishedScaleCanBeReversed() {
         ensemble.scenario("scaled to 5, and back before it is done", () -> {
             ensemble.change("{\"replicas\":5}");
@@ -202,7 +202,7 @@ class LifeCycleUnderLoadTest {
 
     @Test
     @Order(9)
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @Tag("full")
     void upgradesAllMembersToTheNextImage() {
         ensemble.quietScenario("upgraded to the next image", () -> {
             ensemble.change("{\"image\":\"" + cluster.nextImage() + "\"}");
@@ -246,7 +246,7 @@ class LifeCycleUnderLoadTest {
 
     @Test
     @Order(11)
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @Tag("full")
     void movesToAStorageClassWithoutExpansion() {
         StorageClass fixed = StorageClasses.makeFixed(cluster.client(), cluster.namespace() + "-fixed");
         try {

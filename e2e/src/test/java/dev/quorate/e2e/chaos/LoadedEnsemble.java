@@ -45,9 +45,8 @@ final class LoadedEnsemble implements AutoCloseable {
     static final Duration LIMIT = Duration.ofMinutes(6);
     /** The other members and the clients first have to detect the failure. */
     private static final Duration FAULT_GAP = Duration.ofSeconds(5);
-    /** The limit for scales, rolling updates and drains. The short forms share the machine with other tests. */
-    private static final Duration PLANNED_GAP = Duration.ofMillis(
-            Long.getLong("quorate.test.gapMs", Boolean.getBoolean("quorate.full") ? 1000 : FAULT_GAP.toMillis()));
+    /** The documented limit for scales, rolling updates and drains. */
+    private static final Duration PLANNED_GAP = Duration.ofSeconds(1);
 
     private static final Duration OUTAGE = Duration.ofSeconds(90);
     private static final int CLIENT_PORT = 2181;
@@ -152,7 +151,10 @@ final class LoadedEnsemble implements AutoCloseable {
         return clients.stream().mapToInt(HistoryClient::expired).sum();
     }
 
-    /** Stops the clients, checks their history and the write gaps, and prints a summary. Later calls do nothing. */
+    /**
+     * Stops the clients, checks their history, and prints a summary. Only the full tier checks the write gaps, because
+     * it has the machine to itself. Later calls do nothing.
+     */
     void finish() throws InterruptedException {
         if (!unchecked) {
             return;
@@ -185,7 +187,9 @@ final class LoadedEnsemble implements AutoCloseable {
                 expired());
         check(ops, fired);
         assertThat(fired).isNotEmpty();
-        scenarios.checkGaps(ops);
+        if (Boolean.getBoolean("quorate.full")) {
+            scenarios.checkGaps(ops);
+        }
     }
 
     /** Checks the history, and saves it to a file if it is invalid. */

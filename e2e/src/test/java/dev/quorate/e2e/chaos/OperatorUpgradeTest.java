@@ -22,11 +22,12 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("cluster")
 @Tag("timed")
-@EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+@EnabledIfSystemProperty(named = "quorate.cluster", matches = "kubernetes")
 @EnabledIfSystemProperty(
         named = "quorate.test.before",
         matches = ".+",
         disabledReason = "-Dquorate.test.before names no previous release")
+@Tag("lifecycle")
 class OperatorUpgradeTest {
     private static final int CLIENTS = 4;
 
@@ -67,7 +68,7 @@ class OperatorUpgradeTest {
 
     /** The previous release's Pods repel their successors, and a Pod's anti-affinity cannot change. */
     @Test
-    @Tag("longest")
+    @Tag("full")
     void replacementThatHungUnderRequiredAntiAffinityFinishes(@TempDir Path folder) throws Exception {
         try (var cluster = Clusters.open(folder);
                 var ensemble = new LoadedEnsemble(cluster, "aa")) {

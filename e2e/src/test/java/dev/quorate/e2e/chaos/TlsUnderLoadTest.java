@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The operator is killed while TLS is being switched on.
  */
 @Tag("cluster")
-@Tag("longest")
+@Tag("full")
 @Tag("timed")
 @EnabledIfSystemProperty(named = "quorate.cluster", matches = "kubernetes")
 class TlsUnderLoadTest {

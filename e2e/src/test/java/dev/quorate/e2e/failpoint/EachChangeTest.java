@@ -9,8 +9,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * concurrently, because each mostly waits for retries.
  */
 @Execution(ExecutionMode.CONCURRENT)
-@EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+@Tag("full")
 class EachChangeTest {
     /** Shorter than the operator's periodic resync. */
     private static final Duration SOON = Duration.ofSeconds(20);

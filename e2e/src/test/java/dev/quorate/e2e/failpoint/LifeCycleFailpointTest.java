@@ -17,8 +17,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -88,7 +88,7 @@ class LifeCycleFailpointTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @Tag("full")
     void replacementSurvivesAnOperatorCrash() throws Exception {
         int replaced = 1;
         boolean died = true;
@@ -107,7 +107,7 @@ class LifeCycleFailpointTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @Tag("full")
     void recoverySurvivesAnOperatorCrash() throws Exception {
         boolean died = true;
         for (int calls = 1; died; calls += STEP) {
@@ -122,7 +122,7 @@ class LifeCycleFailpointTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @Tag("full")
     void volumeExpansionSurvivesAnOperatorCrash() throws Exception {
         boolean died = true;
         for (int calls = 1; died; calls += STEP) {
@@ -135,7 +135,7 @@ class LifeCycleFailpointTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @Tag("full")
     void storageClassMoveSurvivesAnOperatorCrash() throws Exception {
         boolean died = true;
         for (int calls = 1; died; calls += STEP) {
@@ -149,7 +149,7 @@ class LifeCycleFailpointTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @Tag("full")
     void recreationSurvivesAnOperatorCrash() throws Exception {
         boolean died = true;
         for (int calls = 1; died; calls += STEP) {

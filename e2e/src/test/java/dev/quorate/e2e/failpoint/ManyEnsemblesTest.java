@@ -27,11 +27,10 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The API calls that one Ensemble costs do not depend on the number of Ensembles. */
-@EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+@Tag("full")
 @Tag("timed")
 class ManyEnsemblesTest {
     private static final Duration LIMIT = Duration.ofMinutes(5);

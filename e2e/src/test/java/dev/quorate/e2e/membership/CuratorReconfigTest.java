@@ -13,11 +13,11 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.retry.ExponentialBackoffRetry;
 import org.apache.zookeeper.KeeperException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Tests reconfig through Curator and zkCli, and that Curator's ensemble tracker follows the new configuration. */
-@EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+@Tag("full")
 class CuratorReconfigTest extends MembershipTestBase {
     @Test
     void ensembleTrackerFollowsAReconfig() throws Exception {

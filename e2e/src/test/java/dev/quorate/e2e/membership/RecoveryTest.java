@@ -14,16 +14,16 @@ import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** After a permanent loss of quorum, {@code /v1/recover} lets one surviving member continue with its data. */
 @DisabledIfSystemProperty(
         named = "quorate.test.server",
         matches = "zookeeper",
         disabledReason = "ZooKeeper has no recovery")
-@EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+@Tag("full")
 class RecoveryTest extends MembershipTestBase {
     @Test
     void lastOfThreeRecoversWithItsDataAndGrowsAgain() throws Exception {

@@ -14,9 +14,9 @@ import java.util.Optional;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * Tests members whose volumes were restored from a backup, and so have new PVC UIDs. Such a member does not vote until
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
         named = "quorate.test.server",
         matches = "zookeeper",
         disabledReason = "ZooKeeper does not detect restores")
-@EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+@Tag("full")
 class RestoreTest extends MembershipTestBase {
     @BeforeEach
     void writeOnTheOriginalPvcs() throws Exception {

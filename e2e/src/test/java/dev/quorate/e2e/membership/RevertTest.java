@@ -10,9 +10,9 @@ import java.util.List;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.data.Stat;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -48,7 +48,7 @@ class RevertTest extends MembershipTestBase {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @Tag("full")
     void twoRevertedMembersDoNotOverwriteTheThird() throws Exception {
         revertTwoBehindTheThird();
         ensemble.member(3).start();
@@ -59,7 +59,7 @@ class RevertTest extends MembershipTestBase {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @Tag("full")
     void rollbackReportFromARemovedMemberIsIgnored() throws Exception {
         revertTwoBehindTheThird();
         reconfig(ensemble.member(1), removing(3));

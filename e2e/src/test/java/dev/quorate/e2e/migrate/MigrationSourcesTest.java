@@ -30,8 +30,8 @@ import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Stat;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -75,7 +75,7 @@ class MigrationSourcesTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @Tag("full")
     void fiveVotersAndAnObserver() throws Exception {
         var servers = EnsembleProcesses.prepare(HostMigration.zooKeeperOptions(folder, 6));
         editConfigs(servers, text -> text.replaceAll("(server\\.6=.*):participant", "$1:observer"));
@@ -118,7 +118,7 @@ class MigrationSourcesTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @Tag("full")
     void millionZnodes() throws Exception {
         var servers = EnsembleProcesses.prepare(HostMigration.zooKeeperOptions(folder, 3));
         try (var hosts = new HostMigration(folder, servers);

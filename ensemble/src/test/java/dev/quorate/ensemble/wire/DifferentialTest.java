@@ -13,6 +13,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.AnnotatedElementContext;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -44,6 +45,7 @@ import org.junit.jupiter.api.io.TempDirFactory;
  *   <li>Resuming a session with another timeout.
  * </ul>
  */
+@Tag("integration")
 class DifferentialTest {
     private static final String SEEDS = System.getProperty("quorate.differential.seeds", "1..200");
     /** The longest session timeout is 20 ticks. No session may expire, however slow the machine is. */

@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -36,7 +36,7 @@ class PlantedBugsTest {
 
     @ParameterizedTest
     @CsvFileSource(resources = "/planted/bugs.csv")
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @Tag("full")
     void knownSeedFindsTheBug(String patch, long seed, String expected, @TempDir Path folder) throws IOException {
         var server = new PlantedServer(patch, folder);
         if (firstSeedThatFails(server, seed, seed, expected).isPresent()) {

@@ -33,12 +33,14 @@ import org.apache.zookeeper.txn.TxnHeader;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests which transactions {@link SourceFollower} copies. The test acts as ZooKeeper's leader, to send packets in
  * orders that a real one produces only rarely.
  */
+@Tag("integration")
 class SourceFollowerTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final int LEADERINFO = 17;

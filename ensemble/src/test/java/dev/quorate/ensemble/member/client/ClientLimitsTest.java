@@ -14,6 +14,7 @@ import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.ensemble.tree.model.WatchEvent;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that one client cannot exhaust a member's time or memory, and that queued requests keep their guarantees. */
@@ -41,6 +42,7 @@ class ClientLimitsTest extends ClientRig {
 
     /** Every read that is queued behind a write is estimated on arrival, so the estimate must be cheap. */
     @Test
+    @Tag("full")
     void estimatingALargeReplyIsCheap() {
         RecordedConnection connection = connect();
         for (int i = 0; i < 2000; i++) {

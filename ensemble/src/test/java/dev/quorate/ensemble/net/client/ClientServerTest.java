@@ -32,11 +32,13 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The client port over real sockets: framing, limits and back pressure. */
+@Tag("integration")
 class ClientServerTest {
     private static final int EXISTS = 3;
     private static final int PER_CONNECTION = 10;

@@ -26,9 +26,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The admin port's HTTP server over real sockets. */
+@Tag("integration")
 class HttpServerTest {
     private final RecordingLogger log = new RecordingLogger();
     private final Network network = new Network(1);

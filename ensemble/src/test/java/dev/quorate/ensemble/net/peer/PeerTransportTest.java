@@ -26,9 +26,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Peer links over real sockets: handshake, authentication, reconnects and queue limits. */
+@Tag("integration")
 class PeerTransportTest {
     private static final byte[] KEY = "a key that all members share".getBytes(UTF_8);
 
