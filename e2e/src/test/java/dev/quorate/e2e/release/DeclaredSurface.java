@@ -75,12 +75,33 @@ final class DeclaredSurface {
         for (JsonNode version : backup.required("versions")) {
             addSchema("backup-crd-field", version.required("name").asText(), version.at("/schema/openAPIV3Schema"));
         }
+        for (Class<?> type : crdsClasses()) {
+            add("crds-jar", type.getName());
+            Stream.<Member[]>of(type.getDeclaredConstructors(), type.getDeclaredMethods(), type.getDeclaredFields())
+                    .flatMap(Arrays::stream)
+                    .filter(member -> Modifier.isPublic(member.getModifiers()))
+                    .filter(member -> !member.isSynthetic() && !member.getName().matches("equals|hashCode|toString"))
+                    .forEach(member -> lines.add(line(member)));
+        }
+    }
+
+    /** Returns the public classes of the {@code crds} jar, including nested ones. */
+    static List<Class<?>> crdsClasses() throws IOException, ClassNotFoundException {
+        List<Class<?>> classes = new ArrayList<>();
         for (Path source : files("crds/src/main/java/dev/quorate/crds")) {
             String name = source.getFileName().toString().replace(".java", "");
             if (!name.equals("package-info")) {
-                addPublicClass(Class.forName(Ensemble.class.getPackageName() + "." + name));
+                classes.addAll(List.of(Class.forName(Ensemble.class.getPackageName() + "." + name)
+                        .getNestMembers()));
             }
         }
+        return classes.stream()
+                .filter(type -> Modifier.isPublic(type.getModifiers()))
+                .toList();
+    }
+
+    static String line(Member ofCrdsClass) {
+        return "crds-jar " + ofCrdsClass.toString().replaceAll("public |final |\\b([a-z0-9]+\\.)+", "");
     }
 
     private void addChart() throws IOException {
@@ -178,20 +199,6 @@ final class DeclaredSurface {
                 addJson(prefix + property.getName() + ".", element);
             }
         }
-    }
-
-    private void addPublicClass(Class<?> type) {
-        if (!Modifier.isPublic(type.getModifiers())) {
-            return;
-        }
-        add("crds-jar", type.getName());
-        Stream.<Member[]>of(type.getDeclaredConstructors(), type.getDeclaredMethods(), type.getDeclaredFields())
-                .flatMap(Arrays::stream)
-                .filter(member -> Modifier.isPublic(member.getModifiers()))
-                .filter(member -> !member.isSynthetic() && !member.getName().matches("equals|hashCode|toString"))
-                .forEach(member ->
-                        add("crds-jar", member.toString().replaceAll("public |final |\\b([a-z0-9]+\\.)+", "")));
-        Arrays.stream(type.getDeclaredClasses()).forEach(this::addPublicClass);
     }
 
     /** Adds the first group of every match in the files at or below {@code path}. */

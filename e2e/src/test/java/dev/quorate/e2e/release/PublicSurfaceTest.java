@@ -1,12 +1,24 @@
 package dev.quorate.e2e.release;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.SoftAssertions.assertSoftly;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import java.io.IOException;
+import java.lang.reflect.Method;
+import java.lang.reflect.RecordComponent;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,15 +29,38 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("smoke")
 class PublicSurfaceTest {
-    private static final Path LIST = Path.of("..", "public-surface.txt");
+    /** The names of each release, by the heading of its section. */
+    private final Map<String, List<String>> releases = new LinkedHashMap<>();
+
+    private final SortedSet<String> listed = new TreeSet<>();
+    private final SortedSet<String> released = new TreeSet<>();
+
+    @BeforeEach
+    void readList() throws IOException {
+        String[] sections =
+                Files.readString(Path.of("..", "public-surface.txt")).split("(?m)^(?=\\[)");
+        for (int i = 1; i < sections.length; i++) {
+            List<String> lines =
+                    sections[i].lines().filter(line -> !line.isBlank()).toList();
+            List<String> names = lines.stream().skip(1).sorted().toList();
+            listed.addAll(names);
+            if (i > 1) {
+                releases.put(lines.getFirst(), names);
+                released.addAll(names);
+            }
+        }
+    }
 
     @Test
     void productHasExactlyTheListedNames(@TempDir Path folder) throws Exception {
         SortedSet<String> actual = new TreeSet<>(DeclaredSurface.collect());
         actual.addAll(ServedSurface.collect(folder));
-        List<String> listed = Files.readAllLines(LIST).stream()
-                .filter(line -> !line.isBlank() && !line.startsWith("#"))
-                .toList();
+        // A record's canonical constructor must be public, but changes with each new field.
+        for (Class<?> type : DeclaredSurface.crdsClasses()) {
+            if (hasUnreleasedFields(type)) {
+                actual.remove(canonicalConstructor(type));
+            }
+        }
 
         String missing = String.join(
                 "\n", listed.stream().filter(line -> !actual.contains(line)).toList());
@@ -36,8 +71,52 @@ class PublicSurfaceTest {
                     .withFailMessage("Users rely on these names. Restore them:%n%s", missing)
                     .isEmpty();
             softly.assertThat(unlisted)
-                    .withFailMessage("These names are new. Add them to public-surface.txt:%n%s", unlisted)
+                    .withFailMessage(
+                            "These names are new. Add them to the first section of public-surface.txt:%n%s", unlisted)
                     .isEmpty();
         });
+    }
+
+    @Test
+    void releasedLinesAreUnchanged() throws Exception {
+        assertThat(releases).isNotEmpty();
+        for (var release : releases.entrySet()) {
+            byte[] digest = MessageDigest.getInstance("SHA-256")
+                    .digest(String.join("\n", release.getValue()).getBytes(UTF_8));
+            assertThat(release.getKey())
+                    .as("the checksum of a released section: restore its lines, and add names to the first section")
+                    .endsWith("] " + HexFormat.of().formatHex(digest, 0, 8));
+        }
+    }
+
+    /** Only the operator writes a status, so its records need no builder. */
+    @Test
+    void newSpecFieldsAreSetThroughBuilders() throws Exception {
+        assertThat(listed.stream().filter(line -> !released.contains(line)))
+                .as("new positional constructors")
+                .noneMatch(line -> line.matches("crds-jar \\S+\\(.+\\)"));
+        for (Class<?> type : DeclaredSurface.crdsClasses()) {
+            if (hasUnreleasedFields(type)
+                    && type.isAnnotationPresent(JsonInclude.class)
+                    && !type.getName().contains("Status")) {
+                assertThat(type).hasPublicMethods("toBuilder");
+                assertThat(type.getMethod("toBuilder").getReturnType().getMethods())
+                        .extracting(Method::getName)
+                        .as("the builder of %s", type.getSimpleName())
+                        .containsAll(Arrays.stream(type.getRecordComponents())
+                                .map(RecordComponent::getName)
+                                .toList());
+            }
+        }
+    }
+
+    private boolean hasUnreleasedFields(Class<?> type) throws NoSuchMethodException {
+        return type.isRecord() && !released.contains(canonicalConstructor(type));
+    }
+
+    private static String canonicalConstructor(Class<?> record) throws NoSuchMethodException {
+        return DeclaredSurface.line(record.getConstructor(Arrays.stream(record.getRecordComponents())
+                .map(RecordComponent::getType)
+                .toArray(Class<?>[]::new)));
     }
 }

@@ -42,7 +42,10 @@ final class ServedSurface {
             status.conditions().forEach(condition -> lines.add("condition-type " + condition.type()));
 
             String leader = Objects.requireNonNull(status.leader());
-            lines.addAll(metrics("member-metric ", cluster.adminGet(leader, "/metrics")));
+            String memberPage = await().atMost(LIMIT)
+                    .ignoreExceptions()
+                    .until(() -> cluster.adminGet(leader, "/metrics"), Objects::nonNull);
+            lines.addAll(metrics("member-metric ", memberPage));
             mntr(cluster.connectString(List.of(leader)))
                     .lines()
                     .forEach(line -> lines.add("mntr-key " + line.split("\t")[0]));
