@@ -46,6 +46,7 @@ import dev.quorate.ensemble.net.tls.PortMode;
 import dev.quorate.ensemble.settings.SettingValues;
 import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.storage.FileStorage;
+import dev.quorate.ensemble.storage.UnusableDataDirException;
 import dev.quorate.ensemble.storage.io.Disk;
 import dev.quorate.ensemble.storage.io.LogThread;
 import dev.quorate.ensemble.storage.io.NioDisk;
@@ -190,7 +191,8 @@ public final class Server implements AutoCloseable {
      * Starts a member. It serves clients as soon as it is in a quorum.
      *
      * @throws BindFailedException if a configured port cannot be bound
-     * @throws IOException if the data cannot be opened; {@code DataRefused} if this member must not use it
+     * @throws IOException if the data cannot be opened
+     * @throws UnusableDataDirException if this member must not use the data
      */
     static Server start(Config config, Fatal fatal) throws IOException, BindFailedException {
         return start(config, NioDisk::new, fatal);

@@ -8,6 +8,9 @@ import com.tngtech.archunit.ArchConfiguration;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -18,6 +21,17 @@ class BoundariesTest {
     private static final String ROOT = "dev.quorate.ensemble";
     private static final JavaClasses CLASSES = importClasses();
 
+    /** A layer may use only those of lower rows. A layer's name lists its packages, and every package needs a layer. */
+    private static final List<List<String>> LAYERS = List.of(
+            List.of("offline"),
+            List.of("root config lifecycle system"),
+            List.of("net", "storage", "admin", "auth", "audit"),
+            List.of("member"),
+            List.of("wire"),
+            List.of("tree"),
+            List.of("zab"),
+            List.of("settings logging", "metrics"));
+
     /** The rules need only the names of library classes, so those classes are not imported. */
     private static JavaClasses importClasses() {
         ArchConfiguration.get().setResolveMissingDependenciesFromClassPath(false);
@@ -26,46 +40,23 @@ class BoundariesTest {
 
     @Test
     void dependenciesPointInward() {
-        layeredArchitecture()
+        var rule = layeredArchitecture()
                 .consideringOnlyDependenciesInLayers()
-                .withOptionalLayers(true)
-                .layer("main")
-                .definedBy(ROOT, ROOT + ".lifecycle..", ROOT + ".system..", ROOT + ".config..")
-                .layer("net")
-                .definedBy(ROOT + ".net..")
-                .layer("storage")
-                .definedBy(ROOT + ".storage..")
-                .layer("admin")
-                .definedBy(ROOT + ".admin..")
-                .layer("member")
-                .definedBy(ROOT + ".member..")
-                .layer("wire")
-                .definedBy(ROOT + ".wire..")
-                .layer("tree")
-                .definedBy(ROOT + ".tree..")
-                .layer("zab")
-                .definedBy(ROOT + ".zab..")
-                .layer("settings")
-                .definedBy(ROOT + ".settings..", ROOT + ".logging..")
-                .whereLayer("settings")
-                .mayNotAccessAnyLayer()
-                .whereLayer("main")
-                .mayNotBeAccessedByAnyLayer()
-                .whereLayer("net")
-                .mayOnlyBeAccessedByLayers("main")
-                .whereLayer("storage")
-                .mayOnlyBeAccessedByLayers("main")
-                .whereLayer("admin")
-                .mayOnlyBeAccessedByLayers("main")
-                .whereLayer("member")
-                .mayOnlyBeAccessedByLayers("main", "net", "storage", "admin")
-                .whereLayer("wire")
-                .mayOnlyBeAccessedByLayers("main", "net", "storage", "admin", "member")
-                .whereLayer("tree")
-                .mayOnlyBeAccessedByLayers("main", "net", "storage", "admin", "member", "wire")
-                .whereLayer("zab")
-                .mayOnlyBeAccessedByLayers("main", "net", "storage", "admin", "member", "wire", "tree")
-                .check(CLASSES);
+                .ensureAllClassesAreContainedInArchitecture();
+        var higher = new ArrayList<String>();
+        for (List<String> row : LAYERS) {
+            for (String layer : row) {
+                String[] packages = Arrays.stream(layer.split(" "))
+                        .map(name -> name.equals("root") ? ROOT : ROOT + "." + name + "..")
+                        .toArray(String[]::new);
+                var access = rule.layer(layer).definedBy(packages).whereLayer(layer);
+                rule = higher.isEmpty()
+                        ? access.mayNotBeAccessedByAnyLayer()
+                        : access.mayOnlyBeAccessedByLayers(higher.toArray(String[]::new));
+            }
+            higher.addAll(row);
+        }
+        rule.check(CLASSES);
     }
 
     @Test

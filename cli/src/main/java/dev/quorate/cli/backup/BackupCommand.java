@@ -6,7 +6,6 @@ import dev.quorate.cli.backup.format.BackupWriter;
 import dev.quorate.cli.backup.history.DirectoryHistory;
 import dev.quorate.cli.backup.history.EnsembleHistory;
 import dev.quorate.cli.backup.history.PointInTime;
-import dev.quorate.cli.backup.history.Replay;
 import dev.quorate.cli.backup.store.BackupStore;
 import dev.quorate.cli.backup.store.Location;
 import dev.quorate.cli.backup.store.S3Options;
@@ -17,8 +16,9 @@ import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Progress;
 import dev.quorate.cli.terminal.Units;
-import dev.quorate.ensemble.storage.OfflineDataDir;
-import dev.quorate.ensemble.tree.DataTree;
+import dev.quorate.ensemble.offline.HistoryReplay;
+import dev.quorate.ensemble.offline.OfflineDataDir;
+import dev.quorate.ensemble.offline.OfflineTree;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.FileAlreadyExistsException;
@@ -119,10 +119,10 @@ public final class BackupCommand extends JobCommand {
     }
 
     private Written write(Location given, @Nullable BackupKey key) throws IOException {
-        DataTree tree = dataDir == null
-                ? EnsembleHistory.replay(target().admin(), at.request(), terminal(), Replay.Listener.NONE)
+        OfflineTree tree = dataDir == null
+                ? EnsembleHistory.replay(target().admin(), at.request(), terminal(), HistoryReplay.Listener.NONE)
                 : readFiles(dataDir);
-        if (tree.membership() == null) {
+        if (!tree.isBootstrapped()) {
             throw new CliException(ExitCode.CONFLICT, "The ensemble was not bootstrapped yet at that point");
         }
         Instant now = Instant.now();
@@ -140,14 +140,15 @@ public final class BackupCommand extends JobCommand {
         }
     }
 
-    private DataTree readFiles(Path directory) throws IOException {
+    private OfflineTree readFiles(Path directory) throws IOException {
         OfflineDataDir files = DirectoryHistory.open(directory, dataLogDir);
-        DataTree tree = DirectoryHistory.replay(files, directory, at.range(), terminal(), Replay.Listener.NONE);
-        long end = files.log().end().zxid();
+        OfflineTree tree =
+                DirectoryHistory.replay(files, directory, at.request(), terminal(), HistoryReplay.Listener.NONE);
+        long end = files.log().lastZxid();
         if (at.zxid() != null || tree.lastZxid() != end) {
             return tree;
         }
-        if (!files.isComplete()) {
+        if (!files.log().isComplete()) {
             throw new CliException(
                     ExitCode.DAMAGED,
                     "The log in " + directory + " is damaged after zxid " + Units.hex(end)

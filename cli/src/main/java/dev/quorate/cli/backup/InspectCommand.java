@@ -4,7 +4,6 @@ import dev.quorate.admin.HistoryRequest;
 import dev.quorate.cli.backup.format.BackupKey;
 import dev.quorate.cli.backup.format.BackupReader;
 import dev.quorate.cli.backup.history.EnsembleHistory;
-import dev.quorate.cli.backup.history.Replay;
 import dev.quorate.cli.backup.inspect.LogPrinter;
 import dev.quorate.cli.backup.inspect.MemberFiles;
 import dev.quorate.cli.backup.inspect.Report;
@@ -18,6 +17,8 @@ import dev.quorate.cli.command.OutputOption;
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Progress;
+import dev.quorate.ensemble.offline.DataConflictException;
+import dev.quorate.ensemble.offline.HistoryReplay;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -109,6 +110,8 @@ public final class InspectCommand extends CliCommand {
             } else {
                 throw CliException.usage("Use --log for a live ensemble, or give 'quorate inspect' a file to verify");
             }
+        } catch (DataConflictException e) {
+            throw CliException.conflict(e);
         } catch (OutOfMemoryError e) {
             throw StoredBackup.heapTooSmall();
         }
@@ -123,11 +126,12 @@ public final class InspectCommand extends CliCommand {
         }
     }
 
-    private Report inspect(String text, @Nullable LogPrinter printer, long sinceMs) throws IOException {
+    private Report inspect(String text, @Nullable LogPrinter printer, long sinceMs)
+            throws IOException, DataConflictException {
         Path file = Path.of(text);
         if (!text.isEmpty() && Files.isDirectory(file)) {
             return MemberFiles.directory(
-                    file, dataLogDir, sinceMs, terminal(), printer == null ? Replay.Listener.NONE : printer);
+                    file, dataLogDir, sinceMs, terminal(), printer == null ? HistoryReplay.Listener.NONE : printer);
         }
         String magic = Files.isRegularFile(file) ? magic(file) : "";
         if (magic.equals("QUORLOG1")) {

@@ -2,8 +2,6 @@ package dev.quorate.cli.backup;
 
 import dev.quorate.cli.backup.format.BackupKey;
 import dev.quorate.cli.backup.history.PointInTime;
-import dev.quorate.cli.backup.restore.EnsembleRestore;
-import dev.quorate.cli.backup.restore.RestoreTarget;
 import dev.quorate.cli.backup.restore.SubtreeRestore;
 import dev.quorate.cli.backup.restore.TargetOptions;
 import dev.quorate.cli.backup.restore.Znodes;
@@ -18,10 +16,11 @@ import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Progress;
 import dev.quorate.cli.terminal.Units;
-import dev.quorate.ensemble.storage.DataDirImport;
-import dev.quorate.ensemble.tree.DataTree;
+import dev.quorate.ensemble.offline.DataConflictException;
+import dev.quorate.ensemble.offline.NewDataDir;
+import dev.quorate.ensemble.offline.NewMember;
+import dev.quorate.ensemble.offline.OfflineTree;
 import dev.quorate.ensemble.tree.ZnodePaths;
-import dev.quorate.ensemble.zab.MemberIds;
 import java.io.IOException;
 import java.util.ArrayList;
 import org.apache.zookeeper.KeeperException;
@@ -122,9 +121,9 @@ public final class RestoreCommand extends JobCommand {
     }
 
     private Result restoreMember() throws IOException {
-        RestoreTarget member = targetOptions.resolve(terminal().environment());
+        NewMember member = targetOptions.resolve(terminal().environment());
         String directory = member.dataDir().toString();
-        int id = MemberIds.number(member.memberId());
+        int id = member.number();
         String identity = "member " + id + " of cluster " + member.clusterId();
         if (ifAbsent && member.isWritten()) {
             return new Result(
@@ -133,21 +132,23 @@ public final class RestoreCommand extends JobCommand {
         }
         BackupKey key = keyOption.read();
         try (Location location = Location.parseBackup(source, s3);
-                DataDirImport files = member.begin()) {
+                var files = new NewDataDir(member)) {
             StoredBackup backup = StoredBackup.read(location, key, terminal());
             if (backup.header().clusterId().equals(member.clusterId())) {
                 throw CliException.usage(
                         member.clusterId() + " is the cluster id of the backup's ensemble. Choose a new"
                                 + " one, so that the two ensembles cannot mix");
             }
-            DataTree tree = backup.tree();
-            EnsembleRestore.write(tree, member, seenZxid, files);
+            OfflineTree tree = backup.completeTree();
+            files.restore(tree, seenZxid);
             return new Result(
                     new MemberRestored(
                             directory, id, member.clusterId(), true, Units.hex(tree.lastZxid()), backup.summary()),
                     "Restored " + Units.count(tree.znodeCount(), "znode") + " of "
                             + backup.summary().time() + " to " + directory + ": " + identity + ", at zxid "
                             + Units.hex(tree.lastZxid()));
+        } catch (DataConflictException e) {
+            throw CliException.conflict(e);
         } catch (IOException e) {
             throw new CliException(
                     ExitCode.FAILED, "Cannot restore to " + directory + ": " + CliException.describe(e), e);

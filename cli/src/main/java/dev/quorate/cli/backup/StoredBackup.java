@@ -9,14 +9,15 @@ import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Progress;
 import dev.quorate.cli.terminal.Terminal;
 import dev.quorate.cli.terminal.Units;
-import dev.quorate.ensemble.tree.DataTree;
+import dev.quorate.ensemble.offline.OfflineTree;
+import dev.quorate.ensemble.tree.model.Migration;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
 
 /** A backup that was read whole into memory and verified, with its header and its tree. */
-public record StoredBackup(BackupSummary summary, BackupHeader header, DataTree tree) {
+public record StoredBackup(BackupSummary summary, BackupHeader header, OfflineTree tree) {
     public static StoredBackup read(Location location, @Nullable BackupKey key, Terminal terminal) throws IOException {
         try (InputStream in = location.open()) {
             return read(in, location, key, terminal);
@@ -26,12 +27,23 @@ public record StoredBackup(BackupSummary summary, BackupHeader header, DataTree 
     static StoredBackup read(InputStream in, Location location, @Nullable BackupKey key, Terminal terminal) {
         try (var progress = terminal.progress("Verifying", Progress.UNKNOWN, Progress.Unit.BYTES)) {
             var reader = new BackupReader(in, location.toString(), progress::advance);
-            DataTree tree = reader.readTree(key);
+            OfflineTree tree = reader.readTree(key);
             return new StoredBackup(
                     BackupSummary.of(location.toString(), reader.finish(), reader.header()), reader.header(), tree);
         } catch (IOException | UncheckedIOException e) {
             throw new CliException(ExitCode.FAILED, "Cannot read " + location + ": " + CliException.describe(e), e);
         }
+    }
+
+    /** Returns the tree, unless it is only a part of ZooKeeper's tree, or an outdated one. */
+    public OfflineTree completeTree() {
+        if (tree.migrationPhase() == Migration.Phase.IMPORTING) {
+            throw new CliException(
+                    ExitCode.CONFLICT,
+                    "The backup was taken during an import from ZooKeeper, so its copy may be incomplete: use a"
+                            + " backup from after the cut-over, or import again");
+        }
+        return tree;
     }
 
     public static CliException heapTooSmall() {

@@ -4,9 +4,7 @@ import dev.quorate.cli.migrate.Finding.Kind;
 import dev.quorate.cli.migrate.files.ZooKeeperState;
 import dev.quorate.cli.terminal.Units;
 import dev.quorate.ensemble.config.ConfigReview;
-import dev.quorate.ensemble.settings.SettingValues;
-import dev.quorate.ensemble.settings.Settings;
-import dev.quorate.ensemble.tree.DataTree;
+import dev.quorate.ensemble.offline.OfflineTree;
 import dev.quorate.ensemble.tree.ZnodePaths;
 import dev.quorate.ensemble.tree.model.AuthIdentity;
 import java.util.ArrayList;
@@ -39,14 +37,14 @@ public final class Compatibility {
     private Compatibility() {}
 
     /** @param converted the same tree in Quorate's form */
-    public static List<Finding> ofData(ZooKeeperState state, DataTree converted) {
+    public static List<Finding> ofData(ZooKeeperState state, OfflineTree converted) {
         var check = new Compatibility();
         state.forEach((path, node) -> check.visit(state, path, node));
         var findings = new ArrayList<Finding>();
         check.affected.forEach((finding, where) -> findings.add(new Finding(
                 finding.kind(),
                 finding.text() + " (" + Units.count(where.znodes(), "znode") + ", such as " + where.example() + ")")));
-        if (check.largestZnodeBytes > SettingValues.DEFAULTS.get(Settings.JUTE_MAXBUFFER)) {
+        if (check.largestZnodeBytes > ConfigReview.DEFAULT_MAX_BUFFER_BYTES) {
             findings.add(new Finding(
                     Kind.SETTING,
                     "jute.maxbuffer=" + (check.largestZnodeBytes + REQUEST_OVERHEAD_BYTES)
@@ -104,7 +102,7 @@ public final class Compatibility {
         switch (scheme) {
             case "world", "digest" -> {}
             case "ip" -> add(Kind.WARNING, "ip ACLs match only if the members see the same client addresses", path);
-            case AuthIdentity.SASL -> add(Kind.SETTING, Settings.JAAS_FILE.key() + ", for sasl ACLs", path);
+            case AuthIdentity.SASL -> add(Kind.SETTING, "java.security.auth.login.config, for sasl ACLs", path);
             case AuthIdentity.X509 ->
                 add(Kind.SETTING, "secureClientPort and ssl.trustStore.location, for x509 ACLs", path);
             default -> add(Kind.PROBLEM, "ACL entries of the scheme '" + scheme + "' match no client here", path);

@@ -2,7 +2,6 @@ package dev.quorate.cli.migrate;
 
 import dev.quorate.cli.backup.KeyOption;
 import dev.quorate.cli.backup.StoredBackup;
-import dev.quorate.cli.backup.restore.EnsembleRestore;
 import dev.quorate.cli.backup.store.Location;
 import dev.quorate.cli.backup.store.S3Options;
 import dev.quorate.cli.command.CliCommand;
@@ -14,7 +13,7 @@ import dev.quorate.cli.command.OutputOption;
 import dev.quorate.cli.migrate.files.SnapshotExport;
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.Units;
-import dev.quorate.ensemble.tree.DataTree;
+import dev.quorate.ensemble.offline.OfflineTree;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -122,14 +121,12 @@ public final class ExportCommand extends CliCommand {
 
     private Result exportBackup(String backup, Path directory) throws IOException {
         try (Location location = Location.parseBackup(backup, s3)) {
-            DataTree tree =
-                    StoredBackup.read(location, keyOption.read(), terminal()).tree();
-            EnsembleRestore.checkNotImporting(tree);
-            return export(tree, directory);
+            return export(
+                    StoredBackup.read(location, keyOption.read(), terminal()).completeTree(), directory);
         }
     }
 
-    private Result export(DataTree tree, Path directory) throws IOException {
+    private Result export(OfflineTree tree, Path directory) throws IOException {
         var export = new SnapshotExport(tree);
         Path file = export.writeTo(directory);
         if (export.ttlZnodes() > 0) {

@@ -1,7 +1,5 @@
 package dev.quorate.cli.migrate;
 
-import dev.quorate.cli.backup.restore.NewEnsemble;
-import dev.quorate.cli.backup.restore.RestoreTarget;
 import dev.quorate.cli.backup.restore.TargetOptions;
 import dev.quorate.cli.command.CliCommand;
 import dev.quorate.cli.command.Examples;
@@ -15,10 +13,11 @@ import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Units;
 import dev.quorate.ensemble.config.ConfigException;
 import dev.quorate.ensemble.config.ConfigReview;
-import dev.quorate.ensemble.storage.DataDirImport;
-import dev.quorate.ensemble.tree.DataTree;
+import dev.quorate.ensemble.offline.DataConflictException;
+import dev.quorate.ensemble.offline.NewDataDir;
+import dev.quorate.ensemble.offline.NewMember;
+import dev.quorate.ensemble.offline.OfflineTree;
 import dev.quorate.ensemble.tree.model.Bytes;
-import dev.quorate.ensemble.zab.MemberIds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -89,7 +88,7 @@ public final class ImportCommand extends CliCommand {
             List<Finding> findings) {}
 
     /** @param epoch the first that no client of ZooKeeper can have seen */
-    private record Converted(Path source, long epoch, DataTree tree, List<Finding> findings) {
+    private record Converted(Path source, long epoch, OfflineTree tree, List<Finding> findings) {
         Result result(long sourceZxid, @Nullable String digest) {
             return new Result(
                     source.toString(), Units.hex(sourceZxid), tree.znodeCount(), tree.sessionCount(), digest, findings);
@@ -135,7 +134,7 @@ public final class ImportCommand extends CliCommand {
 
     private Converted convert(List<ServerFiles> servers, @Nullable ConfigReview config) throws IOException {
         History history = sources.readNewest(servers, terminal());
-        DataTree tree = TreeConversion.convert(history.state(), history.lastZxid());
+        OfflineTree tree = TreeConversion.convert(history.state(), history.lastZxid());
         var findings = new ArrayList<>(Compatibility.ofData(history.state(), tree));
         if (config != null) {
             findings.addAll(Compatibility.ofConfig(config));
@@ -164,9 +163,9 @@ public final class ImportCommand extends CliCommand {
         for (ServerFiles files : servers) {
             ZooKeeperProcesses.requireNoneUses(files);
         }
-        RestoreTarget member = targetOptions.resolve(terminal().environment());
-        var ensemble = new NewEnsemble(member.clusterId(), member.members(), clusterKey(member));
-        try (DataDirImport directory = member.begin()) {
+        NewMember member = targetOptions.resolve(terminal().environment());
+        Bytes secret = secret(member);
+        try (var directory = new NewDataDir(member)) {
             Converted converted = convert(servers, config);
             for (ServerFiles files : servers) {
                 if (files.hasChanged()) {
@@ -185,29 +184,31 @@ public final class ImportCommand extends CliCommand {
                 throw new CliException(
                         ExitCode.CONFLICT, "Nothing was imported. Correct the problems, or add --allow-problems");
             }
-            DataTree tree = converted.tree();
+            OfflineTree tree = converted.tree();
             long sourceZxid = tree.lastZxid();
-            ensemble.write(tree, converted.epoch(), member.memberId(), directory);
+            directory.importTree(tree, converted.epoch(), secret);
             String digest = Units.hex(tree.digest());
             output.print(
                     terminal(),
                     converted.result(sourceZxid, digest),
                     "Imported " + converted.summary() + " to " + member.dataDir() + ": member "
-                            + MemberIds.number(member.memberId()) + " of cluster " + member.clusterId()
+                            + member.number() + " of cluster " + member.clusterId()
                             + ", with digest " + digest);
+        } catch (DataConflictException e) {
+            throw CliException.conflict(e);
         }
     }
 
     /** ZooKeeper's files hold no secret from which all members could derive the same key. */
-    private Bytes clusterKey(RestoreTarget member) {
+    private Bytes secret(NewMember member) {
         if (secretFile != null) {
             String secret = SecretFiles.read(SECRET_OPTION, secretFile);
             if (secret.length() < SECRET_BYTES) {
                 throw CliException.usage(SECRET_OPTION + ": " + secretFile + " has fewer than 32 characters");
             }
-            return new Bytes(NewEnsemble.hmac(Bytes.utf8(secret), member.clusterId()));
+            return Bytes.utf8(secret);
         }
-        if (member.members().size() > 1) {
+        if (member.servers().size() > 1) {
             throw CliException.usage("All members need the same " + SECRET_OPTION
                     + ". Create it with: head -c 32 /dev/urandom | base64 > secret");
         }

@@ -5,13 +5,13 @@ import dev.quorate.admin.MigrationRequest.Action;
 import dev.quorate.admin.MigrationStatus;
 import dev.quorate.cli.backup.history.EnsembleHistory;
 import dev.quorate.cli.backup.history.PointInTime;
-import dev.quorate.cli.backup.history.Replay;
 import dev.quorate.cli.connect.Admin;
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Terminal;
 import dev.quorate.cli.terminal.Units;
-import dev.quorate.ensemble.tree.DataTree;
+import dev.quorate.ensemble.offline.HistoryReplay;
+import dev.quorate.ensemble.offline.OfflineTree;
 import dev.quorate.ensemble.tree.model.Migration;
 import java.io.IOException;
 import java.time.Duration;
@@ -30,7 +30,7 @@ final class LiveExport {
 
     /** Stores the final tree. */
     interface Writer<T> {
-        T write(DataTree tree) throws IOException;
+        T write(OfflineTree tree) throws IOException;
     }
 
     /** @param reopenCommand the command line that ends the fence, for messages */
@@ -97,9 +97,10 @@ final class LiveExport {
         }
     }
 
-    private DataTree readFencedTree() {
-        DataTree tree = EnsembleHistory.replay(admin, PointInTime.NOW.request(), terminal, Replay.Listener.NONE);
-        if (tree.migration().phase() != Migration.Phase.FENCED) {
+    private OfflineTree readFencedTree() {
+        OfflineTree tree =
+                EnsembleHistory.replay(admin, PointInTime.NOW.request(), terminal, HistoryReplay.Listener.NONE);
+        if (tree.migrationPhase() != Migration.Phase.FENCED) {
             throw new CliException(ExitCode.CONFLICT, "Another command has reopened the ensemble during the export");
         }
         return tree;

@@ -26,6 +26,11 @@ public final class CliException extends RuntimeException {
         return new CliException(ExitCode.USAGE, message);
     }
 
+    /** Reports a refusal whose message is written for the user. */
+    public static CliException conflict(Exception cause) {
+        return new CliException(ExitCode.CONFLICT, String.valueOf(cause.getMessage()), cause);
+    }
+
     /** Describes a failure in a few words. Many exceptions of the JDK have no message, or only a file name. */
     public static String describe(Throwable failure) {
         String description = failure.getClass().getSimpleName();

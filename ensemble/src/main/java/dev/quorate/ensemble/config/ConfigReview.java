@@ -1,6 +1,7 @@
 package dev.quorate.ensemble.config;
 
 import dev.quorate.ensemble.settings.Setting;
+import dev.quorate.ensemble.settings.SettingValues;
 import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.tree.model.ServerLine;
 import dev.quorate.ensemble.zab.MemberIds;
@@ -28,6 +29,9 @@ public record ConfigReview(
         List<String> warnings,
         List<String> ignoredKeys,
         List<String> settings) {
+    /** The value of {@code jute.maxbuffer} if the file sets none. */
+    public static final int DEFAULT_MAX_BUFFER_BYTES = SettingValues.DEFAULTS.get(Settings.JUTE_MAXBUFFER);
+
     /** Returns all lines of the file and of its dynamic configuration, without judging them. */
     public static Map<String, String> lines(Path path) throws ConfigException {
         return new ConfigFile(path, new Properties()).lines();

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * directory that has it, and the next import deletes what an interrupted one left. No other data is ever deleted.
  */
 public final class DataDirImport implements Closeable {
-    static final String MARKER = "restore-in-progress";
+    public static final String MARKER = "restore-in-progress";
 
     private static final long HISTORY = 1;
 

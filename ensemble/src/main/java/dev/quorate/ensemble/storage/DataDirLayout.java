@@ -29,7 +29,7 @@ import java.util.regex.Pattern;
  *     log-NUMBER              a log segment; 16 hex digits
  * </pre>
  */
-record DataDirLayout(Disk disk, String dataDir, String dataLogDir) {
+public record DataDirLayout(Disk disk, String dataDir, String dataLogDir) {
     private static final String PREFIX = "history-";
     /** An empty marker file in the snapshot directory of a history whose log is in a separate {@code dataLogDir}. */
     static final String SEPARATE_LOG_MARKER = "log-is-in-dataLogDir";
@@ -40,11 +40,11 @@ record DataDirLayout(Disk disk, String dataDir, String dataLogDir) {
         this(disk, settings.dataDir(), settings.dataLogDir());
     }
 
-    String logDir(long history) {
+    public String logDir(long history) {
         return dataLogDir + "/" + PREFIX + history;
     }
 
-    String snapshotDir(long history) {
+    public String snapshotDir(long history) {
         return dataDir + "/" + PREFIX + history;
     }
 
@@ -67,7 +67,7 @@ record DataDirLayout(Disk disk, String dataDir, String dataLogDir) {
     }
 
     /** Returns true if the log is where the current settings expect it: in {@code dataLogDir} or in {@code dataDir}. */
-    boolean isLogInPlace(long history) throws IOException {
+    public boolean isLogInPlace(long history) throws IOException {
         return isSingleRoot()
                 ? !disk.list(snapshotDir(history)).contains(SEPARATE_LOG_MARKER)
                 : disk.list(dataLogDir).contains(PREFIX + history);

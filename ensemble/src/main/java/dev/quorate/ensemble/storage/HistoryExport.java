@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * Reads one snapshot and the log after it in small pieces, up to a given zxid or time, for example for a backup. The
  * log may grow between two pieces. In a running member it is confined to the log thread.
  */
-final class HistoryExport implements HistorySource {
+public final class HistoryExport implements HistorySource {
     /** Appends wait while a piece is read. */
     private static final int PIECE_BYTES = 256 << 10;
 
@@ -44,7 +44,7 @@ final class HistoryExport implements HistorySource {
      * @param current returns the history, which a running member may replace
      * @throws HistoryUnavailableException if the history does not cover the range
      */
-    HistoryExport(Disk disk, ReadWindow window, Supplier<StoredHistory> current, HistoryRange range)
+    public HistoryExport(Disk disk, ReadWindow window, Supplier<StoredHistory> current, HistoryRange range)
             throws IOException {
         this.disk = disk;
         this.window = window;

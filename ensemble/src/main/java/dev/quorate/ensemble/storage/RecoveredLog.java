@@ -19,10 +19,10 @@ import java.util.List;
  * @param later runs after the first hole; records are missing before each of them
  * @param reachedZxid the highest zxid that the records, marks and snapshots prove; the member votes with it
  */
-record RecoveredLog(List<LogRun> earlier, LogRun intact, List<LogRun> later, long reachedZxid) {
+public record RecoveredLog(List<LogRun> earlier, LogRun intact, List<LogRun> later, long reachedZxid) {
 
     /** Combines a log scan with the snapshots. The log is known to have been durable up to {@code durableMark}. */
-    static RecoveredLog of(LogRecovery.Result result, SnapshotStore snapshots, LogPoint durableMark)
+    public static RecoveredLog of(LogRecovery.Result result, SnapshotStore snapshots, LogPoint durableMark)
             throws IOException {
         List<LogRun> runs = result.runs();
         long reachedZxid =
@@ -57,11 +57,11 @@ record RecoveredLog(List<LogRun> earlier, LogRun intact, List<LogRun> later, lon
         return new RecoveredLog(runs, intact, later, reachedZxid);
     }
 
-    boolean isComplete() {
+    public boolean isComplete() {
         return later.isEmpty() && intact.end().zxid() >= reachedZxid;
     }
 
-    List<Hole> holes() {
+    public List<Hole> holes() {
         return holesAfter(intact.end().zxid());
     }
 

@@ -7,7 +7,7 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /** One history on disk: a transaction log and the snapshots that it continues from. */
-record StoredHistory(long number, TxnLog log, SnapshotStore snapshots) implements Closeable {
+public record StoredHistory(long number, TxnLog log, SnapshotStore snapshots) implements Closeable {
     /** Returns the zxid of the newest intact snapshot between the log's floor and {@code zxid}, or null. */
     @Nullable
     Long snapshotBefore(long zxid) throws IOException {

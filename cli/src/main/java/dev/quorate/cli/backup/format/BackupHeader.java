@@ -2,7 +2,7 @@ package dev.quorate.cli.backup.format;
 
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
-import dev.quorate.ensemble.tree.DataTree;
+import dev.quorate.ensemble.offline.OfflineTree;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -43,7 +43,7 @@ public record BackupHeader(
     private static final int PREFIX_BYTES = 16;
     private static final int FIXED_FIELD_BYTES = 53;
 
-    static BackupHeader of(DataTree tree, boolean encrypted, long createdMs) {
+    static BackupHeader of(OfflineTree tree, boolean encrypted, long createdMs) {
         return new BackupHeader(
                 encrypted,
                 tree.level(),

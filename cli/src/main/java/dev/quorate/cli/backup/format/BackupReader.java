@@ -2,11 +2,9 @@ package dev.quorate.cli.backup.format;
 
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
-import dev.quorate.ensemble.tree.DataTree;
-import dev.quorate.ensemble.tree.FeatureLevels;
-import dev.quorate.ensemble.tree.model.UnknownFeatureLevelException;
-import dev.quorate.ensemble.wire.MalformedPacketException;
-import dev.quorate.ensemble.wire.SnapshotCodec;
+import dev.quorate.ensemble.offline.DamagedDataException;
+import dev.quorate.ensemble.offline.DataConflictException;
+import dev.quorate.ensemble.offline.OfflineTree;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.function.LongConsumer;
@@ -45,17 +43,18 @@ public final class BackupReader {
     }
 
     /** Reads the tree, and verifies all checksums and the tree's digest. */
-    public DataTree readTree(@Nullable BackupKey key) {
-        if (header.level() > FeatureLevels.SUPPORTED.highest()) {
-            throw TreeContent.tooNew(
-                    name, new UnknownFeatureLevelException(header.level(), FeatureLevels.SUPPORTED.highest()));
+    public OfflineTree readTree(@Nullable BackupKey key) {
+        try {
+            OfflineTree.requireLevel(header.level(), name);
+        } catch (DataConflictException e) {
+            throw CliException.conflict(e);
         }
         if (header.encrypted() != (key != null)) {
             // Accepting plain data in spite of a key would let any writer of the bucket forge a backup.
             throw CliException.usage(
                     name + (key == null ? " is encrypted: add --key-file" : " is not encrypted: remove --key-file"));
         }
-        DataTree tree = decode(key);
+        OfflineTree tree = decode(key);
         finish();
         if (!BackupHeader.of(tree, header.encrypted(), header.createdMs()).equals(header)) {
             throw new CliException(ExitCode.DAMAGED, name + " is damaged: its tree differs from its header");
@@ -63,19 +62,13 @@ public final class BackupReader {
         return tree;
     }
 
-    private DataTree decode(@Nullable BackupKey key) {
-        SnapshotCodec.Reader reader = TreeContent.reader();
+    private OfflineTree decode(@Nullable BackupKey key) {
         try (var content = new GZIPInputStream(key == null ? frames : key.decrypt(frames, headerBytes), BLOCK_BYTES)) {
-            for (byte[] block = content.readNBytes(BLOCK_BYTES);
-                    block.length > 0;
-                    block = content.readNBytes(BLOCK_BYTES)) {
-                reader.accept(block);
-            }
-            return reader.finish();
-        } catch (UnknownFeatureLevelException e) {
-            throw TreeContent.tooNew(name, e);
-        } catch (IOException | MalformedPacketException e) {
-            if (key != null && e instanceof IOException) {
+            return OfflineTree.read(content, name);
+        } catch (DataConflictException e) {
+            throw CliException.conflict(e);
+        } catch (IOException e) {
+            if (key != null && !(e instanceof DamagedDataException)) {
                 throw new CliException(
                         ExitCode.DENIED, "Cannot decrypt " + name + ": the key is wrong, or the backup was altered", e);
             }

@@ -1,6 +1,6 @@
 package dev.quorate.cli.backup.format;
 
-import dev.quorate.ensemble.tree.DataTree;
+import dev.quorate.ensemble.offline.OfflineTree;
 import dev.quorate.ensemble.tree.model.SnapshotRecord;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -15,7 +15,7 @@ import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a backup: a {@link BackupHeader}, then {@link Frames} that hold the {@link TreeContent}, compressed and
+ * Writes a backup: a {@link BackupHeader}, then {@link Frames} that hold the content of a snapshot, compressed and
  * optionally encrypted. The compressed form is a series of gzip members, so that several cores can produce it.
  */
 public final class BackupWriter {
@@ -29,7 +29,7 @@ public final class BackupWriter {
      * @param onZnode called for each znode that is written
      */
     public static BackupHeader write(
-            DataTree tree, @Nullable BackupKey key, Instant created, OutputStream target, Runnable onZnode)
+            OfflineTree tree, @Nullable BackupKey key, Instant created, OutputStream target, Runnable onZnode)
             throws IOException {
         var header = BackupHeader.of(tree, key != null, created.toEpochMilli());
         byte[] headerBytes = header.encode(BackupHeader.VERSION);
@@ -37,8 +37,7 @@ public final class BackupWriter {
         OutputStream frames = new Frames.Output(target, headerBytes);
         OutputStream body = key == null ? frames : key.encrypt(frames, headerBytes);
         Queue<CompletableFuture<byte[]>> pending = new ArrayDeque<>();
-        TreeContent.write(
-                tree,
+        tree.write(
                 record -> {
                     if (record instanceof SnapshotRecord.Znode) {
                         onZnode.run();

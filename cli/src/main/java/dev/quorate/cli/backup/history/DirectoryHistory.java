@@ -1,15 +1,15 @@
 package dev.quorate.cli.backup.history;
 
+import dev.quorate.admin.HistoryRequest;
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Progress;
 import dev.quorate.cli.terminal.Terminal;
-import dev.quorate.ensemble.storage.OfflineDataDir;
-import dev.quorate.ensemble.storage.UnusableDataDirException;
-import dev.quorate.ensemble.tree.DataTree;
-import dev.quorate.ensemble.wire.history.HistoryRange;
-import dev.quorate.ensemble.wire.history.HistorySource;
-import dev.quorate.ensemble.wire.history.HistoryUnavailableException;
+import dev.quorate.ensemble.offline.DamagedDataException;
+import dev.quorate.ensemble.offline.DataConflictException;
+import dev.quorate.ensemble.offline.HistoryReplay;
+import dev.quorate.ensemble.offline.OfflineDataDir;
+import dev.quorate.ensemble.offline.OfflineTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,20 +25,22 @@ public final class DirectoryHistory {
             throw new CliException(ExitCode.NOT_FOUND, dataDir + " is not a directory");
         }
         try {
-            boolean separateLog = dataLogDir != null && !Files.isSameFile(dataDir, dataLogDir);
-            return new OfflineDataDir(dataDir.toString(), String.valueOf(separateLog ? dataLogDir : dataDir));
-        } catch (UnusableDataDirException e) {
+            return new OfflineDataDir(dataDir, dataLogDir);
+        } catch (DamagedDataException e) {
             throw new CliException(ExitCode.DAMAGED, String.valueOf(e.getMessage()), e);
         }
     }
 
-    public static DataTree replay(
-            OfflineDataDir files, Path dataDir, HistoryRange range, Terminal terminal, Replay.Listener listener) {
-        try (HistorySource source = files.export(range);
-                var progress = terminal.progress("Reading", Progress.UNKNOWN, Progress.Unit.BYTES)) {
-            return Replay.run(source, dataDir.toString(), progress, listener);
-        } catch (HistoryUnavailableException e) {
-            throw new CliException(ExitCode.CONFLICT, dataDir + " does not cover that point. " + e.getMessage(), e);
+    public static OfflineTree replay(
+            OfflineDataDir files,
+            Path dataDir,
+            HistoryRequest request,
+            Terminal terminal,
+            HistoryReplay.Listener listener) {
+        try (var progress = terminal.progress("Reading", Progress.UNKNOWN, Progress.Unit.BYTES)) {
+            return files.replay(request, progress::advance, listener);
+        } catch (DataConflictException e) {
+            throw CliException.conflict(e);
         } catch (IOException e) {
             throw new CliException(ExitCode.DAMAGED, "Cannot read " + dataDir + ": " + CliException.describe(e), e);
         }

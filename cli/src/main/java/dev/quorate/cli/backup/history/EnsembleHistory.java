@@ -8,11 +8,9 @@ import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Progress;
 import dev.quorate.cli.terminal.Terminal;
-import dev.quorate.ensemble.tree.DataTree;
-import dev.quorate.ensemble.wire.history.HistoryCodec;
-import dev.quorate.ensemble.wire.history.HistoryPiece;
-import dev.quorate.ensemble.wire.history.HistorySource;
-import java.io.DataInputStream;
+import dev.quorate.ensemble.offline.DataConflictException;
+import dev.quorate.ensemble.offline.HistoryReplay;
+import dev.quorate.ensemble.offline.OfflineTree;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -29,7 +27,8 @@ public final class EnsembleHistory {
     private EnsembleHistory() {}
 
     /** @param listener sees transactions again if a member fails half way */
-    public static DataTree replay(Admin admin, HistoryRequest request, Terminal terminal, Replay.Listener listener) {
+    public static OfflineTree replay(
+            Admin admin, HistoryRequest request, Terminal terminal, HistoryReplay.Listener listener) {
         String token = admin.token();
         var members = new ArrayDeque<>(admin.serving().reversed());
         while (true) {
@@ -46,16 +45,18 @@ public final class EnsembleHistory {
         }
     }
 
-    private static DataTree replay(
+    private static OfflineTree replay(
             Admin admin,
             String token,
             Endpoint endpoint,
             HistoryRequest request,
             Terminal terminal,
-            Replay.Listener listener) {
-        try (var source = new Download(open(admin, token, endpoint, request), admin.timeout());
+            HistoryReplay.Listener listener) {
+        try (var body = new Download(open(admin, token, endpoint, request), admin.timeout());
                 var progress = terminal.progress("Reading " + endpoint.name(), Progress.UNKNOWN, Progress.Unit.BYTES)) {
-            return Replay.run(source, endpoint.name(), progress, listener);
+            return HistoryReplay.ofResponse(body, endpoint.name(), progress::advance, listener);
+        } catch (DataConflictException e) {
+            throw CliException.conflict(e);
         } catch (IOException e) {
             throw new CliException(
                     ExitCode.UNREACHABLE,
@@ -85,23 +86,27 @@ public final class EnsembleHistory {
     }
 
     /** The HTTP client has no timeout for a response's body, so this closes a response that stalls. */
-    private static final class Download implements HistorySource {
+    private static final class Download extends InputStream {
         private final InputStream body;
-        private final DataInputStream frames;
         private final Duration timeout;
 
         Download(InputStream body, Duration timeout) {
             this.body = body;
-            this.frames = new DataInputStream(body);
             this.timeout = timeout;
         }
 
         @Override
-        public HistoryPiece next() throws IOException {
+        public int read() throws IOException {
+            byte[] one = readNBytes(1);
+            return one.length == 0 ? -1 : Byte.toUnsignedInt(one[0]);
+        }
+
+        @Override
+        public int read(byte[] bytes, int offset, int length) throws IOException {
             var pending = new CompletableFuture<Boolean>().orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
             var unused = pending.exceptionally(stalled -> abort());
             try {
-                return HistoryCodec.read(frames);
+                return body.read(bytes, offset, length);
             } catch (IOException e) {
                 throw pending.isCompletedExceptionally()
                         ? new IOException("it sent nothing for " + timeout.toMillis() + " ms")

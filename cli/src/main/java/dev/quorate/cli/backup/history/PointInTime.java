@@ -1,11 +1,9 @@
 package dev.quorate.cli.backup.history;
 
 import dev.quorate.admin.HistoryRequest;
-import dev.quorate.ensemble.wire.history.HistoryRange;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
@@ -52,12 +50,5 @@ public record PointInTime(@Nullable Long zxid, @Nullable Long timeMs) {
 
     public HistoryRequest request() {
         return new HistoryRequest(zxid, timeMs, null);
-    }
-
-    public HistoryRange range() {
-        return new HistoryRange(
-                Objects.requireNonNullElse(zxid, HistoryRange.NO_LIMIT),
-                Objects.requireNonNullElse(timeMs, HistoryRange.NO_LIMIT),
-                HistoryRange.NO_LIMIT);
     }
 }

@@ -1,11 +1,11 @@
 package dev.quorate.cli.backup.inspect;
 
 import dev.quorate.cli.terminal.Units;
+import dev.quorate.ensemble.offline.LoggedTxn;
 import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.ensemble.tree.model.Txn;
-import dev.quorate.ensemble.zab.Entry;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -36,12 +36,13 @@ record Change(
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSS'Z'").withZone(ZoneOffset.UTC);
 
-    /** @param outcome null if the transaction was not applied */
-    static List<Change> of(long previousZxid, Entry entry, Txn txn, @Nullable Outcome outcome) {
+    static List<Change> of(LoggedTxn logged) {
+        Txn txn = logged.txn();
+        Outcome outcome = logged.outcome();
         List<? extends Command> commands =
                 txn.command() instanceof Command.Multi multi ? multi.ops() : List.of(txn.command());
         long sessionId = switch (txn.command()) {
-            case Command.CreateSession create -> entry.zxid();
+            case Command.CreateSession create -> logged.zxid();
             case Command.AttachSession attach -> attach.sessionId();
             case Command.CloseSession close -> close.sessionId();
             default -> txn.caller().sessionId();
@@ -56,9 +57,9 @@ record Change(
             Outcome own =
                     outcome instanceof Outcome.MultiDone done ? done.results().get(i) : outcome;
             changes.add(new Change(
-                    Units.hex(entry.zxid()),
-                    Units.hex(previousZxid),
-                    TIME.format(Instant.ofEpochMilli(entry.timeMs())),
+                    Units.hex(logged.zxid()),
+                    Units.hex(logged.previousZxid()),
+                    TIME.format(Instant.ofEpochMilli(logged.timeMs())),
                     Units.hex(sessionId),
                     client,
                     operation(commands.get(i)),

@@ -1,17 +1,15 @@
 package dev.quorate.cli.backup.inspect;
 
-import dev.quorate.cli.backup.history.Replay;
 import dev.quorate.cli.terminal.Terminal;
 import dev.quorate.cli.terminal.Units;
+import dev.quorate.ensemble.offline.HistoryReplay;
+import dev.quorate.ensemble.offline.LoggedTxn;
 import dev.quorate.ensemble.tree.model.Command;
-import dev.quorate.ensemble.tree.model.Outcome;
-import dev.quorate.ensemble.tree.model.Txn;
-import dev.quorate.ensemble.zab.Entry;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Prints the transactions that match a filter, one operation a line, as they are replayed. */
-public final class LogPrinter implements Replay.Listener {
+public final class LogPrinter implements HistoryReplay.Listener {
     private static final String COLUMNS = "%-18s  %-24s  %-18s  %-15s  %-16s  %-11s  %s";
 
     private final Terminal terminal;
@@ -57,21 +55,17 @@ public final class LogPrinter implements Replay.Listener {
     }
 
     @Override
-    public void onApplied(long previousZxid, Entry entry, Txn txn, Outcome outcome) {
-        print(previousZxid, entry, txn, outcome);
-    }
-
-    /** @param outcome null if it is not known */
-    void print(long previousZxid, Entry entry, Txn txn, @Nullable Outcome outcome) {
+    public void onTxn(LoggedTxn logged) {
         // Another member repeats transactions if the first one fails half way.
-        if (entry.zxid() <= lastZxid || entry.timeMs() < filter.sinceMs()) {
+        if (logged.zxid() <= lastZxid || logged.timeMs() < filter.sinceMs()) {
             return;
         }
-        lastZxid = entry.zxid();
-        if (txn.command() instanceof Command.Check check && check.path().isEmpty()) {
+        lastZxid = logged.zxid();
+        if (logged.txn().command() instanceof Command.Check check
+                && check.path().isEmpty()) {
             return; // a member's own no-op, such as the one for this request
         }
-        for (Change change : Change.of(previousZxid, entry, txn, outcome)) {
+        for (Change change : Change.of(logged)) {
             if (filter.matches(change)) {
                 print(change);
             }

@@ -4,7 +4,7 @@ import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Terminal;
 import dev.quorate.cli.terminal.Units;
-import dev.quorate.ensemble.tree.DataTree;
+import dev.quorate.ensemble.offline.OfflineTree;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -27,7 +27,7 @@ public record Report(Map<String, Object> facts, List<String> damage) {
         return this;
     }
 
-    Report addTree(DataTree tree) {
+    Report addTree(OfflineTree tree) {
         return add("clusterId", tree.clusterId())
                 .add("zxid", Units.hex(tree.lastZxid()))
                 .add("time", time(tree.lastTimeMs()))
@@ -35,7 +35,8 @@ public record Report(Map<String, Object> facts, List<String> damage) {
                 .add("znodes", tree.znodeCount())
                 .add("ephemerals", tree.ephemeralCount())
                 .add("sessions", tree.sessionCount())
-                .add("digest", Long.toHexString(tree.digest()));
+                .add("digest", Long.toHexString(tree.digest()))
+                .add("members", tree.serverLines());
     }
 
     static String time(long timeMs) {

@@ -2,14 +2,11 @@ package dev.quorate.cli.backup.restore;
 
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
-import dev.quorate.ensemble.config.Config;
 import dev.quorate.ensemble.config.ConfigException;
-import dev.quorate.ensemble.settings.Settings;
+import dev.quorate.ensemble.offline.NewMember;
 import dev.quorate.ensemble.tree.model.InvalidServerLineException;
 import dev.quorate.ensemble.tree.model.ServerLine;
 import dev.quorate.ensemble.tree.model.ServerLines;
-import dev.quorate.ensemble.zab.ConfigMember;
-import dev.quorate.ensemble.zab.MemberIds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -67,16 +64,22 @@ public final class TargetOptions {
         return dataDir != null || dataLogDir != null || !memberLines.isEmpty();
     }
 
-    public RestoreTarget resolve(Map<String, String> processEnvironment) throws IOException {
+    public NewMember resolve(Map<String, String> processEnvironment) throws IOException {
         var environment = new HashMap<>(processEnvironment);
         if (id != null) {
             environment.put(ID_VARIABLE, id);
         }
         String cluster = Objects.requireNonNullElse(clusterId, environment.getOrDefault(CLUSTER_ID_VARIABLE, ""))
                 .strip();
-        if (configFile != null && !hasSingleOptions()) {
-            return fromConfig(configFile, environment, cluster);
-        }
+        String chosen = cluster.isEmpty() ? UUID.randomUUID().toString() : cluster;
+        NewMember member = configFile != null && !hasSingleOptions()
+                ? fromConfig(configFile, environment, chosen)
+                : fromOptions(environment, chosen);
+        check(member, cluster);
+        return member;
+    }
+
+    private NewMember fromOptions(Map<String, String> environment, String cluster) throws IOException {
         if (configFile != null || dataDir == null) {
             throw CliException.usage("Describe the new member either with --config, or with --data-dir and --member");
         }
@@ -87,19 +90,12 @@ public final class TargetOptions {
                         .getCanonicalFile()
                         .equals(dataDir.toFile().getCanonicalFile());
         Path logDir = Objects.requireNonNullElse(separateLog ? dataLogDir : null, dataDir);
-        return target(dataDir, logDir, parseId(environment.get(ID_VARIABLE), lines), cluster, lines);
+        return new NewMember(dataDir, logDir, parseId(environment.get(ID_VARIABLE), lines), cluster, lines);
     }
 
-    /** The environment is the member's own, so that one server line means here what it means to the member. */
-    private static RestoreTarget fromConfig(Path file, Map<String, String> environment, String cluster) {
+    private static NewMember fromConfig(Path file, Map<String, String> environment, String cluster) {
         try {
-            Config config = Config.load(file, environment, null);
-            return target(
-                    config.get(Settings.DATA_DIR),
-                    config.get(Settings.DATA_LOG_DIR),
-                    config.identity().id(),
-                    cluster,
-                    config.servers());
+            return NewMember.ofConfig(file, environment, cluster);
         } catch (ConfigException e) {
             throw new CliException(
                     ExitCode.USAGE, String.valueOf(e.getMessage()).replaceAll("\\s*\n\\s*", " "), e);
@@ -116,15 +112,17 @@ public final class TargetOptions {
 
     private static int parseId(@Nullable String text, List<ServerLine> lines) {
         if (text == null && lines.size() <= 1) {
-            return lines.isEmpty() ? 1 : lines.getFirst().id();
+            return lines.isEmpty() ? 1 : lines.getFirst().number();
         }
         if (text == null || !text.strip().matches("[0-9]{1,10}") || Long.parseLong(text.strip()) > Integer.MAX_VALUE) {
             throw CliException.usage("Set --id to the N of this member's server.N line");
         }
-        return MemberIds.fromNumber(Integer.parseInt(text.strip()));
+        return Integer.parseInt(text.strip());
     }
 
-    private static RestoreTarget target(Path dataDir, Path logDir, int id, String cluster, List<ServerLine> lines) {
+    /** @param cluster the cluster id that the user gave; empty if none */
+    private static void check(NewMember member, String cluster) {
+        List<ServerLine> lines = member.servers();
         if (lines.size() > 1 && cluster.isEmpty()) {
             throw CliException.usage("All members need the same new cluster id: add, for example, --cluster-id "
                     + UUID.randomUUID() + " on each of them");
@@ -132,8 +130,8 @@ public final class TargetOptions {
         if (!cluster.matches("[!-~]{0,200}")) {
             throw CliException.usage("The cluster id must be at most 200 ASCII characters without spaces");
         }
-        if (!lines.isEmpty() && lines.stream().noneMatch(line -> line.id() == id)) {
-            throw CliException.usage("Member " + MemberIds.number(id) + " has no server.N line. Restore only the"
+        if (!lines.isEmpty() && lines.stream().noneMatch(line -> line.number() == member.number())) {
+            throw CliException.usage("Member " + member.number() + " has no server.N line. Restore only the"
                     + " initial members: a member that joins later starts empty");
         }
         for (ServerLine line : lines) {
@@ -142,12 +140,5 @@ public final class TargetOptions {
                         + ". Give the host names of all members with --member, and use --data-dir instead of --config");
             }
         }
-        List<ConfigMember> members = lines.isEmpty()
-                ? List.of(new ConfigMember(id, 0, true, ""))
-                : lines.stream()
-                        .map(line -> new ConfigMember(line.id(), 0, !line.observer(), line.text()))
-                        .toList();
-        return new RestoreTarget(
-                dataDir, logDir, id, cluster.isEmpty() ? UUID.randomUUID().toString() : cluster, members);
     }
 }

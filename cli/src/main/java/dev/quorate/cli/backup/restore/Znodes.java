@@ -1,6 +1,6 @@
 package dev.quorate.cli.backup.restore;
 
-import dev.quorate.ensemble.tree.DataTree;
+import dev.quorate.ensemble.offline.OfflineTree;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.SnapshotRecord;
 import java.util.ArrayList;
@@ -17,14 +17,9 @@ public final class Znodes {
 
     private final Map<Integer, List<SnapshotRecord.Znode>> byParent = new HashMap<>();
 
-    public Znodes(DataTree tree) {
-        tree.startSnapshot(record -> {
-            if (record instanceof SnapshotRecord.Znode znode) {
-                byParent.computeIfAbsent(znode.parent(), unused -> new ArrayList<>(1))
-                        .add(znode);
-            }
-        });
-        tree.continueSnapshot(Integer.MAX_VALUE);
+    public Znodes(OfflineTree tree) {
+        tree.forEachZnode(znode -> byParent.computeIfAbsent(znode.parent(), unused -> new ArrayList<>(1))
+                .add(znode));
         // Some applications order children by their czxid.
         byParent.values()
                 .forEach(children -> children.sort(

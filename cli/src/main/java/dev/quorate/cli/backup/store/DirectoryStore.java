@@ -2,7 +2,6 @@ package dev.quorate.cli.backup.store;
 
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
-import dev.quorate.ensemble.storage.io.NioDisk;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -45,7 +44,7 @@ final class DirectoryStore implements BackupStore {
     @Override
     public Upload create(String name) throws IOException {
         Path absolute = directory.toAbsolutePath();
-        new NioDisk().createDirs(absolute.toString());
+        Directories.create(absolute);
         Path partial = Files.createTempFile(absolute, PARTIAL_PREFIX, PARTIAL_SUFFIX);
         partial.toFile().deleteOnExit(); // Ctrl-C closes nothing
         return new PartialFile(partial, absolute, name);
@@ -90,7 +89,7 @@ final class DirectoryStore implements BackupStore {
                 Files.move(partial, target);
             }
             Files.deleteIfExists(partial);
-            new NioDisk().syncDir(directory.toString());
+            Directories.sync(directory);
         }
 
         @Override

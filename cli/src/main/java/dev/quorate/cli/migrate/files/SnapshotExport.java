@@ -1,9 +1,10 @@
 package dev.quorate.cli.migrate.files;
 
 import dev.quorate.cli.backup.restore.Znodes;
+import dev.quorate.cli.backup.store.Directories;
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
-import dev.quorate.ensemble.tree.DataTree;
+import dev.quorate.ensemble.offline.OfflineTree;
 import dev.quorate.ensemble.tree.model.Acl;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Session;
@@ -44,7 +45,7 @@ import org.apache.zookeeper.server.persistence.SnapStream;
 public final class SnapshotExport {
     private static final String PARTIAL_FILE = "export.tmp";
 
-    private final DataTree tree;
+    private final OfflineTree tree;
     private final Znodes znodes;
     private final Map<List<Acl>, Long> aclKeys = new LinkedHashMap<>();
     private long containers;
@@ -53,7 +54,7 @@ public final class SnapshotExport {
     /** @param path empty for the root, as in the file */
     private record Visit(String path, SnapshotRecord.Znode znode) {}
 
-    public SnapshotExport(DataTree tree) {
+    public SnapshotExport(OfflineTree tree) {
         this.tree = tree;
         znodes = new Znodes(tree);
         for (Deque<Visit> pending = root(); !pending.isEmpty(); ) {
@@ -75,7 +76,7 @@ public final class SnapshotExport {
     /** Fails now if {@link #writeTo} would refuse the directory, or could create no file in it. */
     public static void checkWritable(Path dataDir) throws IOException {
         checkEmpty(dataDir);
-        Path directory = Files.createDirectories(dataDir.resolve(ServerFiles.SUBDIRECTORY));
+        Path directory = Directories.create(dataDir.resolve(ServerFiles.SUBDIRECTORY));
         Files.delete(Files.createFile(directory.resolve(PARTIAL_FILE)));
     }
 
@@ -95,7 +96,7 @@ public final class SnapshotExport {
     /** Writes the snapshot durably into a {@code dataDir} without data, and returns the file. */
     public Path writeTo(Path dataDir) throws IOException {
         checkEmpty(dataDir);
-        Path directory = Files.createDirectories(dataDir.resolve(ServerFiles.SUBDIRECTORY));
+        Path directory = Directories.create(dataDir.resolve(ServerFiles.SUBDIRECTORY));
         Path file = directory.resolve("snapshot." + Long.toHexString(tree.lastZxid()));
         Path partial = Files.createFile(directory.resolve(PARTIAL_FILE));
         try (var channel = FileChannel.open(partial, StandardOpenOption.WRITE)) {
@@ -105,9 +106,7 @@ public final class SnapshotExport {
         } finally {
             Files.deleteIfExists(partial);
         }
-        try (var channel = FileChannel.open(directory)) {
-            channel.force(true);
-        }
+        Directories.sync(directory);
         return file;
     }
 

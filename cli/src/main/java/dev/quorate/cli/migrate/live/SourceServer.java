@@ -4,7 +4,6 @@ import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.ensemble.tree.model.InvalidServerLineException;
 import dev.quorate.ensemble.tree.model.ServerLine;
-import dev.quorate.ensemble.zab.MemberIds;
 
 /**
  * One server of the ZooKeeper ensemble.
@@ -24,7 +23,7 @@ public record SourceServer(long id, String host, int quorumPort, int electionPor
             // Of several addresses, any one reaches the server. ZooKeeper accepts tabs and a final semicolon.
             ServerLine line = ServerLine.parse(key, value.replaceAll("\\|[^;]*|\t|;+$", ""));
             return new SourceServer(
-                    MemberIds.number(line.id()),
+                    line.number(),
                     line.host(),
                     line.peerPort(),
                     line.electionPort(),

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.ensemble.offline.OfflineTree;
 import dev.quorate.ensemble.tree.DataTree;
 import dev.quorate.ensemble.tree.FeatureLevels;
 import dev.quorate.ensemble.tree.model.Acl;
@@ -14,6 +15,7 @@ import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.CreateMode;
 import dev.quorate.ensemble.tree.model.Origin;
 import dev.quorate.ensemble.tree.model.Txn;
+import dev.quorate.ensemble.wire.SnapshotCodec;
 import dev.quorate.ensemble.zab.ConfigMember;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -31,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that released backups stay readable, and that damaged or newer ones are refused. */
 class BackupFormatTest {
-    private static DataTree tree() {
+    private static OfflineTree tree() throws Exception {
         var tree = new DataTree(event -> {}, FeatureLevels.SUPPORTED);
         var commands = List.of(
                 new Command.Bootstrap(1, "cluster", Bytes.utf8("key"), List.of(new ConfigMember(1, 7, true, ""))),
@@ -40,16 +42,19 @@ class BackupFormatTest {
             long zxid = Math.max(tree.lastZxid(), 1L << 32) + 1;
             tree.apply(zxid, 1000, new Txn(new Origin(0, 0, 0), 0, Caller.ENSEMBLE, command));
         }
-        return tree;
+        var content = new SnapshotCodec.Writer();
+        tree.startSnapshot(content);
+        tree.continueSnapshot(Integer.MAX_VALUE);
+        return OfflineTree.read(new ByteArrayInputStream(content.take()), "tree");
     }
 
-    private static byte[] write(@Nullable BackupKey key) throws IOException {
+    private static byte[] write(@Nullable BackupKey key) throws Exception {
         var file = new ByteArrayOutputStream();
         BackupWriter.write(tree(), key, Instant.ofEpochMilli(2000), file, () -> {});
         return file.toByteArray();
     }
 
-    private static DataTree read(byte[] file, @Nullable BackupKey key) throws IOException {
+    private static OfflineTree read(byte[] file, @Nullable BackupKey key) throws IOException {
         return new BackupReader(new ByteArrayInputStream(file), "file", bytes -> {}).readTree(key);
     }
 
@@ -65,7 +70,7 @@ class BackupFormatTest {
     }
 
     @Test
-    void everyTruncationAndEveryFlippedByteIsDamageAndNeverAWrongKey(@TempDir Path folder) throws IOException {
+    void everyTruncationAndEveryFlippedByteIsDamageAndNeverAWrongKey(@TempDir Path folder) throws Exception {
         for (BackupKey key : Arrays.asList(null, key(folder))) {
             byte[] file = write(key);
             assertThat(read(file, key).digest()).isEqualTo(tree().digest());
@@ -80,7 +85,7 @@ class BackupFormatTest {
     }
 
     @Test
-    void laterFormatAndLaterFeatureLevelAreNamed() {
+    void laterFormatAndLaterFeatureLevelAreNamed() throws Exception {
         assertRefused(BackupHeader.of(tree(), false, 0).encode(2), null, ExitCode.CONFLICT, "has backup format 2");
         assertRefused(
                 new BackupHeader(false, 99, 1, 0, 0, 0, 0, 0, "cluster").encode(1),
@@ -91,7 +96,7 @@ class BackupFormatTest {
 
     /** Users keep backups for years, so these files are never regenerated. */
     @Test
-    void backupsOfFormatOneStayReadable(@TempDir Path folder) throws IOException {
+    void backupsOfFormatOneStayReadable(@TempDir Path folder) throws Exception {
         assertThat(read(resource("format-1.qbk"), null).digest()).isEqualTo(tree().digest());
         assertThat(read(resource("format-1-encrypted.qbk"), key(folder)).digest())
                 .isEqualTo(tree().digest());

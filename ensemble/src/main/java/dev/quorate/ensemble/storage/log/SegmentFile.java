@@ -7,7 +7,6 @@ import dev.quorate.ensemble.storage.io.ReadWindow;
 import dev.quorate.ensemble.zab.Entry;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.function.Consumer;
 
 /**
  * Reads and verifies one log segment file on its own, without the rest of its log. The file may therefore yield entries
@@ -23,10 +22,14 @@ public final class SegmentFile {
      */
     public record Summary(LogPoint base, LogPoint end, long entries, long invalidAt) {}
 
+    /** Receives each valid entry up to the first invalid one. */
+    public interface Visitor<E extends Exception> {
+        void visit(long previousZxid, Entry entry) throws E;
+    }
+
     private SegmentFile() {}
 
-    /** Verifies the file, and passes each valid entry up to the first invalid one to {@code onEntry}. */
-    public static Summary read(Disk disk, String path, Consumer<Entry> onEntry) throws IOException {
+    public static <E extends Exception> Summary read(Disk disk, String path, Visitor<E> visitor) throws IOException, E {
         ByteBuffer sector = ByteBuffer.allocate(SMALLEST_SECTOR_BYTES);
         try (DiskFile file = disk.open(path)) {
             file.read(sector, 0);
@@ -37,10 +40,13 @@ public final class SegmentFile {
         }
         try (var reader = new SegmentReader(disk, new Segment(first.own(), path), new ReadWindow())) {
             long entries = 0;
+            long previousZxid = first.own().base().zxid();
             for (boolean valid = true; valid; ) {
                 valid = reader.nextBatch(Long.MAX_VALUE);
                 for (; reader.nextRecord(); entries++) {
-                    onEntry.accept(reader.entry());
+                    Entry entry = reader.entry();
+                    visitor.visit(previousZxid, entry);
+                    previousZxid = entry.zxid();
                 }
             }
             return new Summary(

@@ -70,6 +70,11 @@ public record ServerLine(
         return parse(key(id), value);
     }
 
+    /** Returns the N of {@code server.N}. */
+    public int number() {
+        return MemberIds.number(id);
+    }
+
     /** Returns {@code server.N} for a member id. */
     public static String key(int id) {
         return "server." + MemberIds.number(id);

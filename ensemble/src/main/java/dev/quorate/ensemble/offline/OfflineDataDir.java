@@ -1,5 +1,12 @@
-package dev.quorate.ensemble.storage;
+package dev.quorate.ensemble.offline;
 
+import dev.quorate.admin.HistoryRequest;
+import dev.quorate.ensemble.member.port.DataLoss;
+import dev.quorate.ensemble.storage.DataDirImport;
+import dev.quorate.ensemble.storage.DataDirLayout;
+import dev.quorate.ensemble.storage.HistoryExport;
+import dev.quorate.ensemble.storage.RecoveredLog;
+import dev.quorate.ensemble.storage.StoredHistory;
 import dev.quorate.ensemble.storage.io.Disk;
 import dev.quorate.ensemble.storage.io.ReadOnlyDisk;
 import dev.quorate.ensemble.storage.io.ReadWindow;
@@ -11,47 +18,77 @@ import dev.quorate.ensemble.storage.meta.DiskState;
 import dev.quorate.ensemble.storage.meta.EpochFile;
 import dev.quorate.ensemble.storage.snapshot.SnapshotStore;
 import dev.quorate.ensemble.wire.history.HistoryRange;
-import dev.quorate.ensemble.wire.history.HistorySource;
+import dev.quorate.ensemble.wire.history.HistoryUnavailableException;
 import dev.quorate.ensemble.zab.Hole;
+import dev.quorate.ensemble.zab.MemberIds;
 import dev.quorate.ensemble.zab.Zxid;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Verifies and reads a data directory without locking or changing it, by the rules of a member's start-up. */
 public final class OfflineDataDir {
     private static final Disk DISK = new ReadOnlyDisk();
 
+    private final String dataDir;
     private final DiskState state;
     private final StoredHistory history;
     private final List<Snapshot> snapshots = new ArrayList<>();
     private final List<String> damage = new ArrayList<>();
-    private final boolean isComplete;
-    private final boolean hasTornTail;
+    private final Log log;
 
     /** @param timeMs the time of its last transaction; 0 if it is damaged */
     public record Snapshot(long zxid, long timeMs, boolean intact) {}
 
+    /**
+     * The content of the epoch file.
+     *
+     * @param number the N of the member's {@code server.N} line
+     * @param earlierLoss describes the data loss that the member has recorded; null if there was none
+     */
+    public record Owner(
+            String clusterId,
+            int number,
+            long incarnation,
+            long acceptedEpoch,
+            long currentEpoch,
+            @Nullable String earlierLoss) {}
+
+    /**
+     * The part of the log that continues from the newest intact snapshot without a gap.
+     *
+     * @param isComplete it reaches the last transaction that the member is known to have acknowledged
+     * @param hasTornTail an unfinished write, which was never acknowledged, follows it
+     */
+    public record Log(long afterZxid, long lastZxid, int segments, boolean isComplete, boolean hasTornTail) {}
+
     /** Returns the content of the epoch file, or null if there is none or a restore into the directory is unfinished. */
-    public static @Nullable DiskState readState(String dataDir) throws IOException {
+    static @Nullable DiskState readState(String dataDir) throws IOException {
         return DISK.list(dataDir).contains(DataDirImport.MARKER) ? null : new EpochFile(DISK, dataDir).peek();
     }
 
     /**
      * Scans the log and all snapshots.
      *
-     * @throws UnusableDataDirException if this is not a member's data directory
+     * @param logRoot the member's dataLogDir; null if it has none
+     * @throws DamagedDataException if this is not a member's data directory
      */
-    public OfflineDataDir(String dataDir, String dataLogDir) throws IOException {
+    public OfflineDataDir(Path root, @Nullable Path logRoot) throws IOException {
+        dataDir = root.toString();
+        String dataLogDir = logRoot == null || Files.isSameFile(root, logRoot) ? dataDir : logRoot.toString();
         DiskState found = readState(dataDir);
         if (found == null) {
-            throw new UnusableDataDirException(explainMissingState(dataDir));
+            throw new DamagedDataException(explainMissingState(dataDir));
         }
         state = found;
         var layout = new DataDirLayout(DISK, dataDir, dataLogDir);
         if (state.newest() != null && !layout.isLogInPlace(state.history())) {
-            throw new UnusableDataDirException("The log of " + dataDir + " is not in " + layout.logDir(state.history())
+            throw new DamagedDataException("The log of " + dataDir + " is not in " + layout.logDir(state.history())
                     + ". Name the member's dataLogDir.");
         }
         var store = new SnapshotStore(DISK, layout.snapshotDir(state.history()));
@@ -62,11 +99,12 @@ public final class OfflineDataDir {
         RecoveredLog recovered = RecoveredLog.of(scan, store, state.mark());
         verifySnapshots(store);
         describeDamage(scan, recovered);
-        isComplete = recovered.isComplete() && !scan.endIsLost();
-        hasTornTail = scan.hasTornTail();
         var settings = new StorageSettings(
                 dataDir, dataLogDir, state.owner().memberId(), "", "", false, StorageSettings.Limits.DEFAULT, () -> 0);
         LogRun intact = recovered.intact();
+        boolean isComplete = recovered.isComplete() && !scan.endIsLost();
+        log = new Log(
+                intact.base().zxid(), intact.end().zxid(), intact.segments().size(), isComplete, scan.hasTornTail());
         history = new StoredHistory(
                 state.history(), new TxnLog(DISK, logDir, settings, intact.segments(), intact.end()), store);
     }
@@ -108,8 +146,15 @@ public final class OfflineDataDir {
         }
     }
 
-    public DiskState state() {
-        return state;
+    public Owner owner() {
+        DiskState.Owner owner = state.owner();
+        return new Owner(
+                owner.clusterId(),
+                MemberIds.number(owner.memberId()),
+                owner.incarnation(),
+                state.acceptedEpoch(),
+                state.currentEpoch(),
+                owner.lossReason() == null ? null : DataLoss.describe(owner.lossReason()));
     }
 
     /** Returns all snapshots, oldest first. */
@@ -117,9 +162,8 @@ public final class OfflineDataDir {
         return snapshots;
     }
 
-    /** Returns the part of the log that continues from the newest intact snapshot without a gap. */
-    public LogRun log() {
-        return new LogRun(history.log().segments(), history.log().end(), List.of());
+    public Log log() {
+        return log;
     }
 
     /** Returns a sentence for each damaged part. */
@@ -127,18 +171,22 @@ public final class OfflineDataDir {
         return damage;
     }
 
-    /** Returns whether {@link #log} reaches the last transaction that the member is known to have acknowledged. */
-    public boolean isComplete() {
-        return isComplete;
-    }
-
-    /** Returns whether an unfinished write, which was never acknowledged, follows the log. */
-    public boolean hasTornTail() {
-        return hasTornTail;
-    }
-
-    /** Opens a range. The last transactions of the log may never have been committed. */
-    public HistorySource export(HistoryRange range) throws IOException {
-        return new HistoryExport(DISK, new ReadWindow(), () -> history, range);
+    /**
+     * Builds the tree that a running member would send for this request. The last transactions of the log may never
+     * have been committed.
+     *
+     * @param onBytes receives the size of each part that is read
+     */
+    public OfflineTree replay(HistoryRequest request, LongConsumer onBytes, HistoryReplay.Listener listener)
+            throws IOException, DataConflictException {
+        var range = new HistoryRange(
+                Objects.requireNonNullElse(request.toZxid(), HistoryRange.NO_LIMIT),
+                Objects.requireNonNullElse(request.toTimeMs(), HistoryRange.NO_LIMIT),
+                Objects.requireNonNullElse(request.fromTimeMs(), HistoryRange.NO_LIMIT));
+        try (var source = new HistoryExport(DISK, new ReadWindow(), () -> history, range)) {
+            return new HistoryReplay(source::next, onBytes).run(dataDir, listener);
+        } catch (HistoryUnavailableException e) {
+            throw new DataConflictException(dataDir + " does not cover that point. " + e.getMessage());
+        }
     }
 }

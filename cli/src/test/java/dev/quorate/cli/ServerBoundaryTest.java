@@ -1,0 +1,66 @@
+package dev.quorate.cli;
+
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+
+import com.tngtech.archunit.ArchConfiguration;
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import dev.quorate.ensemble.BuildInfo;
+import dev.quorate.ensemble.config.ConfigException;
+import dev.quorate.ensemble.config.ConfigReview;
+import dev.quorate.ensemble.logging.Logging;
+import dev.quorate.ensemble.tree.ZnodePaths;
+import dev.quorate.ensemble.wire.ImportCodec;
+import dev.quorate.ensemble.zab.Zxid;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+
+/** Lists the classes of the server that the CLI may use. For anything else, extend the package {@code offline}. */
+class ServerBoundaryTest {
+    private static final String SERVER = "dev.quorate.ensemble";
+    private static final String[] DATA_COMMANDS = {"dev.quorate.cli.backup..", "dev.quorate.cli.migrate.."};
+    private static final JavaClasses CLASSES = importClasses();
+
+    private static JavaClasses importClasses() {
+        ArchConfiguration.get().setResolveMissingDependenciesFromClassPath(false);
+        return new ClassFileImporter().importPath(Path.of("target", "classes"));
+    }
+
+    private static DescribedPredicate<JavaClass> serverExcept(DescribedPredicate<JavaClass> allowed) {
+        return resideInAPackage(SERVER + "..").and(DescribedPredicate.not(allowed));
+    }
+
+    @Test
+    void backupAndMigrateUseOnlyTheOfflineApi() {
+        var allowed = resideInAnyPackage(SERVER + ".offline", SERVER + ".tree.model")
+                .or(belongToAnyOf(
+                        Zxid.class, // pure arithmetic, which holds for ZooKeeper's zxids too
+                        ZnodePaths.class, // the paths that the server accepts
+                        ImportCodec.class, // the body of a request to /v1/migration
+                        ConfigReview.class, // only the server's parser can judge a zoo.cfg
+                        ConfigException.class));
+        noClasses()
+                .that()
+                .resideInAnyPackage(DATA_COMMANDS)
+                .should()
+                .dependOnClassesThat(serverExcept(allowed))
+                .check(CLASSES);
+    }
+
+    /** The CLI is released with the server, and shares its version and its log format. */
+    @Test
+    void otherPackagesUseOnlyTheVersionAndTheLogSetUp() {
+        var allowed = belongToAnyOf(BuildInfo.class, Logging.class, Logging.Level.class, Logging.Format.class);
+        noClasses()
+                .that()
+                .resideOutsideOfPackages(DATA_COMMANDS)
+                .should()
+                .dependOnClassesThat(serverExcept(allowed))
+                .check(CLASSES);
+    }
+}

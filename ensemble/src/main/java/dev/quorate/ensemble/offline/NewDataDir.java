@@ -1,0 +1,172 @@
+package dev.quorate.ensemble.offline;
+
+import dev.quorate.ensemble.storage.DataDirImport;
+import dev.quorate.ensemble.storage.UnusableDataDirException;
+import dev.quorate.ensemble.storage.io.NioDisk;
+import dev.quorate.ensemble.storage.io.StorageSettings;
+import dev.quorate.ensemble.system.SystemRandom;
+import dev.quorate.ensemble.tree.DataTree;
+import dev.quorate.ensemble.tree.SizeLimit;
+import dev.quorate.ensemble.tree.model.Bytes;
+import dev.quorate.ensemble.tree.model.Caller;
+import dev.quorate.ensemble.tree.model.Command;
+import dev.quorate.ensemble.tree.model.Migration;
+import dev.quorate.ensemble.tree.model.Origin;
+import dev.quorate.ensemble.tree.model.Outcome;
+import dev.quorate.ensemble.tree.model.SnapshotRecord;
+import dev.quorate.ensemble.tree.model.Txn;
+import dev.quorate.ensemble.zab.ConfigMember;
+import dev.quorate.ensemble.zab.InitialMember;
+import dev.quorate.ensemble.zab.Zxid;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.StringJoiner;
+import java.util.function.IntToLongFunction;
+import java.util.function.UnaryOperator;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+
+/**
+ * Writes the data directory of one member of a new ensemble that starts with a restored or imported tree.
+ *
+ * <p>Each member's directory is written separately, so everything that the members must agree on is derived from the
+ * same inputs. That includes the disk incarnation of each voter. A member that starts empty, or that was given another
+ * tree or other members, has another incarnation than the configuration lists, so its vote never counts.
+ */
+public final class NewDataDir implements Closeable {
+    private static final Origin LEADER = new Origin(0, 0, 0);
+
+    private final NewMember member;
+    private final List<ConfigMember> members;
+    private final DataDirImport files;
+
+    /** Creates and locks the directories. It refuses those that hold data or are in use. */
+    public NewDataDir(NewMember member) throws IOException, DataConflictException {
+        this.member = member;
+        members = member.members();
+        var settings = new StorageSettings(
+                member.dataDir().toString(),
+                member.dataLogDir().toString(),
+                member.id(),
+                member.clusterId(),
+                "",
+                false,
+                StorageSettings.Limits.DEFAULT,
+                new SystemRandom()::nextLong);
+        try {
+            files = DataDirImport.begin(new NioDisk(), settings);
+        } catch (UnusableDataDirException e) {
+            throw new DataConflictException(e.getMessage());
+        }
+    }
+
+    /**
+     * Writes the tree of another Quorate ensemble, without its sessions and ephemeral znodes.
+     *
+     * @param tree must be bootstrapped; it is changed into the new ensemble's first state
+     * @param seenZxid a zxid that the new ensemble must exceed, besides the tree's
+     */
+    public void restore(OfflineTree tree, long seenZxid) throws IOException, DataConflictException {
+        DataTree state = tree.state;
+        var records = new ArrayList<SnapshotRecord>();
+        state.startSnapshot(records::add);
+        state.abandonSnapshot();
+        Bytes key = clusterKey(((SnapshotRecord.Header) records.getFirst()).clusterKey());
+        long epoch = RestoreEpoch.after(Zxid.epoch(Math.max(state.lastZxid(), seenZxid)), derive(state, key, "epoch"));
+        if (state.migration().phase() == Migration.Phase.EXPORTING
+                || state.migration().isClosed()) {
+            apply(state, epoch, LEADER, new Command.Reopen());
+        }
+        for (var session : state.sessions()) {
+            apply(state, epoch, LEADER, new Command.CloseSession(session.id(), true));
+        }
+        write(tree, epoch, key);
+    }
+
+    /**
+     * Writes the tree of a ZooKeeper ensemble, with its sessions.
+     *
+     * @param tree is changed into the new ensemble's first state
+     * @param epoch of that state; it must not be before the tree's
+     * @param secret the same for all members; the passwords of new sessions are derived from it
+     */
+    public void importTree(OfflineTree tree, long epoch, Bytes secret) throws IOException {
+        write(tree, epoch, clusterKey(secret));
+    }
+
+    /** Gives the tree this ensemble's configuration, in a transaction of {@code epoch}, and writes it. */
+    private void write(OfflineTree tree, long epoch, Bytes key) throws IOException {
+        DataTree state = tree.state;
+        // An incarnation of 0 stands for any disk.
+        IntToLongFunction incarnationOf = id -> derive(state, key, "incarnation " + epoch + " " + id) | 1;
+        List<ConfigMember> configured = members.stream()
+                .map(each -> each.voter() ? each.withIncarnation(incarnationOf.applyAsLong(each.id())) : each)
+                .toList();
+        long incarnation = incarnationOf.applyAsLong(member.id());
+        for (ConfigMember each : members) {
+            // The size that a former member with this id announced says nothing about the new member's heap.
+            if (state.sizeLimit().announcedBy(each.id()) != SizeLimit.NONE) {
+                var origin = new Origin(each.id(), derive(state, key, "origin"), 0);
+                apply(state, epoch, origin, new Command.AnnounceCapacity(SizeLimit.NONE));
+            }
+        }
+        int highestId = members.stream().mapToInt(ConfigMember::id).reduce(0, Math::max);
+        apply(state, epoch, LEADER, new Command.Recover(state.level(), highestId, configured));
+        List<InitialMember> voters = configured.stream()
+                .filter(ConfigMember::voter)
+                .map(voter -> new InitialMember(voter.id(), voter.incarnation()))
+                .toList();
+        UnaryOperator<SnapshotRecord> withOwnIdentity = record -> record instanceof SnapshotRecord.Header header
+                ? new SnapshotRecord.Header(
+                        header.zxid(), header.timeMs(), header.digest(), member.clusterId(), key, header.membership())
+                : record;
+        files.complete(
+                state.lastZxid(),
+                state.lastTimeMs(),
+                incarnation,
+                voters,
+                sink -> tree.write(withOwnIdentity, sink::write));
+    }
+
+    /** Applies a command as the next transaction of {@code epoch}. */
+    private static void apply(DataTree tree, long epoch, Origin origin, Command command) {
+        long zxid = Zxid.epoch(tree.lastZxid()) == epoch ? tree.lastZxid() + 1 : Zxid.of(epoch, 1);
+        Outcome outcome = tree.apply(zxid, tree.lastTimeMs(), new Txn(origin, 1, Caller.ENSEMBLE, command));
+        if (outcome instanceof Outcome.Failed || outcome instanceof Outcome.Skipped) {
+            throw new IllegalStateException("Cannot prepare the tree: " + command + " has the outcome " + outcome);
+        }
+    }
+
+    private Bytes clusterKey(Bytes secret) {
+        return new Bytes(hmac(secret, member.clusterId()));
+    }
+
+    /** Returns a number that is the same for the same tree, ensemble and purpose, and otherwise unpredictable. */
+    private long derive(DataTree tree, Bytes key, String purpose) {
+        var text = new StringJoiner("\n").add(purpose).add(member.clusterId());
+        text.add(Long.toString(tree.lastZxid())).add(Long.toString(tree.digest()));
+        members.forEach(each -> text.add(each.id() + "=" + each.address()));
+        return ByteBuffer.wrap(hmac(key, text.toString())).getLong();
+    }
+
+    private static byte[] hmac(Bytes key, String text) {
+        try {
+            var mac = Mac.getInstance("HmacSHA256");
+            mac.init(new SecretKeySpec(key.toArray(), "HmacSHA256"));
+            return mac.doFinal(text.getBytes(StandardCharsets.UTF_8));
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("HmacSHA256 is not available", e);
+        }
+    }
+
+    /** Unlocks the directories. Data that is not complete is deleted. */
+    @Override
+    public void close() throws IOException {
+        files.close();
+    }
+}

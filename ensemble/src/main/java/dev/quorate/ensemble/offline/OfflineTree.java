@@ -1,0 +1,184 @@
+package dev.quorate.ensemble.offline;
+
+import dev.quorate.ensemble.storage.io.ReadOnlyDisk;
+import dev.quorate.ensemble.storage.snapshot.SnapshotReader;
+import dev.quorate.ensemble.tree.DataTree;
+import dev.quorate.ensemble.tree.FeatureLevels;
+import dev.quorate.ensemble.tree.model.ConfigText;
+import dev.quorate.ensemble.tree.model.Migration;
+import dev.quorate.ensemble.tree.model.Session;
+import dev.quorate.ensemble.tree.model.SnapshotRecord;
+import dev.quorate.ensemble.tree.model.UnknownFeatureLevelException;
+import dev.quorate.ensemble.wire.MalformedPacketException;
+import dev.quorate.ensemble.wire.SnapshotCodec;
+import dev.quorate.ensemble.zab.Configuration;
+import dev.quorate.ensemble.zab.Payload;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/** The znodes, sessions and members of an ensemble after one transaction, held in this process's heap. */
+public final class OfflineTree {
+    private static final int BLOCK_BYTES = 1 << 20;
+
+    final DataTree state;
+
+    /** Receives the content of a snapshot in blocks of about 1 MiB. */
+    public interface BlockSink {
+        void write(byte[] block) throws IOException;
+    }
+
+    /** Yields the content of a snapshot in parts of any size, and then null. */
+    interface BlockSource {
+        byte @Nullable [] next() throws IOException;
+    }
+
+    OfflineTree(DataTree state) {
+        this.state = state;
+    }
+
+    /** Fails if this release cannot read a tree of this feature level. */
+    public static void requireLevel(int level, String name) throws DataConflictException {
+        if (level > FeatureLevels.SUPPORTED.highest()) {
+            throw DataConflictException.tooNew(name);
+        }
+    }
+
+    /** Reads what {@link #write} wrote, to the end of the stream, and verifies the tree's digest. */
+    public static OfflineTree read(InputStream content, String name) throws IOException, DataConflictException {
+        return decode(name, () -> {
+            byte[] block = content.readNBytes(BLOCK_BYTES / 4);
+            return block.length == 0 ? null : block;
+        });
+    }
+
+    /** Reads and verifies one snapshot file of a data directory. */
+    public static OfflineTree readSnapshotFile(Path file) throws IOException, DataConflictException {
+        try (var content = SnapshotReader.open(new ReadOnlyDisk(), file.toString())) {
+            var offset = new AtomicLong();
+            return decode(file.toString(), () -> {
+                if (content.atEnd()) {
+                    return null;
+                }
+                Payload block = content.read(offset.get(), BLOCK_BYTES);
+                offset.addAndGet(block.size());
+                return block.bytes();
+            });
+        } catch (SnapshotReader.CorruptSnapshotException e) {
+            throw new DamagedDataException(e.getMessage());
+        }
+    }
+
+    static OfflineTree decode(String name, BlockSource source) throws IOException, DataConflictException {
+        var reader = new SnapshotCodec.Reader(event -> {}, FeatureLevels.SUPPORTED);
+        try {
+            for (byte[] block = source.next(); block != null; block = source.next()) {
+                reader.accept(block);
+            }
+            return new OfflineTree(reader.finish());
+        } catch (UnknownFeatureLevelException e) {
+            throw DataConflictException.tooNew(name);
+        } catch (MalformedPacketException e) {
+            throw new DamagedDataException(e.getMessage());
+        }
+    }
+
+    /**
+     * Encodes the tree as the content of a snapshot.
+     *
+     * @param edit sees each record, and may replace it
+     */
+    public void write(UnaryOperator<SnapshotRecord> edit, BlockSink sink) throws IOException {
+        var writer = new SnapshotCodec.Writer();
+        state.startSnapshot(record -> writer.record(edit.apply(record)));
+        try {
+            for (boolean complete = false; !complete; ) {
+                complete = state.continueSnapshot(1);
+                if (complete || writer.size() >= BLOCK_BYTES) {
+                    sink.write(writer.take());
+                }
+            }
+        } finally {
+            state.abandonSnapshot();
+        }
+    }
+
+    public void forEachZnode(Consumer<SnapshotRecord.Znode> action) {
+        state.startSnapshot(record -> {
+            if (record instanceof SnapshotRecord.Znode znode) {
+                action.accept(znode);
+            }
+        });
+        state.continueSnapshot(Integer.MAX_VALUE);
+    }
+
+    /** Returns the members' {@code server.N} lines. */
+    public List<String> serverLines() {
+        Configuration configuration = state.configuration();
+        return configuration == null
+                ? List.of()
+                : ConfigText.of(configuration)
+                        .lines()
+                        .filter(line -> line.startsWith("server."))
+                        .toList();
+    }
+
+    public boolean isBootstrapped() {
+        return state.membership() != null;
+    }
+
+    public Migration.Phase migrationPhase() {
+        return state.migration().phase();
+    }
+
+    public List<Session> sessions() {
+        return state.sessions();
+    }
+
+    public String clusterId() {
+        return state.clusterId();
+    }
+
+    public long lastZxid() {
+        return state.lastZxid();
+    }
+
+    public long lastTimeMs() {
+        return state.lastTimeMs();
+    }
+
+    public int level() {
+        return state.level();
+    }
+
+    public long digest() {
+        return state.digest();
+    }
+
+    /** Returns a hash of the sessions and znodes that does not depend on the members. */
+    public long contentDigest() {
+        return state.contentDigest();
+    }
+
+    public int znodeCount() {
+        return state.znodeCount();
+    }
+
+    public int ephemeralCount() {
+        return state.ephemeralCount();
+    }
+
+    public int sessionCount() {
+        return state.sessionCount();
+    }
+
+    /** Returns the estimated heap use, to which a member's size limit applies. */
+    public long sizeBytes() {
+        return state.sizeBytes();
+    }
+}
