@@ -1,10 +1,11 @@
 package dev.quorate.bench;
 
 import dev.quorate.bench.client.BlockingClient;
-import dev.quorate.bench.client.BlockingClient.SessionExpiredException;
 import dev.quorate.bench.client.Znodes;
 import dev.quorate.bench.server.MemberProcess;
 import dev.quorate.bench.server.Members;
+import dev.quorate.testkit.RawClient;
+import dev.quorate.testkit.RawClient.SessionExpiredException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -108,7 +109,7 @@ final class LeaderGaps {
         private final List<InetSocketAddress> members;
         private final String path;
         private final Thread thread;
-        private BlockingClient.Session session = BlockingClient.Session.NONE;
+        private RawClient.Session session = RawClient.Session.NONE;
         private int attempts;
         private volatile boolean stopped;
         private volatile int writes;
@@ -161,7 +162,7 @@ final class LeaderGaps {
                         onAcknowledged();
                     }
                 } catch (SessionExpiredException e) {
-                    session = BlockingClient.Session.NONE;
+                    session = RawClient.Session.NONE;
                 } catch (IOException e) {
                     if (established) {
                         onDisconnected();

@@ -7,10 +7,9 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.quorate.testkit.FreePorts;
+import dev.quorate.testkit.RawClient;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -339,10 +338,9 @@ class AdminToolsTest {
     }
 
     private static String ask(InetSocketAddress address, byte[] request) throws IOException {
-        try (var socket = new Socket(InetAddress.getLoopbackAddress(), address.getPort())) {
-            socket.setSoTimeout(30_000);
-            socket.getOutputStream().write(request);
-            return new String(socket.getInputStream().readAllBytes(), UTF_8);
+        try (var client = new RawClient(address)) {
+            client.sendBytes(request);
+            return client.text();
         }
     }
 }

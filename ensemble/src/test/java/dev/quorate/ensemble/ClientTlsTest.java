@@ -17,17 +17,14 @@ import dev.quorate.admin.Routes;
 import dev.quorate.admin.TlsStatus;
 import dev.quorate.admin.tls.Certificates;
 import dev.quorate.ensemble.ConfiguredServers.Running;
-import dev.quorate.ensemble.net.client.RawClient;
 import dev.quorate.testkit.Credential;
 import dev.quorate.testkit.FreePorts;
+import dev.quorate.testkit.RawClient;
 import dev.quorate.testkit.TestCa;
-import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.net.URI;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -279,9 +276,11 @@ class ClientTlsTest {
                 .awaitServing();
         var resumable = alice.context();
         assertThat(ruok(resumable, securePort)).isEqualTo("imok");
-        try (var session = secure(alice.context(), securePort)) {
-            send(session, RawClient.connectRequest());
-            assertThat(receive(session)).isNotEmpty();
+        try (var session = new RawClient(
+                alice.context().getSocketFactory().createSocket(),
+                member.config().ports().client(),
+                (int) LIMIT.toMillis())) {
+            assertThat(session.handshake()).isNotZero();
 
             var nextCa = new TestCa("next");
             var second = nextCa.issue("CN=second", HOST);
@@ -312,10 +311,8 @@ class ClientTlsTest {
             assertThat(ruok(nextCa.context(alice), securePort)).isEmpty();
             assertThat(ruok(resumable, securePort)).isEmpty();
 
-            send(
-                    session,
-                    ByteBuffer.allocate(8).putInt(RawClient.PING_XID).putInt(11).array());
-            assertThat(ByteBuffer.wrap(receive(session)).getInt()).isEqualTo(RawClient.PING_XID);
+            session.ping();
+            assertThat(session.requireReply().xid()).isEqualTo(RawClient.PING_XID);
         }
     }
 
@@ -370,19 +367,6 @@ class ClientTlsTest {
 
     private static String ruok(SSLContext context, int port) throws IOException {
         return exchange(secure(context, port), "ruok");
-    }
-
-    private static void send(Socket socket, byte[] packet) throws IOException {
-        socket.getOutputStream()
-                .write(ByteBuffer.allocate(4 + packet.length)
-                        .putInt(packet.length)
-                        .put(packet)
-                        .array());
-    }
-
-    private static byte[] receive(Socket socket) throws IOException {
-        var in = new DataInputStream(socket.getInputStream());
-        return in.readNBytes(in.readInt());
     }
 
     private static TlsStatus status(Running member) throws Exception {

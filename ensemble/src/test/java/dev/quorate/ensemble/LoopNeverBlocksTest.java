@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.ensemble.member.port.Storage;
-import dev.quorate.ensemble.net.client.RawClient;
 import dev.quorate.ensemble.zab.PeerView;
+import dev.quorate.testkit.RawClient;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.testkit.FreePorts;
+import dev.quorate.testkit.Jvm;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -28,13 +29,7 @@ class MainTest {
                         "clientPortAddress=127.0.0.1",
                         "admin.enableServer=false",
                         "quorate.logFormat=json"));
-        var member = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Main.class.getName(),
-                        config.toString())
+        var member = new ProcessBuilder(Jvm.running(Main.class.getName(), config.toString()))
                 .redirectErrorStream(true)
                 .start();
         CompletableFuture.delayedExecutor(1, TimeUnit.MINUTES).execute(member::destroyForcibly);

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.ensemble.config.Config;
-import dev.quorate.ensemble.net.client.RawClient;
 import dev.quorate.testkit.FreePorts;
+import dev.quorate.testkit.RawClient;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;

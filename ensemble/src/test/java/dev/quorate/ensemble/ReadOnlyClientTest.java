@@ -4,8 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.ensemble.net.client.RawClient;
-import java.nio.ByteBuffer;
+import dev.quorate.testkit.RawClient;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -80,15 +79,9 @@ class ReadOnlyClientTest {
 
             assertThat(ensemble.observe(1).isReadOnly()).isFalse();
             try (var client = new RawClient(ensemble.socketAddress(1))) {
-                client.send(ByteBuffer.allocate(45)
-                        .putInt(0)
-                        .putLong(0)
-                        .putInt(10_000)
-                        .putLong(0)
-                        .putInt(16)
-                        .put(new byte[16])
-                        .put((byte) 1)
-                        .array());
+                byte[] readOnly = RawClient.connectRequest();
+                readOnly[readOnly.length - 1] = 1;
+                client.send(readOnly);
                 assertThat(client.receive()).isNull();
             }
         }

@@ -1,6 +1,5 @@
 package dev.quorate.ensemble;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.apache.zookeeper.CreateMode.PERSISTENT;
 import static org.apache.zookeeper.ZooDefs.Ids.CREATOR_ALL_ACL;
@@ -12,11 +11,10 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.quorate.admin.Routes;
 import dev.quorate.ensemble.ConfiguredServers.Running;
-import dev.quorate.ensemble.net.client.RawClient;
 import dev.quorate.ensemble.tree.ZnodePaths;
 import dev.quorate.testkit.FreePorts;
+import dev.quorate.testkit.RawClient;
 import java.io.ByteArrayOutputStream;
-import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -366,16 +364,12 @@ class ZooKeeperCveTest {
         try (var client = new RawClient(member.config().ports().client())) {
             client.handshake();
             client.send(packet.toByteArray());
-            return Objects.requireNonNull(client.reply());
+            return client.requireReply();
         }
     }
 
     private static String word(Running member, String word) throws Exception {
-        try (var socket = new Socket()) {
-            socket.connect(member.config().ports().client());
-            socket.getOutputStream().write(word.getBytes(US_ASCII));
-            return new String(socket.getInputStream().readAllBytes(), UTF_8);
-        }
+        return RawClient.ask(member.config().ports().client(), word);
     }
 
     private static HttpRequest.Builder admin(Running member, String path) {

@@ -1,13 +1,13 @@
 package dev.quorate.images;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.testkit.FreePorts;
+import dev.quorate.testkit.RawClient;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.Socket;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -67,9 +67,9 @@ class MemberStartTest {
     }
 
     private static boolean isServing(int port) {
-        try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-            socket.getOutputStream().write("isro".getBytes(UTF_8));
-            return new String(socket.getInputStream().readAllBytes(), UTF_8).equals("rw");
+        try {
+            return RawClient.ask(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), "isro")
+                    .equals("rw");
         } catch (IOException notListening) {
             return false;
         }

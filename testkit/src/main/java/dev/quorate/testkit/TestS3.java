@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +20,7 @@ public final class TestS3 implements AutoCloseable {
 
     private static final Duration START_LIMIT = Duration.ofSeconds(60);
 
-    private final Process process;
+    private final ChildProcess process;
     private final Path bucket;
     private final String endpoint;
 
@@ -55,17 +54,15 @@ public final class TestS3 implements AutoCloseable {
             command.add("--cert=" + Files.writeString(folder.resolve("s3.crt"), certificate.certificatePem()));
             command.add("--key=" + Files.writeString(folder.resolve("s3.key"), certificate.keyPem()));
         }
-        Path log = folder.resolve("rclone.log");
-        process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
+        Path log = Files.createTempFile(folder, "rclone", ".log");
+        process = new ChildProcess(new ProcessBuilder(command), log);
         Instant deadline = Instant.now().plus(START_LIMIT);
         while (!Files.readString(log).contains("Starting s3 server")) {
-            if (process.waitFor(20, TimeUnit.MILLISECONDS) || Instant.now().isAfter(deadline)) {
+            if (!process.isAlive() || Instant.now().isAfter(deadline)) {
                 close();
-                throw new IOException("rclone did not start: " + Files.readString(log));
+                throw new IOException("rclone did not start: " + process.logTail());
             }
+            Thread.sleep(20); // Polling interval: rclone cannot notify this process.
         }
     }
 
@@ -80,6 +77,6 @@ public final class TestS3 implements AutoCloseable {
 
     @Override
     public void close() {
-        process.destroyForcibly().onExit().join();
+        process.kill();
     }
 }

@@ -1,8 +1,9 @@
 package dev.quorate.bench.client;
 
-import java.io.DataInputStream;
+import dev.quorate.testkit.RawClient;
+import dev.quorate.testkit.RawClient.Session;
+import dev.quorate.testkit.RawClient.SessionExpiredException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
@@ -11,9 +12,7 @@ import java.util.List;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/**
- * A minimal blocking client with one session. It creates the test znodes, probes members and writes during failovers.
- */
+/** The benchmark's blocking requests in one session: it creates znodes, probes members and writes during failovers. */
 public final class BlockingClient implements AutoCloseable {
     private static final int SESSION_TIMEOUT_MS = 30_000;
     /** The timeout for connecting and for each reply. */
@@ -27,34 +26,21 @@ public final class BlockingClient implements AutoCloseable {
     /** The distance of {@code numChildren} from the end of a stat. Only {@code pzxid} follows it. */
     private static final int CHILD_COUNT_FROM_END = Integer.BYTES + Long.BYTES;
 
-    /** The credentials that resume a session on another connection. */
-    public static final class Session {
-        /** Asks for a new session. */
-        public static final Session NONE = new Session(0, new byte[16]);
-
-        private final long id;
-        private final byte[] password;
-
-        private Session(long id, byte[] password) {
-            this.id = id;
-            this.password = password;
-        }
-    }
-
     private final SocketChannel channel;
-    private final ByteBuffer in = ByteBuffer.allocate(1 << 16).flip();
+    private final RawClient connection;
     private final ReplyReader replies = new ReplyReader();
     private final Session session;
     private int xid;
 
-    private BlockingClient(SocketChannel channel, Session session) {
-        this.channel = channel;
-        this.session = session;
+    private BlockingClient(InetSocketAddress member, Session resumed, int socketTimeoutMs) throws IOException {
+        channel = SocketChannel.open();
+        connection = new RawClient(channel.socket(), member, socketTimeoutMs);
+        session = connection.handshake(resumed, SESSION_TIMEOUT_MS, 0);
     }
 
     /** Returns the packet that asks for a new session. */
     static byte[] newSessionRequest() {
-        return RequestBytes.connect(SESSION_TIMEOUT_MS, Session.NONE.id, Session.NONE.password);
+        return RequestBytes.connect(SESSION_TIMEOUT_MS, Session.NONE.id(), Session.NONE.password());
     }
 
     /** Connects to one member with a new session. */
@@ -64,7 +50,7 @@ public final class BlockingClient implements AutoCloseable {
 
     /** Like {@link #open(InetSocketAddress)} with a short timeout, for a member that may not be serving yet. */
     public static BlockingClient probe(InetSocketAddress member) throws IOException {
-        return open(member, Session.NONE, PROBE_TIMEOUT_MS);
+        return new BlockingClient(member, Session.NONE, PROBE_TIMEOUT_MS);
     }
 
     /**
@@ -74,48 +60,7 @@ public final class BlockingClient implements AutoCloseable {
      * @throws IOException if the member is unreachable, closes the connection or does not reply in time
      */
     public static BlockingClient open(InetSocketAddress member, Session session) throws IOException {
-        return open(member, session, TIMEOUT_MS);
-    }
-
-    private static BlockingClient open(InetSocketAddress member, Session session, int socketTimeoutMs)
-            throws IOException {
-        SocketChannel channel = SocketChannel.open();
-        try {
-            channel.socket().connect(member, socketTimeoutMs);
-            channel.socket().setTcpNoDelay(true);
-            channel.socket().setSoTimeout(socketTimeoutMs);
-            return new BlockingClient(channel, handshake(channel, session));
-        } catch (IOException e) {
-            channel.close();
-            throw e;
-        }
-    }
-
-    private static Session handshake(SocketChannel channel, Session session) throws IOException {
-        channel.socket()
-                .getOutputStream()
-                .write(RequestBytes.connect(SESSION_TIMEOUT_MS, session.id, session.password));
-        var reply = new DataInputStream(channel.socket().getInputStream());
-        int length = reply.readInt();
-        reply.readInt();
-        int timeoutMs = reply.readInt();
-        long id = reply.readLong();
-        var password = new byte[reply.readInt()];
-        reply.readFully(password);
-        reply.skipNBytes(length - 4L - 4 - 8 - 4 - password.length);
-        if (timeoutMs <= 0 || id == 0) {
-            throw new SessionExpiredException();
-        }
-        return new Session(id, password);
-    }
-
-    /** Thrown when a member reports that the session has expired. */
-    public static final class SessionExpiredException extends IOException {
-        private static final long serialVersionUID = 1L;
-
-        SessionExpiredException() {
-            super("The session has expired.");
-        }
+        return new BlockingClient(member, session, TIMEOUT_MS);
     }
 
     public Session session() {
@@ -149,8 +94,8 @@ public final class BlockingClient implements AutoCloseable {
 
     /** Returns the number of a znode's children. */
     int countChildren(String path) throws IOException {
-        callAll(List.of(RequestBytes.exists(path)));
-        return in.getInt(in.position() - CHILD_COUNT_FROM_END);
+        byte[] stat = callAll(List.of(RequestBytes.exists(path)));
+        return ByteBuffer.wrap(stat).getInt(stat.length - CHILD_COUNT_FROM_END);
     }
 
     /** Sets a znode's data. */
@@ -168,7 +113,8 @@ public final class BlockingClient implements AutoCloseable {
         callAll(List.of(RequestBytes.sync("/")));
     }
 
-    private void callAll(List<byte[]> frames) throws IOException {
+    /** Returns the body of the last reply. */
+    private byte[] callAll(List<byte[]> frames) throws IOException {
         int bytes = frames.stream().mapToInt(frame -> frame.length).sum();
         ByteBuffer out = ByteBuffer.allocate(bytes);
         for (byte[] frame : frames) {
@@ -176,22 +122,13 @@ public final class BlockingClient implements AutoCloseable {
             out.put(frame);
             RequestBytes.putXid(out, at, ++xid);
         }
-        channel.socket().getOutputStream().write(out.array());
-        while (replies.lastXid() != xid) {
-            if (!replies.take(in)) {
-                fill();
-            }
-        }
-    }
-
-    private void fill() throws IOException {
-        in.compact();
-        InputStream stream = channel.socket().getInputStream();
-        int count = stream.read(in.array(), in.position(), in.remaining());
-        if (count < 0) {
-            throw new IOException("The member closed the connection.");
-        }
-        in.position(in.position() + count).flip();
+        connection.sendBytes(out.array());
+        RawClient.Reply reply;
+        do {
+            reply = connection.requireReply();
+            replies.checkHeader(reply.xid(), reply.zxid(), reply.error());
+        } while (reply.xid() != xid);
+        return reply.body();
     }
 
     /** Closes the session, if still possible, and the connection. */

@@ -43,7 +43,7 @@ final class ReplyReader {
         return true;
     }
 
-    private void checkHeader(int xid, long zxid, int error) throws IOException {
+    void checkHeader(int xid, long zxid, int error) throws IOException {
         if (xid != lastXid + 1) {
             throw new IOException("Received reply " + xid + " but expected " + (lastXid + 1) + ".");
         }

@@ -1,6 +1,7 @@
 package dev.quorate.bench.server;
 
 import dev.quorate.testkit.Credential;
+import dev.quorate.testkit.Jvm;
 import dev.quorate.testkit.MemberPorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,7 +28,7 @@ final class JavaCommand {
     static List<String> prepare(Side side, ProcessSettings settings, Path folder, int id, List<MemberPorts> ports)
             throws IOException {
         var command = new ArrayList<String>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.add(Jvm.JAVA);
         command.addAll(List.of("-Xms" + settings.heap(), "-Xmx" + settings.heap()));
         command.addAll(JVM_FLAGS);
         command.addAll(settings.jvmFlags()); // the later flag wins

@@ -1,5 +1,6 @@
 package dev.quorate.bench.server;
 
+import dev.quorate.testkit.ChildProcess;
 import dev.quorate.testkit.MemberPorts;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -12,11 +13,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 
 /** One member process, with its directory and its log. */
 public final class MemberProcess {
-    private static final long STOP_LIMIT_SECONDS = 20;
+    private static final Duration STOP_LIMIT = Duration.ofSeconds(20);
 
     private final Side side;
     private final Path folder;
@@ -24,7 +24,7 @@ public final class MemberProcess {
     private final InetSocketAddress client;
     private final int adminPort;
     private final List<String> command;
-    private Process process;
+    private ChildProcess process;
 
     /** Starts the process. */
     MemberProcess(Side side, Path folder, int id, MemberPorts ports, List<String> command) throws IOException {
@@ -37,13 +37,9 @@ public final class MemberProcess {
         this.process = launch();
     }
 
-    private Process launch() throws IOException {
+    private ChildProcess launch() throws IOException {
         Members.checkNotExiting();
-        return new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(
-                        folder.resolve("server.log").toFile()))
-                .start();
+        return new ChildProcess(new ProcessBuilder(command), folder.resolve("server.log"));
     }
 
     public int id() {
@@ -56,12 +52,12 @@ public final class MemberProcess {
     }
 
     public long pid() {
-        return process.pid();
+        return process.handle().pid();
     }
 
     /** Returns leader, follower or standalone, or empty if the member is not serving. */
     public Optional<String> mode() {
-        return side.product() == Product.ETCD ? ModeProbe.ofEtcd(client) : ModeProbe.bySrvr(client);
+        return ModeProbe.of(side.product(), client);
     }
 
     public DataDirectory data() {
@@ -70,17 +66,17 @@ public final class MemberProcess {
 
     /** CPU time used so far, ns. */
     long cpuNanos() {
-        return process.info().totalCpuDuration().map(Duration::toNanos).orElse(0L);
+        return process.handle().info().totalCpuDuration().map(Duration::toNanos).orElse(0L);
     }
 
-    /** Sends SIGKILL. */
+    /** Sends SIGKILL, and does not wait for the exit. */
     public void kill() {
-        process.destroyForcibly();
+        process.handle().destroyForcibly();
     }
 
     /** Sends SIGTERM. */
     public void terminate() {
-        process.destroy();
+        process.terminate();
     }
 
     /** Asks a Quorate leader to hand over. */
@@ -97,23 +93,25 @@ public final class MemberProcess {
     }
 
     /** Waits for the process to exit, and starts it again on the same data. */
-    public void restart() throws IOException, InterruptedException {
+    public void restart() throws IOException {
         awaitExit();
         process = launch();
     }
 
     /** Waits for the process to exit, and kills it after 20 s. */
-    public void awaitExit() throws InterruptedException {
-        if (!process.waitFor(STOP_LIMIT_SECONDS, TimeUnit.SECONDS)) {
-            process.destroyForcibly().waitFor();
-        }
+    public void awaitExit() {
+        process.awaitExit(STOP_LIMIT);
     }
 
     /** Throws an exception with the last log lines if the process has exited. */
     public void checkAlive() throws IOException {
         if (!process.isAlive()) {
             throw new IOException("%s member %d exited with code %d; its log ends with:%n%s"
-                    .formatted(side.title(), id, process.exitValue(), LogTail.of(folder.resolve("server.log"))));
+                    .formatted(side.title(), id, process.exitCode(), logTail()));
         }
+    }
+
+    String logTail() {
+        return process.logTail();
     }
 }

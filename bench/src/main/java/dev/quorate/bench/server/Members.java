@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -109,7 +110,7 @@ public final class Members implements AutoCloseable {
                 member.checkAlive();
                 if (System.nanoTime() > deadline) {
                     throw new IOException("Member " + member.id() + " does not serve after 60 s; its log ends with:\n"
-                            + LogTail.of(root.resolve("member-" + member.id()).resolve("server.log")));
+                            + member.logTail());
                 }
                 Thread.sleep(POLL_MS);
             }
@@ -122,15 +123,9 @@ public final class Members implements AutoCloseable {
 
     /** The last lines of every member's log. */
     public String logTails() {
-        var tails = new StringBuilder();
-        for (MemberProcess member : processes) {
-            tails.append("member ")
-                    .append(member.id())
-                    .append(":\n")
-                    .append(LogTail.of(root.resolve("member-" + member.id()).resolve("server.log")))
-                    .append("\n");
-        }
-        return tails.toString();
+        return processes.stream()
+                .map(member -> "member " + member.id() + ":\n" + member.logTail() + "\n")
+                .collect(Collectors.joining());
     }
 
     public List<MemberProcess> processes() {
@@ -170,30 +165,14 @@ public final class Members implements AutoCloseable {
     @Override
     public void close() {
         processes.forEach(MemberProcess::terminate);
-        try {
-            for (MemberProcess member : processes) {
-                member.awaitExit();
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        processes.forEach(MemberProcess::awaitExit);
         killAndDelete();
         LIVE.remove(this);
     }
 
     private void killAndDelete() {
-        try {
-            for (MemberProcess member : processes) {
-                member.kill();
-                member.awaitExit();
-            }
-            removeFolders();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private void removeFolders() {
+        processes.forEach(MemberProcess::kill);
+        processes.forEach(MemberProcess::awaitExit);
         try {
             DataDirectory.deleteRecursively(root);
         } catch (IOException e) {

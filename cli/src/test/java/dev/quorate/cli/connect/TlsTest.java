@@ -8,6 +8,7 @@ import dev.quorate.cli.Main;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.ensemble.InProcessEnsemble;
 import dev.quorate.testkit.FreePorts;
+import dev.quorate.testkit.Jvm;
 import dev.quorate.testkit.TestCa;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -78,20 +79,14 @@ class TlsTest {
     @Test
     void librariesPrintNothingWithoutVerbose() throws Exception {
         Path own = folder.resolve("my keys");
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "--enable-native-access=ALL-UNNAMED",
-                        "--sun-misc-unsafe-memory-access=allow",
-                        "-cp",
-                        System.getProperty("java.class.path"),
+        Process process = new ProcessBuilder(Jvm.running(
                         Main.class.getName(),
                         "ls",
                         "--server=127.0.0.1:" + securePort,
                         "--timeout=60s",
                         "--cacert=" + own.resolve("ca.crt"),
                         "--cert=" + own.resolve("tls.crt"),
-                        "--key=" + own.resolve("tls.key"))
+                        "--key=" + own.resolve("tls.key")))
                 .redirectErrorStream(true)
                 .start();
 

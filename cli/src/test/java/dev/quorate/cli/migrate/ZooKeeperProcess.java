@@ -3,16 +3,20 @@ package dev.quorate.cli.migrate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.testkit.ChildProcess;
+import dev.quorate.testkit.Jvm;
+import dev.quorate.testkit.RawClient;
+import dev.quorate.testkit.Tether;
 import java.io.File;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.zookeeper.ZooKeeper;
-import org.apache.zookeeper.client.FourLetterWordMain;
-import org.apache.zookeeper.common.X509Exception.SSLContextException;
 import org.awaitility.core.ConditionTimeoutException;
 
 /** A standalone server of a release of Apache ZooKeeper, in a process of its own. */
@@ -23,7 +27,7 @@ final class ZooKeeperProcess implements AutoCloseable {
     private static final Path RELEASES = Path.of("target", "zookeeper-releases");
     private static final int PROBE_TIMEOUT_MS = 2_000;
 
-    private final Process process;
+    private final ChildProcess process;
     private final String address;
 
     /**
@@ -42,42 +46,30 @@ final class ZooKeeperProcess implements AutoCloseable {
                 tickTime=2000
                 maxSessionTimeout=600000
                 """.formatted(dataDir, logDir, port));
-        Path output = dataDir.resolveSibling("zookeeper.out");
-        process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:+UseSerialGC",
-                        "-XX:TieredStopAtLevel=1",
-                        "-Xmx256m",
-                        "-Dzookeeper.snapCount=300",
-                        "-Dzookeeper.preAllocSize=64",
-                        "-Dzookeeper.forceSync=no",
-                        "-Dzookeeper.admin.enableServer=false",
-                        "-Dzookeeper.jmx.log4j.disable=true",
-                        "-Dzookeeper.extendedTypesEnabled=true",
-                        "-Dzookeeper.snapshot.compression.method=" + compression,
-                        "-Dznode.container.checkIntervalMs=3600000",
-                        "-cp",
-                        classPath(release),
-                        "org.apache.zookeeper.server.ZooKeeperServerMain",
-                        config.toString())
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
+        var command = Jvm.command(
+                "-Xmx256m",
+                "-Dzookeeper.snapCount=300",
+                "-Dzookeeper.preAllocSize=64",
+                "-Dzookeeper.forceSync=no",
+                "-Dzookeeper.admin.enableServer=false",
+                "-Dzookeeper.jmx.log4j.disable=true",
+                "-Dzookeeper.extendedTypesEnabled=true",
+                "-Dzookeeper.snapshot.compression.method=" + compression,
+                "-Dznode.container.checkIntervalMs=3600000",
+                "-cp",
+                classPath(release),
+                Tether.class.getName(),
+                "org.apache.zookeeper.server.ZooKeeperServerMain",
+                config.toString());
+        process = new ChildProcess(new ProcessBuilder(command), dataDir.resolveSibling("zookeeper.out"));
+        var socket = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
         try {
-            await().atMost(Trees.LIMIT).until(() -> serves(port) || !process.isAlive());
-            assertThat(process.isAlive()).as("ZooKeeper runs").isTrue();
-        } catch (ConditionTimeoutException | AssertionError notServing) {
+            await().atMost(Trees.LIMIT)
+                    .failFast(() -> process.checkAlive("ZooKeeper"))
+                    .until(() -> RawClient.mode(socket, PROBE_TIMEOUT_MS).isPresent());
+        } catch (ConditionTimeoutException notServing) {
             close();
-            throw new AssertionError("ZooKeeper does not serve:\n" + Files.readString(output), notServing);
-        }
-    }
-
-    private static boolean serves(int port) throws SSLContextException {
-        try {
-            return FourLetterWordMain.send4LetterWord("127.0.0.1", port, "srvr", false, PROBE_TIMEOUT_MS)
-                    .contains("Mode: standalone");
-        } catch (IOException starting) {
-            return false;
+            throw new AssertionError("ZooKeeper does not serve:\n" + process.logTail(), notServing);
         }
     }
 
@@ -104,6 +96,6 @@ final class ZooKeeperProcess implements AutoCloseable {
     /** Sends SIGKILL, and waits for the exit. */
     @Override
     public void close() {
-        process.destroyForcibly().onExit().join();
+        process.kill();
     }
 }

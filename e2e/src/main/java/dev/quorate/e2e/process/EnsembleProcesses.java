@@ -1,8 +1,9 @@
 package dev.quorate.e2e.process;
 
 import dev.quorate.localcluster.process.ServerClasses;
-import dev.quorate.localcluster.process.Tether;
-import dev.quorate.testkit.FreePorts;
+import dev.quorate.testkit.Jvm;
+import dev.quorate.testkit.MemberPorts;
+import dev.quorate.testkit.Tether;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * An ensemble of real server processes on 127.0.0.1, each with its own zoo.cfg and directory. It needs neither
@@ -73,18 +76,13 @@ public final class EnsembleProcesses implements AutoCloseable {
 
     /** Writes the members' directories, with fresh ports, and starts no process. */
     public static EnsembleProcesses prepare(Options options) throws IOException {
-        var clientPorts = new ArrayList<Integer>();
-        var servers = new LinkedHashMap<String, String>();
-        for (int id = 1; id <= options.size(); id++) {
-            clientPorts.add(FreePorts.next());
-            servers.put("server." + id, server(clientPorts.get(id - 1)));
-        }
+        var ports = Stream.generate(MemberPorts::allocate).limit(options.size()).toList();
+        var servers = IntStream.rangeClosed(1, ports.size())
+                .mapToObj(id -> ports.get(id - 1).serverLine(id))
+                .toList();
         var members = new ArrayList<MemberProcess>();
         for (int id = 1; id <= options.size(); id++) {
-            var lines = options.size() > 1 ? servers : Map.<String, String>of();
-            var member = member(options, id, clientPorts.get(id - 1), FreePorts.next(), lines);
-            member.serverLine(servers.getOrDefault("server." + id, ""));
-            members.add(member);
+            members.add(member(options, id, ports.get(id - 1), options.size() > 1 ? servers : List.of()));
         }
         return new EnsembleProcesses(options, members);
     }
@@ -95,20 +93,16 @@ public final class EnsembleProcesses implements AutoCloseable {
      */
     public MemberProcess join() throws IOException {
         int id = members.getLast().id() + 1;
-        int clientPort = FreePorts.next();
-        var own = server(clientPort);
-        var servers = new LinkedHashMap<String, String>();
-        for (var running : members.stream().filter(MemberProcess::isAlive).toList()) {
-            var line = running.serverLine().split("=", 2);
-            servers.put(line[0], line[1]);
-        }
+        var ports = MemberPorts.allocate();
+        var own = ports.serverLine(id);
+        var servers = new ArrayList<>(members.stream()
+                .filter(MemberProcess::isAlive)
+                .map(MemberProcess::serverLine)
+                .toList());
         // ZooKeeper needs its own line to start. Quorate lists itself as an observer, so that it cannot bootstrap an
         // ensemble but still listens for peers.
-        servers.put(
-                "server." + id,
-                options.kind() == ServerKind.ZOOKEEPER ? own : own.replace(":participant", ":observer"));
-        var member = member(options, id, clientPort, FreePorts.next(), servers);
-        member.serverLine(own);
+        servers.add(options.kind() == ServerKind.ZOOKEEPER ? own : own.replace(":participant", ":observer"));
+        var member = member(options, id, ports, servers);
         members.add(member);
         member.start();
         return member;
@@ -200,15 +194,15 @@ public final class EnsembleProcesses implements AutoCloseable {
         members.forEach(MemberProcess::close);
     }
 
-    private static MemberProcess member(
-            Options options, int id, int clientPort, int adminPort, Map<String, String> servers) throws IOException {
+    private static MemberProcess member(Options options, int id, MemberPorts ports, List<String> servers)
+            throws IOException {
         var folder = Files.createDirectories(options.folder().resolve(Integer.toString(id)))
                 .toAbsolutePath();
         var data = Files.createDirectories(folder.resolve("data"));
         Files.writeString(data.resolve("myid"), id + "\n");
         var config = folder.resolve("zoo.cfg");
-        var lines = settings(options.kind(), data, clientPort, adminPort);
-        lines.putAll(servers);
+        var lines = settings(options.kind(), data, ports.client(), ports.admin());
+        servers.stream().map(line -> line.split("=", 2)).forEach(line -> lines.put(line[0], line[1]));
         lines.putAll(options.settings());
         Files.write(
                 config,
@@ -216,16 +210,7 @@ public final class EnsembleProcesses implements AutoCloseable {
                         .map(line -> line.getKey() + "=" + line.getValue())
                         .toList());
         return new MemberProcess(
-                id,
-                folder,
-                clientPort,
-                adminPort,
-                options.classPath(),
-                classPath -> command(options.runFrom(classPath), config));
-    }
-
-    private static String server(int clientPort) {
-        return "127.0.0.1:" + FreePorts.next() + ":" + FreePorts.next() + ":participant;127.0.0.1:" + clientPort;
+                id, folder, ports, options.classPath(), classPath -> command(options.runFrom(classPath), config));
     }
 
     private static Map<String, String> settings(ServerKind kind, Path data, int clientPort, int adminPort) {
@@ -248,7 +233,7 @@ public final class EnsembleProcesses implements AutoCloseable {
 
     private static List<String> command(Options options, Path config) {
         var command = new ArrayList<String>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.add(Jvm.JAVA);
         command.addAll(options.jvmFlags());
         command.addAll(List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"));
         if (options.classPath().equals(ownClassPath())) {

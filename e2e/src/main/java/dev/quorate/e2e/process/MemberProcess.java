@@ -3,23 +3,20 @@ package dev.quorate.e2e.process;
 import dev.quorate.admin.AdminJson;
 import dev.quorate.admin.MemberStatus;
 import dev.quorate.admin.Routes;
-import java.io.ByteArrayOutputStream;
+import dev.quorate.testkit.ChildProcess;
+import dev.quorate.testkit.MemberPorts;
+import dev.quorate.testkit.RawClient;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -31,25 +28,21 @@ public final class MemberProcess implements AutoCloseable {
 
     private final int id;
     private final Path folder;
-    private final int clientPort;
-    private final int adminPort;
+    private final MemberPorts ports;
     private final Function<String, List<String>> commandForClassPath;
     private String classPath;
-    private String serverLine = "";
     private String pvcUid = "";
-    private @Nullable Process process;
+    private @Nullable ChildProcess process;
 
     MemberProcess(
             int id,
             Path folder,
-            int clientPort,
-            int adminPort,
+            MemberPorts ports,
             String classPath,
             Function<String, List<String>> commandForClassPath) {
         this.id = id;
         this.folder = folder;
-        this.clientPort = clientPort;
-        this.adminPort = adminPort;
+        this.ports = ports;
         this.classPath = classPath;
         this.commandForClassPath = commandForClassPath;
     }
@@ -61,11 +54,7 @@ public final class MemberProcess implements AutoCloseable {
 
     /** Its line in a configuration: {@code server.N=host:peerPort:electionPort:role;clientHost:clientPort}. */
     public String serverLine() {
-        return "server." + id + "=" + serverLine;
-    }
-
-    void serverLine(String address) {
-        serverLine = address;
+        return ports.serverLine(id);
     }
 
     /** Sets the PVC UID that the process gets on its next start. */
@@ -90,22 +79,22 @@ public final class MemberProcess implements AutoCloseable {
 
     /** Where clients connect: host:port. */
     public String clientAddress() {
-        return "127.0.0.1:" + clientPort;
+        return "127.0.0.1:" + clientPort();
     }
 
     /** The port in {@link #clientAddress}. */
     public int clientPort() {
-        return clientPort;
+        return ports.client();
     }
 
     /** The base URI of the admin API, without a trailing slash. */
     public URI adminAddress() {
-        return URI.create("http://127.0.0.1:" + adminPort);
+        return URI.create("http://127.0.0.1:" + ports.admin());
     }
 
     /** The id of the current process. */
     public long pid() {
-        return running().pid();
+        return running().handle().pid();
     }
 
     /** True from {@link #start()} until the process exits. A paused process is alive. */
@@ -115,11 +104,7 @@ public final class MemberProcess implements AutoCloseable {
 
     /** Throws, with the exit code and the last log lines, if the process has exited. */
     public void checkAlive() {
-        var running = running();
-        if (!running.isAlive()) {
-            throw new IllegalStateException(
-                    "Member " + id + " exited with code " + running.exitValue() + ":\n" + lastLines());
-        }
+        running().checkAlive("Member " + id);
     }
 
     /** Starts the process; it is not serving yet when this returns. */
@@ -127,21 +112,14 @@ public final class MemberProcess implements AutoCloseable {
         if (isAlive()) {
             throw new IllegalStateException("Member " + id + " is already running");
         }
-        var builder = new ProcessBuilder(commandForClassPath.apply(classPath))
-                .directory(folder.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));
+        var builder = new ProcessBuilder(commandForClassPath.apply(classPath)).directory(folder.toFile());
         builder.environment().put("QUORATE_CLAIM_UID", pvcUid);
-        process = builder.start();
+        process = new ChildProcess(builder, log());
     }
 
     /** kill -9; returns when the process is gone. */
     public void kill() {
-        try {
-            running().destroyForcibly().waitFor();
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-        }
+        running().kill();
     }
 
     /**
@@ -152,23 +130,22 @@ public final class MemberProcess implements AutoCloseable {
      */
     public int stop(Duration limit) throws InterruptedException {
         var stopping = running();
-        stopping.toHandle().destroy(); // Process.destroy would also close the pipe that Tether watches.
-        if (!stopping.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
-            kill();
+        stopping.terminate();
+        if (!stopping.awaitExit(limit)) {
             throw new IllegalStateException(
                     "Member " + id + " did not exit within " + limit + " of SIGTERM, see " + log());
         }
-        return stopping.exitValue();
+        return stopping.exitCode();
     }
 
     /** SIGSTOP: the process keeps its sockets and does nothing. */
     public void pause() throws IOException {
-        signal("STOP");
+        running().signal("STOP");
     }
 
     /** SIGCONT after {@link #pause()}. */
     public void resume() throws IOException {
-        signal("CONT");
+        running().signal("CONT");
     }
 
     /**
@@ -204,28 +181,16 @@ public final class MemberProcess implements AutoCloseable {
      * Empty while the member does not serve.
      */
     public Optional<String> role() {
-        try {
-            return fourLetterWord("srvr")
-                    .lines()
-                    .filter(line -> line.startsWith("Mode: "))
-                    .map(line -> line.substring(6))
-                    .findFirst();
-        } catch (IOException notServing) {
-            return Optional.empty();
-        }
+        return RawClient.mode(clientSocket(), REQUEST_TIMEOUT_MS);
     }
 
     /** The answer to a four-letter word. */
     public String fourLetterWord(String word) throws IOException {
-        try (var socket = new Socket()) {
-            socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), clientPort), REQUEST_TIMEOUT_MS);
-            socket.setSoTimeout(REQUEST_TIMEOUT_MS);
-            socket.getOutputStream().write(word.getBytes(StandardCharsets.US_ASCII));
-            socket.getOutputStream().flush();
-            var answer = new ByteArrayOutputStream();
-            socket.getInputStream().transferTo(answer);
-            return answer.toString(StandardCharsets.UTF_8);
-        }
+        return RawClient.ask(clientSocket(), word, REQUEST_TIMEOUT_MS);
+    }
+
+    private InetSocketAddress clientSocket() {
+        return new InetSocketAddress(InetAddress.getLoopbackAddress(), clientPort());
     }
 
     /** Kills the process if it is running. */
@@ -238,29 +203,10 @@ public final class MemberProcess implements AutoCloseable {
 
     /** The last log lines, for failure messages. */
     String lastLines() {
-        try {
-            var lines = Files.readAllLines(log());
-            return String.join("\n", lines.subList(Math.max(0, lines.size() - 20), lines.size()));
-        } catch (IOException unreadable) {
-            throw new UncheckedIOException(unreadable);
-        }
+        return running().logTail();
     }
 
-    private void signal(String name) throws IOException {
-        try {
-            int code = new ProcessBuilder("kill", "-" + name, Long.toString(pid()))
-                    .inheritIO()
-                    .start()
-                    .waitFor();
-            if (code != 0) {
-                throw new IOException("kill -" + name + " of member " + id + " exited with " + code);
-            }
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private synchronized Process running() {
+    private synchronized ChildProcess running() {
         if (process == null) {
             throw new IllegalStateException("Member " + id + " was not started");
         }

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.e2e.process.EnsembleProcesses;
+import dev.quorate.testkit.Jvm;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.apache.curator.framework.CuratorFramework;
@@ -71,15 +71,11 @@ class CuratorTest {
 
     @Test
     void lockIsReleasedWhenItsHolderIsKilled() throws Exception {
-        var holder = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        EnsembleProcesses.ownClassPath(),
+        var holder = new ProcessBuilder(Jvm.running(
                         LockHolder.class.getName(),
                         ensemble.connectString(),
                         "/killed",
-                        Integer.toString(SESSION_TIMEOUT_MS))
+                        Integer.toString(SESSION_TIMEOUT_MS)))
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
         try (var waiting = client(2);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.e2e.process.EnsembleProcesses;
+import dev.quorate.testkit.Jvm;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -120,12 +121,7 @@ class RecipesTest {
                         ? List.of(
                                 Kazoo.python().toString(),
                                 EXAMPLES.resolve("kazoo").resolve(recipe).toString())
-                        : List.of(
-                                System.getProperty("java.home") + "/bin/java",
-                                "-XX:TieredStopAtLevel=1",
-                                "-cp",
-                                CLASS_PATH,
-                                recipe));
+                        : Jvm.command("-cp", CLASS_PATH, recipe));
         command.addAll(List.of(connectString, name));
         processes.add(new ProcessBuilder(command)
                 .redirectErrorStream(true)

@@ -38,11 +38,14 @@ final class ModelKubelet implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ModelKubelet.class.getName());
     private static final String NODE = "model";
     private static final int PERIOD_MS = 60;
+    private static final int SINGLE_MEMBERS_PERIOD_MS = 500;
+    private static final int ADDRESSES_PER_NETWORK = 250;
     private static final int MEMBERS = 3;
     private static final int ADMIN_PORT = 8080;
 
     private final KubernetesClient client;
     private final String network;
+    private final boolean singleMembers;
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().name("model-kubelet").daemon().factory());
     private final Map<String, HttpServer> servers = new ConcurrentHashMap<>();
@@ -52,8 +55,18 @@ final class ModelKubelet implements AutoCloseable {
     private volatile CountDownLatch recoveryMayBeAnswered = new CountDownLatch(0);
     private final Map<Integer, Long> polledAtNs = new ConcurrentHashMap<>();
 
-    /** @param network the first three octets of this kubelet's Pod addresses */
+    /** Runs one ensemble of three members. The network is the first three octets of the Pod addresses. */
     ModelKubelet(KubernetesClient client, String network) {
+        this(client, network, false);
+    }
+
+    /** Runs each Pod as its own ensemble that only reports its status. The network is the first two octets. */
+    static ModelKubelet ofSingleMembers(KubernetesClient client, String network) {
+        return new ModelKubelet(client, network, true);
+    }
+
+    private ModelKubelet(KubernetesClient client, String network, boolean singleMembers) {
+        this.singleMembers = singleMembers;
         this.client = client;
         this.network = network;
         var node = client.resource(new NodeBuilder()
@@ -71,7 +84,8 @@ final class ModelKubelet implements AutoCloseable {
                         .endStatus()
                         .build())
                 .updateStatus();
-        var unused = timer.scheduleWithFixedDelay(this::sync, 0, PERIOD_MS, TimeUnit.MILLISECONDS);
+        var unused = timer.scheduleWithFixedDelay(
+                this::sync, 0, singleMembers ? SINGLE_MEMBERS_PERIOD_MS : PERIOD_MS, TimeUnit.MILLISECONDS);
     }
 
     /** Delays the response to a recovery, which has already taken effect, until the latch opens. */
@@ -114,6 +128,10 @@ final class ModelKubelet implements AutoCloseable {
                     .filter(pod -> pod.getSpec().getNodeName() == null
                             || pod.getSpec().getNodeName().equals(NODE))
                     .toList();
+            if (singleMembers) {
+                pods.forEach(this::run);
+                return;
+            }
             client.persistentVolumeClaims().list().getItems().forEach(this::provision);
             pods.forEach(this::run);
             bootstrap(pods);
@@ -164,12 +182,12 @@ final class ModelKubelet implements AutoCloseable {
                             .endTarget()
                             .build());
         } else if (!isReportedReady(pod) && isAdmitted(pod)) {
-            var address = network + "." + env(pod).get("QUORATE_ID");
-            servers.computeIfAbsent(pod.getMetadata().getUid(), uid -> serve(address, pod));
+            var server = servers.computeIfAbsent(
+                    pod.getMetadata().getUid(), uid -> singleMembers ? serveAlone(pod) : serve(pod));
             client.resource(new PodBuilder(pod)
                             .withNewStatus()
                             .withPhase("Running")
-                            .withPodIP(address)
+                            .withPodIP(server.getAddress().getAddress().getHostAddress())
                             .withConditions(new PodConditionBuilder()
                                     .withType("Ready")
                                     .withStatus("True")
@@ -228,24 +246,40 @@ final class ModelKubelet implements AutoCloseable {
         }
     }
 
-    private HttpServer serve(String address, Pod pod) {
+    private HttpServer serveAlone(Pod pod) {
+        var alone = new ModelMembers();
+        alone.bootstrap(1);
+        alone.running(List.of(1));
+        String cluster = Objects.requireNonNull(env(pod).get("QUORATE_CLUSTER_ID"));
+        int number = servers.size();
+        var server = bind(number / ADDRESSES_PER_NETWORK + "." + (1 + number % ADDRESSES_PER_NETWORK));
+        answer(server, "/v1/status", body -> new ModelMembers.Response(200, alone.status(1, cluster, true)));
+        server.start();
+        return server;
+    }
+
+    private HttpServer serve(Pod pod) {
+        int id = Integer.parseInt(env(pod).get("QUORATE_ID"));
+        var server = bind(Integer.toString(id));
+        answer(server, "/v1/status", body -> {
+            polledAtNs.put(id, System.nanoTime());
+            return new ModelMembers.Response(200, status(env(pod)));
+        });
+        answer(server, "/v1/reconfig", members::reconfig);
+        answer(server, "/v1/level", members::raiseLevel);
+        answer(server, "/v1/handover", body -> members.handOver(id));
+        answer(server, "/v1/recover", body -> {
+            var answer = members.recover(id, body);
+            await(recoveryMayBeAnswered);
+            return answer;
+        });
+        server.start();
+        return server;
+    }
+
+    private HttpServer bind(String lastOctets) {
         try {
-            var server = HttpServer.create(new InetSocketAddress(address, ADMIN_PORT), 0);
-            int id = Integer.parseInt(env(pod).get("QUORATE_ID"));
-            answer(server, "/v1/status", body -> {
-                polledAtNs.put(id, System.nanoTime());
-                return new ModelMembers.Response(200, status(env(pod)));
-            });
-            answer(server, "/v1/reconfig", members::reconfig);
-            answer(server, "/v1/level", members::raiseLevel);
-            answer(server, "/v1/handover", body -> members.handOver(id));
-            answer(server, "/v1/recover", body -> {
-                var answer = members.recover(id, body);
-                await(recoveryMayBeAnswered);
-                return answer;
-            });
-            server.start();
-            return server;
+            return HttpServer.create(new InetSocketAddress(network + "." + lastOctets, ADMIN_PORT), 0);
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }

@@ -4,6 +4,7 @@ import dev.quorate.sim.history.Call;
 import dev.quorate.sim.history.FiredWatch;
 import dev.quorate.sim.history.Op;
 import dev.quorate.sim.history.Result;
+import dev.quorate.testkit.RawClient;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -189,7 +190,7 @@ public final class HistoryClient implements AutoCloseable {
         }
         long invokedNs = System.nanoTime();
         try {
-            RawSession.Reply reply = session.call(type(call), request(call));
+            RawClient.Reply reply = session.call(type(call), request(call));
             lastAnsweredNs = invokedNs;
             Result result = reply.error() == 0 ? result(call, reply) : Result.NONE;
             ops.add(new Op(
@@ -298,25 +299,22 @@ public final class HistoryClient implements AutoCloseable {
         };
     }
 
-    private static Result result(Call call, RawSession.Reply reply) throws IOException {
+    private static Result result(Call call, RawClient.Reply reply) throws IOException {
         return switch (call) {
             case Call.Create unused ->
-                new Result.Created(read(reply, new Create2Response()).getPath());
+                new Result.Created(RawSession.read(reply, new Create2Response()).getPath());
             case Call.SetData unused ->
-                new Result.Stated(stat(read(reply, new SetDataResponse()).getStat()));
+                new Result.Stated(
+                        stat(RawSession.read(reply, new SetDataResponse()).getStat()));
             case Call.GetData unused -> {
-                var read = read(reply, new GetDataResponse());
+                var read = RawSession.read(reply, new GetDataResponse());
                 yield new Result.Data(new String(read.getData(), StandardCharsets.UTF_8), stat(read.getStat()));
             }
             case Call.GetChildren unused ->
-                new Result.Children(read(reply, new GetChildrenResponse()).getChildren());
+                new Result.Children(
+                        RawSession.read(reply, new GetChildrenResponse()).getChildren());
             default -> Result.NONE;
         };
-    }
-
-    private static <R extends Record> R read(RawSession.Reply reply, R into) throws IOException {
-        into.deserialize(reply.body(), "reply");
-        return into;
     }
 
     private static Result.NodeStat stat(Stat stat) {

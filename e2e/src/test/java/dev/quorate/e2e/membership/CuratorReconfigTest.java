@@ -4,10 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.e2e.process.EnsembleProcesses;
 import dev.quorate.e2e.process.MemberProcess;
+import dev.quorate.testkit.Jvm;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
@@ -66,15 +65,11 @@ class CuratorReconfigTest extends MembershipTestBase {
 
     /** Types these lines into zkCli and returns its output. */
     private String zkCli(String... lines) throws IOException, InterruptedException {
-        var process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        EnsembleProcesses.ownClassPath(),
+        var process = new ProcessBuilder(Jvm.running(
                         "org.apache.zookeeper.ZooKeeperMain",
                         "-waitforconnection",
                         "-server",
-                        ensemble.member(1).clientAddress())
+                        ensemble.member(1).clientAddress()))
                 .redirectErrorStream(true)
                 .start();
         try (var in = process.outputWriter(UTF_8)) {

@@ -7,6 +7,7 @@ import dev.quorate.admin.MigrationStatus.Phase;
 import dev.quorate.e2e.process.EnsembleProcesses;
 import dev.quorate.e2e.process.MemberProcess;
 import dev.quorate.e2e.process.ServerKind;
+import dev.quorate.testkit.Jvm;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -159,13 +160,11 @@ final class HostMigration implements AutoCloseable {
 
     /** Runs {@code quorate migrate --yes} as a process, and waits until it exits. */
     Run migrate(Observer observer, String... arguments) throws Exception {
-        var command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:+UseSerialGC",
+        var command = Jvm.command(
                 "-XX:TieredStopAtLevel=" + Integer.getInteger("quorate.test.toolJitLevel", 1),
                 "-cp",
                 System.getProperty("java.class.path"),
-                "dev.quorate.cli.Main"));
+                "dev.quorate.cli.Main");
         command.addAll(arguments());
         command.add("--yes");
         command.addAll(List.of(arguments));

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.quorate.cli.Main;
 import dev.quorate.cli.terminal.Terminal;
 import dev.quorate.testkit.CuttingRelay;
+import dev.quorate.testkit.Jvm;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -127,8 +128,7 @@ class BackupProcessesTest {
 
     /** @param shellPrefix runs before the tool, in the same shell */
     private Finished run(String shellPrefix, Object... arguments) throws IOException, InterruptedException {
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        var command = new ArrayList<>(List.of("bash", "-c", shellPrefix + "exec \"$@\"", "quorate", java));
+        var command = new ArrayList<>(List.of("bash", "-c", shellPrefix + "exec \"$@\"", "quorate", Jvm.JAVA));
         command.addAll(List.of("-XX:+UseSerialGC", "-XX:-UsePerfData", "-XX:+UseCompactObjectHeaders", "-Xmx1g"));
         command.addAll(List.of(JIT, "-cp", System.getProperty("java.class.path"), "dev.quorate.cli.Main"));
         Stream.of(arguments).map(String::valueOf).forEach(command::add);

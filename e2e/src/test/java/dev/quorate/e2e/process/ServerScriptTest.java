@@ -1,14 +1,11 @@
 package dev.quorate.e2e.process;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quorate.testkit.FreePorts;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.Socket;
+import dev.quorate.testkit.RawClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,13 +27,14 @@ class ServerScriptTest {
     void memberServesAndExitsCleanlyWithinTwoSeconds() throws Exception {
         assumeTrue(Files.isDirectory(BUILD.resolve("lib")), "skipped: the server is not packaged");
         var builtAt = Files.getLastModifiedTime(BUILD);
-        int port = FreePorts.next();
-        Path file = Files.writeString(folder.resolve("zoo.cfg"), """
+        var address = FreePorts.nextAddress();
+        Path file =
+                Files.writeString(folder.resolve("zoo.cfg"), """
                 dataDir=%s
                 clientPort=%d
                 clientPortAddress=127.0.0.1
                 admin.enableServer=false
-                """.formatted(folder.resolve("data"), port));
+                """.formatted(folder.resolve("data"), address.getPort()));
         Process server = new ProcessBuilder(ROOT.resolve("bin/quorate-server").toString(), file.toString())
                 .redirectErrorStream(true)
                 .redirectOutput(folder.resolve("log").toFile())
@@ -44,7 +42,7 @@ class ServerScriptTest {
         try {
             await().atMost(Duration.ofSeconds(60))
                     .ignoreExceptions()
-                    .until(() -> ask(port, "srvr").contains("Mode: standalone"));
+                    .until(() -> RawClient.ask(address, "srvr").contains("Mode: standalone"));
             server.destroy();
             int limitSeconds = Boolean.getBoolean("quorate.full") ? 2 : 60;
             assertThat(server.waitFor(limitSeconds, TimeUnit.SECONDS))
@@ -56,13 +54,6 @@ class ServerScriptTest {
                     .isEqualTo(builtAt);
         } finally {
             server.destroyForcibly();
-        }
-    }
-
-    private static String ask(int port, String word) throws IOException {
-        try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-            socket.getOutputStream().write(word.getBytes(US_ASCII));
-            return new String(socket.getInputStream().readAllBytes(), US_ASCII);
         }
     }
 }

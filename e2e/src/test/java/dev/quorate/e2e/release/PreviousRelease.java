@@ -2,7 +2,7 @@ package dev.quorate.e2e.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.localcluster.process.Tether;
+import dev.quorate.testkit.Tether;
 import java.io.File;
 import java.net.URISyntaxException;
 import java.nio.file.Path;

@@ -1,6 +1,5 @@
 package dev.quorate.ensemble.config;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -8,9 +7,9 @@ import dev.quorate.ensemble.TestClients;
 import dev.quorate.ensemble.TestEnsemble;
 import dev.quorate.ensemble.settings.SettingValues;
 import dev.quorate.ensemble.settings.Settings;
+import dev.quorate.testkit.RawClient;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -75,11 +74,8 @@ class LiveSettingsTest {
 
     /** Sends a four-letter word and returns the response, which is empty if the connection is refused. */
     private static String word(InetSocketAddress address, String word) throws IOException {
-        try (var socket = new Socket()) {
-            socket.connect(address, (int) LIMIT.toMillis());
-            socket.setSoTimeout((int) LIMIT.toMillis());
-            socket.getOutputStream().write(word.getBytes(US_ASCII));
-            return new String(socket.getInputStream().readAllBytes(), US_ASCII);
+        try {
+            return RawClient.ask(address, word);
         } catch (java.net.SocketException reset) {
             return "";
         }

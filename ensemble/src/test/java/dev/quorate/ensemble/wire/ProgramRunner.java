@@ -1,9 +1,9 @@
 package dev.quorate.ensemble.wire;
 
-import dev.quorate.ensemble.net.client.RawClient;
-import dev.quorate.ensemble.net.client.RawClient.Reply;
 import dev.quorate.ensemble.wire.Program.Step;
 import dev.quorate.ensemble.wire.RandomRequests.Sample;
+import dev.quorate.testkit.RawClient;
+import dev.quorate.testkit.RawClient.Reply;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;
@@ -176,7 +176,7 @@ final class ProgramRunner implements AutoCloseable {
         ConnectResponse response =
                 Transcript.decode(Objects.requireNonNull(connection.receive()), new ConnectResponse());
         connection.ping();
-        long zxid = Objects.requireNonNull(connection.reply()).zxid();
+        long zxid = connection.requireReply().zxid();
         transcript.onConnected(nextStep, response, zxid);
         client.sessionId = response.getSessionId();
         client.password = response.getPasswd();

@@ -1,7 +1,7 @@
 package dev.quorate.ensemble.wire;
 
-import dev.quorate.ensemble.net.client.RawClient.Reply;
 import dev.quorate.ensemble.wire.Program.Step;
+import dev.quorate.testkit.RawClient.Reply;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,5 +1,6 @@
 package dev.quorate.localcluster.kubelet;
 
+import dev.quorate.testkit.ChildProcess;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerState;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -14,6 +15,7 @@ import java.lang.System.Logger.Level;
 import java.net.HttpURLConnection;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -47,7 +49,7 @@ final class PodRunner {
     private volatile Pod pod;
     private volatile boolean closed;
     private volatile boolean nodeGoesDown;
-    private volatile @Nullable ContainerProcess process;
+    private volatile @Nullable ChildProcess process;
     private @Nullable ContainerState last;
     private int restarts;
     private long deadlineMs = Long.MAX_VALUE;
@@ -113,7 +115,7 @@ final class PodRunner {
         stop();
         var running = process;
         if (running != null) {
-            running.awaitExit(limitMs);
+            running.awaitExit(Duration.ofMillis(limitMs));
         }
     }
 
@@ -161,7 +163,7 @@ final class PodRunner {
                 var mounts = node.volumes().mount(pod, container, folder);
                 hasVolumes = true;
                 var environment = new Environment(node.client()).of(pod, container, address);
-                process = ContainerProcess.start(
+                process = EntryPoint.start(
                         node.images().command(container),
                         environment,
                         container,
@@ -189,7 +191,7 @@ final class PodRunner {
         sleep(RETRY_MS);
     }
 
-    private void supervise(Container container, ContainerProcess running) throws InterruptedException {
+    private void supervise(Container container, ChildProcess running) throws InterruptedException {
         var startedAt = PodStatuses.now();
         var startup = new Prober(container.getStartupProbe(), container, address, nowMs());
         @Nullable Prober liveness = null;
@@ -229,7 +231,7 @@ final class PodRunner {
     }
 
     /** Sends SIGTERM, and SIGKILL after the grace period. Called repeatedly until the process exits. */
-    private void terminate(ContainerProcess running, long nowMs) {
+    private void terminate(ChildProcess running, long nowMs) {
         if (deadlineMs == Long.MAX_VALUE) {
             var metadata = pod.getMetadata();
             var grace = metadata.getDeletionGracePeriodSeconds() == null
@@ -266,7 +268,13 @@ final class PodRunner {
             Container container, ContainerState state, boolean started, boolean ready) {
         var running = process;
         return new PodStatuses.ObservedContainer(
-                container, state, last, restarts, started, ready, running == null ? "" : "process://" + running.pid());
+                container,
+                state,
+                last,
+                restarts,
+                started,
+                ready,
+                running == null ? "" : "process://" + running.handle().pid());
     }
 
     /** Writes the status if it changed. A failed write is retried in the next round. */

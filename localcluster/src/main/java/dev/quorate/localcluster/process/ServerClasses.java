@@ -1,6 +1,7 @@
 package dev.quorate.localcluster.process;
 
 import dev.quorate.testkit.FreePorts;
+import dev.quorate.testkit.Jvm;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -137,8 +138,7 @@ public final class ServerClasses {
     }
 
     private static ProcessBuilder java(String... arguments) {
-        var command = new ArrayList<>(
-                List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:+UseSerialGC"));
+        var command = new ArrayList<>(List.of(Jvm.JAVA, "-XX:+UseSerialGC"));
         command.addAll(List.of(arguments));
         return new ProcessBuilder(command).redirectErrorStream(true);
     }

@@ -14,6 +14,7 @@ import dev.quorate.ensemble.tree.model.EventType;
 import dev.quorate.ensemble.tree.model.Response;
 import dev.quorate.ensemble.tree.model.Stat;
 import dev.quorate.ensemble.tree.model.WatchEvent;
+import dev.quorate.testkit.RawClient;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -77,7 +78,7 @@ class ClientServerTest {
             client.send(RawClient.request(xid, EXISTS));
         }
         for (int xid = 1; xid <= 200; xid++) {
-            var reply = replyOf(client);
+            var reply = client.requireReply();
             assertThat(reply.xid()).isEqualTo(xid);
             assertThat(reply.zxid()).isEqualTo(77);
             assertThat(reply.error()).isZero();
@@ -97,7 +98,7 @@ class ClientServerTest {
         }
         client.sendBytes(bytes.toByteArray());
         assertThat(client.receive()).isNotNull();
-        assertThat(replyOf(client).xid()).isEqualTo(5);
+        assertThat(client.requireReply().xid()).isEqualTo(5);
     }
 
     @Test
@@ -149,7 +150,7 @@ class ClientServerTest {
         assertThat(traffic().tooLarge()).isEqualTo(1);
         await().untilAsserted(() -> assertThat(clients.disconnected).hasValue(1));
         other.send(RawClient.request(1, EXISTS));
-        assertThat(replyOf(other).xid()).isEqualTo(1);
+        assertThat(other.requireReply().xid()).isEqualTo(1);
         assertWarned("Disconnected client 127.0.0.1 (session 0x2): ", "jute.maxbuffer");
     }
 
@@ -166,7 +167,7 @@ class ClientServerTest {
         clients.hold = false;
         loop.submit(clients::answerAll).get();
         for (int xid = 1; xid <= 50; xid++) {
-            assertThat(replyOf(client).xid()).isEqualTo(xid);
+            assertThat(client.requireReply().xid()).isEqualTo(xid);
         }
         assertWarned("Throttling client 127.0.0.1 (session 0x", "quorate.connectionOutstandingLimit");
     }
@@ -190,7 +191,7 @@ class ClientServerTest {
         clients.hold = false;
         loop.submit(clients::answerAll).get();
         for (int xid = 1; xid <= 10; xid++) {
-            assertThat(replyOf(full.get(3)).xid()).isEqualTo(xid);
+            assertThat(full.get(3).requireReply().xid()).isEqualTo(xid);
         }
         await().untilAsserted(() -> assertThat(server().outstanding()).isZero());
         assertWarned("Throttling client 127.0.0.1 (session 0x", "globalOutstandingLimit");
@@ -219,8 +220,8 @@ class ClientServerTest {
         assertThat(clients.xids).hasSize(50);
         clients.hold = false;
         loop.submit(clients::answerAll).get();
-        assertThat(replyOf(quiet).xid()).isEqualTo(1);
-        assertThat(replyOf(quiet).xid()).isEqualTo(2);
+        assertThat(quiet.requireReply().xid()).isEqualTo(1);
+        assertThat(quiet.requireReply().xid()).isEqualTo(2);
     }
 
     /** Pings are not read at twice the limit, so all other clients would lose their sessions. */
@@ -264,7 +265,7 @@ class ClientServerTest {
         var client = session();
         send(client, 1, 2 * PER_CONNECTION);
         for (int xid = 1; xid <= 2 * PER_CONNECTION; xid++) {
-            assertThat(replyOf(client).body()).hasSize(500_005);
+            assertThat(client.requireReply().body()).hasSize(500_005);
         }
     }
 
@@ -293,8 +294,8 @@ class ClientServerTest {
                     connection.flush();
                 })
                 .get();
-        assertThat(replyOf(client).xid()).isEqualTo(1);
-        assertThat(replyOf(client).body()).hasSize(20_000_005);
+        assertThat(client.requireReply().xid()).isEqualTo(1);
+        assertThat(client.requireReply().body()).hasSize(20_000_005);
         assertThat(client.reply()).isNull();
     }
 
@@ -344,7 +345,7 @@ class ClientServerTest {
                 .as("client below its own limit")
                 .isFalse();
         for (int xid = 1; xid <= 8; xid++) {
-            assertThat(replyOf(other).xid()).isEqualTo(xid);
+            assertThat(other.requireReply().xid()).isEqualTo(xid);
         }
         await().untilAsserted(() -> assertThat(server().outputBudget().bytes()).isZero());
         await().untilAsserted(() -> assertThat(clients.drained).hasPositiveValue());
@@ -522,7 +523,7 @@ class ClientServerTest {
             clients.hold = held;
             if (!held) {
                 other.send(RawClient.request(1000, EXISTS));
-                assertThat(replyOf(other).xid()).isEqualTo(1000);
+                assertThat(other.requireReply().xid()).isEqualTo(1000);
             }
         }
     }
@@ -581,14 +582,6 @@ class ClientServerTest {
             bytes.putInt(8).put(RawClient.request(xid, EXISTS));
         }
         client.sendBytes(bytes.array());
-    }
-
-    private static RawClient.Reply replyOf(RawClient client) throws IOException {
-        var reply = client.reply();
-        if (reply == null) {
-            throw new AssertionError("The connection was closed");
-        }
-        return reply;
     }
 
     private ClientServer server() {

@@ -1,4 +1,4 @@
-package dev.quorate.localcluster.process;
+package dev.quorate.testkit;
 
 import java.io.IOException;
 import java.io.OutputStream;
@@ -9,6 +9,8 @@ import java.util.Arrays;
  * Wraps the main class of a child process so that the child exits when its parent dies. {@code Tether MAIN ARGS...}
  * runs {@code MAIN}, and halts the JVM when standard input closes. The parent holds the other end of that pipe, so the
  * kernel closes it however the parent dies. This works on every platform.
+ *
+ * <p>It uses only the JDK, so that it also loads beside the jars of a released server.
  */
 public final class Tether {
     /** The exit code of a process whose parent went away. */
