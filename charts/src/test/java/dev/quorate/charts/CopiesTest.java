@@ -36,7 +36,7 @@ class CopiesTest {
         }
         assertThat(Chart.file(copy))
                 .as("stale: run mvn -pl charts -am test -Dtest.jvm.args=-Dquorate.update=true "
-                        + "-Dtest='CopiesTest,RenderingTest' -Dsurefire.failIfNoSpecifiedTests=false")
+                        + "-Dtest='CopiesTest,RenderingTest'")
                 .isEqualTo(original);
     }
 }

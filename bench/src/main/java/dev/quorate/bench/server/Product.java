@@ -4,7 +4,5 @@ package dev.quorate.bench.server;
 public enum Product {
     QUORATE,
     ZOOKEEPER,
-    ETCD,
-    /** The program {@code floor.c}, which measures the least time of a replicated write. It has no members. */
-    FLOOR
+    ETCD
 }
