@@ -72,8 +72,13 @@ final class EffectExecutor {
                 logWriter.beginStaging(stage.generation());
             }
             case Effect.Installed installed -> commits.installSnapshot(installed.zxid());
-            case Effect.Disconnect disconnect ->
-                transport.disconnect(disconnect.peer(), disconnect.link(), disconnect.reason());
+            case Effect.Disconnect close -> {
+                if (close.isViolation()) {
+                    transport.reject(close.peer(), close.link(), close.reason());
+                } else {
+                    transport.disconnect(close.peer(), close.link(), close.reason());
+                }
+            }
             case Effect.ConfigurationChanged changed -> {
                 addressBook.inForce(PeerAddressBook.directory(changed.inForce()));
                 identity.onConfigurationChanged(changed.inForce());

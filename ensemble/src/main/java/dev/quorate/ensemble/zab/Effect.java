@@ -71,8 +71,8 @@ public sealed interface Effect {
      */
     record Installed(long zxid) implements Effect {}
 
-    /** Close a link. */
-    record Disconnect(int peer, long link, String reason) implements Effect {}
+    /** Close a link. {@code isViolation} is true if the peer broke the protocol, which no correct member does. */
+    record Disconnect(int peer, long link, String reason, boolean isViolation) implements Effect {}
 
     /** Another configuration has taken effect, so the member must connect to its members. */
     record ConfigurationChanged(Configuration inForce) implements Effect {}

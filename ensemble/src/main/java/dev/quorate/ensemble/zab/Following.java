@@ -123,7 +123,12 @@ final class Following implements Role {
     }
 
     private Next disconnectLeader(String reason) {
-        context.links().disconnect(leader, reason);
+        context.links().disconnect(leader, reason, false);
+        return new Next.Look(false);
+    }
+
+    private Next rejectLeader(String violation) {
+        context.links().disconnect(leader, violation, true);
         return new Next.Look(false);
     }
 
@@ -202,7 +207,7 @@ final class Following implements Role {
     }
 
     private Next rejectUnexpected(String message) {
-        return disconnectLeader(
+        return rejectLeader(
                 "leader " + MemberIds.number(leader.peer()) + " sent an unexpected " + message + " in phase " + phase);
     }
 
@@ -353,7 +358,7 @@ final class Following implements Role {
 
     private Next onPropose(List<Entry> entries) {
         if (!target().isContinuedBy(entries)) {
-            return disconnectLeader("log entries from leader " + MemberIds.number(leader.peer()) + " do not follow "
+            return rejectLeader("log entries from leader " + MemberIds.number(leader.peer()) + " do not follow "
                     + Zxid.text(target().lastZxid()));
         }
         target().append(entries);

@@ -90,7 +90,8 @@ final class Leading implements Role {
     @Override
     public Next onTick() {
         learners.silent()
-                .forEach(learner -> disconnect(learner, "learner " + MemberIds.number(learner.id()) + " timed out"));
+                .forEach(learner ->
+                        disconnect(learner, "learner " + MemberIds.number(learner.id()) + " timed out", false));
         context.history().keepLongTail(learners.isAnyCatchingUp());
         if (hasFailed()) {
             return new Next.Look(!isActivated());
@@ -234,12 +235,12 @@ final class Leading implements Role {
     }
 
     private Next rejectLearner(Learner learner, String violation) {
-        disconnect(learner, "learner " + MemberIds.number(learner.id()) + " broke the protocol: " + violation);
+        disconnect(learner, "learner " + MemberIds.number(learner.id()) + " broke the protocol: " + violation, true);
         return Next.STAY;
     }
 
-    private void disconnect(Learner learner, String reason) {
-        context.links().disconnect(learner.link(), reason);
+    private void disconnect(Learner learner, String reason, boolean isViolation) {
+        context.links().disconnect(learner.link(), reason, isViolation);
         remove(learner.link());
     }
 

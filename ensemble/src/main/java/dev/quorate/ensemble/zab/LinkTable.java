@@ -49,10 +49,10 @@ final class LinkTable {
         }
     }
 
-    void disconnect(Link link, String reason) {
+    void disconnect(Link link, String reason, boolean isViolation) {
         if (isCurrent(link)) {
             remove(link);
-            effects.emit(new Effect.Disconnect(link.peer(), link.id(), reason));
+            effects.emit(new Effect.Disconnect(link.peer(), link.id(), reason, isViolation));
         }
     }
 

@@ -7,16 +7,12 @@ import dev.quorate.ensemble.zab.PeerInfo;
 import dev.quorate.sim.check.DurabilityLedger;
 import dev.quorate.sim.check.InvariantViolation;
 import java.util.List;
-import java.util.regex.Pattern;
 
 /**
  * Wraps a member's transport. Checks that promises and acknowledgments are durable before they are sent, and that no
  * link is closed for a protocol violation. It also passes received session touches to the session check.
  */
 final class CheckedTransport implements Transport {
-    private static final Pattern PROTOCOL_VIOLATION =
-            Pattern.compile("broke the protocol|sent an unexpected|do not follow");
-
     private final SimContext context;
     private final int member;
     private final Transport transport;
@@ -63,11 +59,13 @@ final class CheckedTransport implements Transport {
 
     @Override
     public void disconnect(int peer, long link, String reason) {
-        InvariantViolation.unless(
-                !PROTOCOL_VIOLATION.matcher(reason).find(),
-                () -> "Member %d closed the link to member %d for a protocol violation: %s"
-                        .formatted(member, peer, reason));
         transport.disconnect(peer, link, reason);
+    }
+
+    @Override
+    public void reject(int peer, long link, String violation) {
+        throw new InvariantViolation("Member %d closed the link to member %d for a protocol violation: %s"
+                .formatted(member, peer, violation));
     }
 
     /** Records session touches before the member receives them. */

@@ -36,6 +36,11 @@ public interface Transport {
     /** Closes a link. A new link is established after a delay. */
     void disconnect(int peer, long link, String reason);
 
+    /** Closes a link because the peer broke the protocol. */
+    default void reject(int peer, long link, String violation) {
+        disconnect(peer, link, violation);
+    }
+
     /**
      * The identity that this member sends in a link handshake.
      *
