@@ -4,8 +4,8 @@ import dev.quorate.admin.AdminJson;
 import dev.quorate.admin.MalformedBodyException;
 import dev.quorate.admin.MigrationRequest;
 import dev.quorate.admin.MigrationStatus;
+import dev.quorate.ensemble.member.replica.Forwarder;
 import dev.quorate.ensemble.tree.model.Command;
-import dev.quorate.ensemble.tree.model.ErrorCode;
 import dev.quorate.ensemble.tree.model.ImportChange;
 import dev.quorate.ensemble.tree.model.MigrationReport;
 import dev.quorate.ensemble.tree.model.Outcome;
@@ -117,7 +117,7 @@ public final class MigrationCommand {
         if (outcome instanceof Outcome.MigrationRefused refused) {
             return CommandResult.error(409, refused.reason(), refused.message());
         }
-        return outcome.equals(new Outcome.Failed(ErrorCode.MARSHALLING_ERROR))
+        return outcome.equals(Forwarder.TOO_LONG)
                 ? CommandResult.badArguments("The batch exceeds " + TxnCodec.MAX_BYTES + " bytes")
                 : CommandResult.error(500, "The step failed: see this member's log");
     }

@@ -6,6 +6,7 @@ import dev.quorate.ensemble.member.port.Clock;
 import dev.quorate.ensemble.member.replica.Replica;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.Outcome;
+import dev.quorate.ensemble.tree.model.Refusal;
 import dev.quorate.ensemble.tree.model.Txn;
 import dev.quorate.ensemble.zab.Effect;
 import dev.quorate.ensemble.zab.Entry;
@@ -55,7 +56,7 @@ final class CommitProcessor {
         if (outcome instanceof Outcome.SessionClosed && txn.origin().id() == Leadership.LEADER.id()) {
             sessionsExpired++;
         }
-        if (replica.tree().sizeLimit().hasRefused(entry.zxid())) {
+        if (replica.tree().refusal() instanceof Refusal.TreeTooLarge) {
             sizeRefusals++;
         }
         if (txn.command() instanceof Command.Reconfig reconfig && outcome instanceof Outcome.Failed failed) {

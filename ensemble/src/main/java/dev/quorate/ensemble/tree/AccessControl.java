@@ -10,7 +10,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Evaluates ZooKeeper ACLs: which permissions a client has, and which ACLs are valid for a znode. */
 final class AccessControl {
-    /** The maximum number of entries in an ACL, both before and after {@code auth} is expanded. */
+    /**
+     * The maximum number of entries in an ACL, both before and after {@code auth} is expanded. A long ACL would slow
+     * down every request that checks it.
+     */
     static final int MAX_ENTRIES = 250;
 
     /** Above this number of (entry, identity) pairs, identities are looked up in a hash set. */
@@ -54,8 +57,7 @@ final class AccessControl {
 
     /**
      * Returns the ACL to store for a requested one: duplicates are removed, and {@code auth} is expanded to the
-     * client's proved identities. Returns null if the ACL is invalid or too long. A long ACL would slow down every
-     * request that checks it.
+     * client's proved identities. Returns null if the ACL is invalid. The caller must check {@link #MAX_ENTRIES}.
      *
      * @param levelTwo true from feature level 2, which adds the schemes {@code sasl} and {@code x509}. It also ignores
      *     trailing colons: as in ZooKeeper, the digest id {@code user:} has no hash
@@ -63,9 +65,6 @@ final class AccessControl {
     static @Nullable List<Acl> resolve(List<Acl> requested, List<AuthIdentity> identities, boolean levelTwo) {
         if (requested.size() == 1 && requested.getFirst().equals(Acl.OPEN.getFirst())) {
             return Acl.OPEN;
-        }
-        if (requested.size() > MAX_ENTRIES) {
-            return null;
         }
         List<Acl> resolved = new ArrayList<>(requested.size());
         for (int i = 0; i < requested.size(); i++) {
@@ -83,7 +82,7 @@ final class AccessControl {
                 return null;
             }
         }
-        return resolved.isEmpty() || resolved.size() > MAX_ENTRIES ? null : resolved;
+        return resolved.isEmpty() ? null : resolved;
     }
 
     static boolean hasDigest(List<Acl> acl) {

@@ -10,6 +10,7 @@ import dev.quorate.ensemble.tree.model.OriginSeq;
 import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.ensemble.tree.model.QuotaViolation;
 import dev.quorate.ensemble.tree.model.ReadLimits;
+import dev.quorate.ensemble.tree.model.Refusal;
 import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.ensemble.tree.model.Response;
 import dev.quorate.ensemble.tree.model.Session;
@@ -66,6 +67,7 @@ public final class DataTree {
         levels.check(txn.command());
         state.lastZxid = zxid;
         state.lastTimeMs = timeMs;
+        state.refusal = null;
         if (!state.origins.admit(txn.origin(), txn.seq())) {
             return new Outcome.Skipped();
         }
@@ -105,6 +107,11 @@ public final class DataTree {
         return taken;
     }
 
+    /** Returns the limit that refused the last transaction or read, or a part of it; null if there is none. */
+    public @Nullable Refusal refusal() {
+        return state.refusal;
+    }
+
     /** Returns the quota limit that the last applied transaction exceeded, or null. */
     public @Nullable QuotaViolation quotaViolation() {
         return quotas.violation();
@@ -118,6 +125,7 @@ public final class DataTree {
      *     {@link ErrorCode#SYSTEM_ERROR}; a failed SetWatches may have been partly executed
      */
     public Response read(Request.Read request, Caller caller, ReadLimits limits) {
+        state.refusal = null;
         return reads.answer(request, caller, limits);
     }
 

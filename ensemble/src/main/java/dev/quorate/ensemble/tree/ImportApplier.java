@@ -172,7 +172,7 @@ final class ImportApplier {
         byte[] bytes = path.getBytes(StandardCharsets.UTF_8);
         int nameAt = TxnApplier.lastSlash(bytes) + 1;
         int parent = state.znodes.find(bytes, nameAt - 1);
-        long parentHash = state.znodes.foundHash();
+        long parentHash = Hash.path(bytes, nameAt - 1);
         return new Place(
                 parent,
                 parentHash,

@@ -141,7 +141,6 @@ final class MembershipRules {
     void publishConfiguration() {
         Configuration configuration = current().configuration();
         int id = configZnode();
-        long pathHash = state.znodes.foundHash();
         byte[] node = state.znodes.node(id);
         state.replace(
                 id,
@@ -151,7 +150,7 @@ final class MembershipRules {
                         state.lastZxid,
                         state.lastTimeMs,
                         Command.ANY_VERSION),
-                pathHash);
+                TreeState.CONFIG_HASH);
         if (watches.hasWatches()) {
             watches.onDataChanged(ZnodePaths.CONFIG, state.acls.acl(Znode.acl(node)));
         }

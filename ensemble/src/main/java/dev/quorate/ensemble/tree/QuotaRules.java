@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class QuotaRules {
     private static final byte[] QUOTA_ROOT = ZnodePaths.QUOTA.getBytes(StandardCharsets.UTF_8);
+    private static final long ROOT_HASH = Hash.path(QUOTA_ROOT, QUOTA_ROOT.length);
     private static final byte[] LIMITS = "zookeeper_limits".getBytes(StandardCharsets.UTF_8);
     private static final byte[] STATS = "zookeeper_stats".getBytes(StandardCharsets.UTF_8);
     private static final String STATS_SUFFIX = "/zookeeper_stats";
@@ -27,8 +28,6 @@ final class QuotaRules {
     private final TreeState state;
     /** The id of {@code /zookeeper/quota}, which is never deleted. It is resolved on first use. */
     private int rootId = ZnodeTable.NONE;
-
-    private long rootHash;
 
     /**
      * The usage before the current transaction, by the path hash of the stats znode. As in ZooKeeper, each operation of
@@ -128,7 +127,6 @@ final class QuotaRules {
         ZnodeTable znodes = state.znodes;
         if (rootId == ZnodeTable.NONE) {
             rootId = znodes.find(QUOTA_ROOT, QUOTA_ROOT.length);
-            rootHash = znodes.foundHash();
         }
         if (znodes.firstChild(rootId) == ZnodeTable.NONE) {
             return null;
@@ -136,7 +134,7 @@ final class QuotaRules {
         byte[] bytes = path.getBytes(StandardCharsets.UTF_8);
         Quota deepest = null;
         int id = rootId;
-        long hash = rootHash;
+        long hash = ROOT_HASH;
         for (int from = 1; from < bytes.length; ) {
             int to = from;
             while (to < bytes.length && bytes[to] != '/') {
@@ -183,7 +181,7 @@ final class QuotaRules {
         walkedZnodes += count;
         byte[] stats = statsPath.getBytes(StandardCharsets.UTF_8);
         int statsId = znodes.find(stats, stats.length);
-        setUsage(statsId, znodes.foundHash(), count, bytes);
+        setUsage(statsId, Hash.path(stats, stats.length), count, bytes);
     }
 
     /** Returns the next znode of a depth-first walk that started at {@code top}, or {@link ZnodeTable#NONE}. */

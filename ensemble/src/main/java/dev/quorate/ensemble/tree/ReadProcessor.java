@@ -9,6 +9,7 @@ import dev.quorate.ensemble.tree.model.ChildNames;
 import dev.quorate.ensemble.tree.model.ErrorCode;
 import dev.quorate.ensemble.tree.model.EventType;
 import dev.quorate.ensemble.tree.model.ReadLimits;
+import dev.quorate.ensemble.tree.model.Refusal;
 import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.ensemble.tree.model.Response;
 import java.nio.charset.StandardCharsets;
@@ -24,7 +25,6 @@ final class ReadProcessor {
     private static final Response NO_WATCHER = new Response.Failed(ErrorCode.NO_WATCHER);
     private static final Response BAD_ARGUMENTS = new Response.Failed(ErrorCode.BAD_ARGUMENTS);
 
-    private static final Response TOO_MANY_WATCHES = new Response.Failed(ErrorCode.SYSTEM_ERROR);
     private static final Response TOO_LARGE = new Response.Failed(ErrorCode.MARSHALLING_ERROR);
 
     /** The maximum overhead of one multiRead result: a header, a length and a Stat. */
@@ -80,7 +80,7 @@ final class ReadProcessor {
 
     private Response exists(Request.Exists exists, Caller caller, ReadLimits limits) {
         if (exists.path().length() > ZnodePaths.MAX_LENGTH || exists.path().indexOf('\0') >= 0) {
-            return BAD_ARGUMENTS;
+            return refuse(BAD_ARGUMENTS, ZnodePaths.refusal(exists.path()));
         }
         int id = find(exists.path());
         if (id != ZnodeTable.NONE && !isAllowed(id, Acl.READ, caller)) {
@@ -88,7 +88,7 @@ final class ReadProcessor {
         }
         if (exists.watch()) {
             if (!canAddWatch(caller, exists.path(), limits)) {
-                return TOO_MANY_WATCHES;
+                return tooManyWatches(false);
             }
             watches.watchData(caller, exists.path());
         }
@@ -105,7 +105,7 @@ final class ReadProcessor {
         }
         if (get.watch()) {
             if (!canAddWatch(caller, get.path(), limits)) {
-                return TOO_MANY_WATCHES;
+                return tooManyWatches(false);
             }
             watches.watchData(caller, get.path());
         }
@@ -122,11 +122,11 @@ final class ReadProcessor {
             return NO_AUTH;
         }
         if (get.watch() && !canAddWatch(caller, get.path(), limits)) {
-            return TOO_MANY_WATCHES;
+            return tooManyWatches(false);
         }
         ChildNames names = childNames(id, get.filter(), limits.maxReplyBytes());
         if (names == null) {
-            return TOO_LARGE;
+            return refuse(TOO_LARGE, new Refusal.ReplyTooLarge(get.path()));
         }
         if (get.watch()) {
             watches.watchChildren(caller, get.path());
@@ -296,7 +296,7 @@ final class ReadProcessor {
             bytes += PART_BYTES + contentBytes(response);
             // Stop at an oversized list: it was expensive to build, and the request may repeat it many times.
             if (TOO_LARGE.equals(response) || (bytes > limits.maxReplyBytes() && !parts.isEmpty())) {
-                return TOO_LARGE;
+                return refuse(TOO_LARGE, new Refusal.ReplyTooLarge(null));
             }
             Response.Kind kind = switch (op) {
                 case Request.GetData get -> Response.Kind.GET_DATA;
@@ -338,10 +338,10 @@ final class ReadProcessor {
 
     private Response addWatch(Request.AddWatch add, Caller caller, ReadLimits limits) {
         if (!ZnodePaths.isValid(add.path())) {
-            return BAD_ARGUMENTS;
+            return refuse(BAD_ARGUMENTS, ZnodePaths.refusal(add.path()));
         }
         if (!canAddWatch(caller, add.path(), limits)) {
-            return TOO_MANY_WATCHES;
+            return tooManyWatches(false);
         }
         watches.watchPersistently(caller, add.path(), add.mode());
         return new Response.WatchAdded();
@@ -387,7 +387,16 @@ final class ReadProcessor {
         for (String path : set.recursive()) {
             watches.watchPersistently(caller, path, AddWatchMode.PERSISTENT_RECURSIVE);
         }
-        return watches.isWithinRestoreLimit(session, limits) ? Response.Done.DONE : TOO_MANY_WATCHES;
+        return watches.isWithinRestoreLimit(session, limits) ? Response.Done.DONE : tooManyWatches(true);
+    }
+
+    private Response tooManyWatches(boolean restored) {
+        return refuse(new Response.Failed(ErrorCode.SYSTEM_ERROR), new Refusal.TooManyWatches(restored));
+    }
+
+    private Response refuse(Response failure, @Nullable Refusal refusal) {
+        state.refusal = refusal;
+        return failure;
     }
 
     private int find(String path) {

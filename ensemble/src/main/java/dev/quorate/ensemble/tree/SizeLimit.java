@@ -4,6 +4,7 @@ import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.ErrorCode;
 import dev.quorate.ensemble.tree.model.Hash;
 import dev.quorate.ensemble.tree.model.Outcome;
+import dev.quorate.ensemble.tree.model.Refusal;
 import dev.quorate.ensemble.tree.model.SnapshotRecord;
 import dev.quorate.ensemble.zab.ConfigMember;
 import dev.quorate.ensemble.zab.Configuration;
@@ -38,8 +39,6 @@ public final class SizeLimit {
     private @Nullable Configuration computedFor;
 
     private long limitBytes = NONE;
-    /** Not replicated. */
-    private long lastRefusedZxid = -1;
 
     SizeLimit(TreeState state) {
         this.state = state;
@@ -87,11 +86,6 @@ public final class SizeLimit {
         return limit == NONE
                 ? Long.MAX_VALUE
                 : Math.max(MIN_SESSIONS, limit / SESSION_SHARE_DIVISOR / HeapEstimate.SESSION_BYTES);
-    }
-
-    /** Returns true if this is the last transaction that the limit refused. Quotas fail with the same error code. */
-    public boolean hasRefused(long zxid) {
-        return zxid == lastRefusedZxid;
     }
 
     /** Records a member's size, and forgets the sizes of removed members. */
@@ -146,7 +140,7 @@ public final class SizeLimit {
         if (limit == NONE || bytesAfter <= limit || !command.mayGrowData()) {
             return outcome;
         }
-        return refuse(command);
+        return refuse(command, bytesBefore);
     }
 
     /**
@@ -165,8 +159,8 @@ public final class SizeLimit {
     }
 
     /** Fails a command that may grow the tree. A multi fails at its first such operation. */
-    Outcome refuse(Command command) {
-        lastRefusedZxid = state.lastZxid;
+    Outcome refuse(Command command, long bytesBefore) {
+        state.refusal = new Refusal.TreeTooLarge(bytesBefore, bytes());
         if (!(command instanceof Command.Multi multi)) {
             return new Outcome.Failed(ErrorCode.QUOTA_EXCEEDED);
         }

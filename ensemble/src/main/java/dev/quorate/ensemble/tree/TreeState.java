@@ -5,6 +5,7 @@ import dev.quorate.ensemble.tree.model.Hash;
 import dev.quorate.ensemble.tree.model.Membership;
 import dev.quorate.ensemble.tree.model.Migration;
 import dev.quorate.ensemble.tree.model.MigrationReport;
+import dev.quorate.ensemble.tree.model.Refusal;
 import dev.quorate.ensemble.tree.model.Session;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ final class TreeState {
     static final int SYSTEM_ZNODES = 4;
 
     private static final byte[] CONFIG = ZnodePaths.CONFIG.getBytes(StandardCharsets.UTF_8);
+    static final long CONFIG_HASH = Hash.path(CONFIG, CONFIG.length);
 
     /** {@link #clearContent} replaces this table and that of the ACLs. */
     ZnodeTable znodes = new ZnodeTable();
@@ -45,6 +47,10 @@ final class TreeState {
 
     @Nullable
     SnapshotWalk snapshot;
+
+    /** Why the current transaction or read was refused. Not replicated. */
+    @Nullable
+    Refusal refusal;
 
     private final List<Undo> journal = new ArrayList<>();
     private @Nullable Membership digested;
@@ -84,7 +90,7 @@ final class TreeState {
     /** Returns a hash of the sessions, and of all znodes but {@code /zookeeper/config}. */
     long contentDigest() {
         int config = znodes.find(CONFIG, CONFIG.length);
-        return znodeDigest - hash(znodes.node(config), znodes.foundHash()) + sessions.digest();
+        return znodeDigest - hash(znodes.node(config), CONFIG_HASH) + sessions.digest();
     }
 
     private long hash(byte[] node, long pathHash) {

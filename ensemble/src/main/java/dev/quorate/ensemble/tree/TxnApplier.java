@@ -11,6 +11,7 @@ import dev.quorate.ensemble.tree.model.Hash;
 import dev.quorate.ensemble.tree.model.Migration;
 import dev.quorate.ensemble.tree.model.Origin;
 import dev.quorate.ensemble.tree.model.Outcome;
+import dev.quorate.ensemble.tree.model.Refusal;
 import dev.quorate.ensemble.tree.model.Session;
 import dev.quorate.ensemble.tree.model.Txn;
 import dev.quorate.ensemble.tree.model.TxnFlags;
@@ -59,8 +60,8 @@ final class TxnApplier {
     private static void createSystemZnodes(TreeState state, String path, int acl) {
         byte[] bytes = path.getBytes(StandardCharsets.UTF_8);
         int nameAt = path.lastIndexOf('/') + 1;
-        int parent = state.znodes.find(bytes, Math.max(1, nameAt - 1));
-        long parentHash = state.znodes.foundHash();
+        int parent = state.znodes.find(bytes, nameAt - 1);
+        long parentHash = Hash.path(bytes, nameAt - 1);
         long nameHash = Hash.name(bytes, nameAt, bytes.length);
         Bytes name = new Bytes(bytes, nameAt, bytes.length - nameAt);
         state.add(parent, Znode.create(0, 0, name, Bytes.EMPTY, acl, 0, false), Hash.mix(parentHash, nameHash));
@@ -223,7 +224,7 @@ final class TxnApplier {
                 return multiFailed(multi.ops().size(), i, failed.error());
             }
             if (multi.ops().get(i).mayGrowData() && state.sizeLimit.exceedsMultiMargin(bytesBefore)) {
-                return state.sizeLimit.refuse(multi);
+                return state.sizeLimit.refuse(multi, bytesBefore);
             }
             results.add(result);
         }
@@ -258,19 +259,18 @@ final class TxnApplier {
             return fail(ttlError);
         }
         if (ZnodePaths.isQuotaPath(requested) && !state.hasLevel(FeatureLevel.TWO)) {
-            return fail(ErrorCode.UNIMPLEMENTED);
+            return refuse(ErrorCode.UNIMPLEMENTED, new Refusal.LevelTooLow(FeatureLevel.TWO));
         }
         int slash = requested.lastIndexOf('/');
         if (slash < 0 || requested.length() > ZnodePaths.MAX_LENGTH || requested.indexOf('\0') >= 0) {
-            return fail(ErrorCode.BAD_ARGUMENTS);
+            return invalidPath(requested);
         }
-        List<Acl> acl = resolveAcl(create.acl());
+        List<Acl> acl = resolveAcl(requested, create.acl());
         if (acl == null) {
             return fail(ErrorCode.INVALID_ACL);
         }
         byte[] bytes = requested.getBytes(StandardCharsets.UTF_8);
         int parent = state.znodes.find(bytes, lastSlash(bytes));
-        long parentHash = state.znodes.foundHash();
         if (parent == ZnodeTable.NONE) {
             return fail(ErrorCode.NO_NODE);
         }
@@ -284,7 +284,7 @@ final class TxnApplier {
             bytes = path.getBytes(StandardCharsets.UTF_8);
         }
         if (!ZnodePaths.isValid(path)) {
-            return fail(ErrorCode.BAD_ARGUMENTS);
+            return invalidPath(path);
         }
         int nameAt = lastSlash(bytes) + 1;
         long nameHash = Hash.name(bytes, nameAt, bytes.length);
@@ -295,7 +295,7 @@ final class TxnApplier {
             return fail(ErrorCode.NO_CHILDREN_FOR_EPHEMERALS);
         }
         if (mode.isEphemeral() && !state.sessions.canAddEphemeral(caller.sessionId())) {
-            return fail(ErrorCode.QUOTA_EXCEEDED);
+            return refuse(ErrorCode.QUOTA_EXCEEDED, new Refusal.TooManyEphemerals());
         }
         if (quotas.exceedsWalkBudget(path)) {
             return fail(ErrorCode.BAD_ARGUMENTS);
@@ -314,6 +314,7 @@ final class TxnApplier {
         if (mode.hasTtl()) {
             node = Znode.withTtl(node, create.ttlMs());
         }
+        long parentHash = Hash.path(bytes, nameAt - 1);
         state.add(parent, node, Hash.mix(parentHash, nameHash));
         state.setChildren(
                 parent,
@@ -364,11 +365,11 @@ final class TxnApplier {
     }
 
     private Outcome setData(Command.SetData set) {
-        int id = find(set.path());
+        byte[] path = set.path().getBytes(StandardCharsets.UTF_8);
+        int id = find(path);
         if (id < 0) {
-            return fail(ZnodePaths.isValid(set.path()) ? ErrorCode.NO_NODE : ErrorCode.BAD_ARGUMENTS);
+            return ZnodePaths.isValid(set.path()) ? fail(ErrorCode.NO_NODE) : invalidPath(set.path());
         }
-        long pathHash = state.znodes.foundHash();
         byte[] node = state.znodes.node(id);
         if (!isAllowed(node, Acl.WRITE)) {
             return fail(ErrorCode.NO_AUTH);
@@ -381,7 +382,7 @@ final class TxnApplier {
             return fail(ErrorCode.BAD_VERSION);
         }
         byte[] changed = Znode.withData(node, set.data(), state.lastZxid, state.lastTimeMs, Znode.version(node) + 1);
-        state.replace(id, changed, pathHash);
+        state.replace(id, changed, Hash.path(path, path.length));
         quotas.onChanged(set.path(), 0, addedBytes);
         if (watches.hasWatches()) {
             watches.onDataChanged(set.path(), state.acls.acl(Znode.acl(node)));
@@ -391,17 +392,17 @@ final class TxnApplier {
 
     private Outcome setAcl(Command.SetAcl set) {
         if (!ZnodePaths.isValid(set.path())) {
-            return fail(ErrorCode.BAD_ARGUMENTS);
+            return invalidPath(set.path());
         }
-        List<Acl> acl = resolveAcl(set.acl());
+        List<Acl> acl = resolveAcl(set.path(), set.acl());
         if (acl == null) {
             return fail(ErrorCode.INVALID_ACL);
         }
-        int id = find(set.path());
+        byte[] path = set.path().getBytes(StandardCharsets.UTF_8);
+        int id = find(path);
         if (id < 0) {
             return fail(ErrorCode.NO_NODE);
         }
-        long pathHash = state.znodes.foundHash();
         byte[] node = state.znodes.node(id);
         if (!isAllowed(node, Acl.ADMIN)) {
             return fail(ErrorCode.NO_AUTH);
@@ -410,14 +411,14 @@ final class TxnApplier {
             return fail(ErrorCode.BAD_VERSION);
         }
         byte[] changed = Znode.withAcl(node, state.acls.intern(acl), Znode.aversion(node) + 1);
-        state.replace(id, changed, pathHash);
+        state.replace(id, changed, Hash.path(path, path.length));
         return new Outcome.StatResult(Znode.stat(changed));
     }
 
     private Outcome check(Command.Check check) {
         int id = find(check.path());
         if (id < 0) {
-            return fail(ZnodePaths.isValid(check.path()) ? ErrorCode.NO_NODE : ErrorCode.BAD_ARGUMENTS);
+            return ZnodePaths.isValid(check.path()) ? fail(ErrorCode.NO_NODE) : invalidPath(check.path());
         }
         byte[] node = state.znodes.node(id);
         if (!isAllowed(node, Acl.READ)) {
@@ -432,7 +433,7 @@ final class TxnApplier {
     /** Needs the same permission as {@code exists}. */
     private Outcome checkNotExists(Command.CheckNotExists check) {
         if (!ZnodePaths.isValid(check.path())) {
-            return fail(ErrorCode.BAD_ARGUMENTS);
+            return invalidPath(check.path());
         }
         int id = find(check.path());
         if (id == ZnodeTable.NONE) {
@@ -460,7 +461,7 @@ final class TxnApplier {
     /** Needs the same permissions, and fires the same watches, as deleting the znodes one by one. */
     private Outcome removeRecursive(Command.RemoveRecursive remove) {
         if (!ZnodePaths.isValid(remove.path()) || ZnodePaths.isSystemPath(remove.path())) {
-            return fail(ErrorCode.BAD_ARGUMENTS);
+            return invalidPath(remove.path());
         }
         byte[] bytes = remove.path().getBytes(StandardCharsets.UTF_8);
         Target top = target(bytes);
@@ -493,7 +494,7 @@ final class TxnApplier {
         if (parent == ZnodeTable.NONE) {
             return null;
         }
-        long parentHash = state.znodes.foundHash();
+        long parentHash = Hash.path(bytes, nameAt - 1);
         long nameHash = Hash.name(bytes, nameAt, bytes.length);
         // The parent of "//a" resolves to the root, but no znode has such a path.
         boolean emptyName = nameAt == 2;
@@ -522,15 +523,30 @@ final class TxnApplier {
     }
 
     private int find(String path) {
-        byte[] bytes = path.getBytes(StandardCharsets.UTF_8);
-        return bytes.length == 0 ? ZnodeTable.NONE : state.znodes.find(bytes, bytes.length);
+        return find(path.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Returns the ACL to store, or null if the requested one is invalid. */
-    private @Nullable List<Acl> resolveAcl(List<Acl> requested) {
-        return digestDisabled && AccessControl.hasDigest(requested)
-                ? null
-                : AccessControl.resolve(requested, caller.identities(), state.hasLevel(FeatureLevel.TWO));
+    private int find(byte[] path) {
+        return path.length == 0 ? ZnodeTable.NONE : state.znodes.find(path, path.length);
+    }
+
+    /** Returns the ACL to store, or null if the requested one is invalid or too long. */
+    private @Nullable List<Acl> resolveAcl(String path, List<Acl> requested) {
+        if (digestDisabled && AccessControl.hasDigest(requested)) {
+            return null;
+        }
+        boolean levelTwo = state.hasLevel(FeatureLevel.TWO);
+        List<Acl> acl = requested.size() > AccessControl.MAX_ENTRIES
+                ? requested
+                : AccessControl.resolve(requested, caller.identities(), levelTwo);
+        if (acl != null && acl.size() > AccessControl.MAX_ENTRIES) {
+            state.refusal = new Refusal.AclTooLong(path, AccessControl.MAX_ENTRIES);
+            return null;
+        }
+        if (acl == null && !levelTwo && AccessControl.resolve(requested, caller.identities(), true) != null) {
+            state.refusal = new Refusal.LevelTooLow(FeatureLevel.TWO);
+        }
+        return acl;
     }
 
     private boolean isAllowed(byte[] node, int perm) {
@@ -568,6 +584,15 @@ final class TxnApplier {
             at--;
         }
         return at;
+    }
+
+    private Outcome invalidPath(String path) {
+        return refuse(ErrorCode.BAD_ARGUMENTS, ZnodePaths.refusal(path));
+    }
+
+    private Outcome refuse(ErrorCode error, @Nullable Refusal refusal) {
+        state.refusal = refusal;
+        return fail(error);
     }
 
     private static Outcome fail(ErrorCode error) {

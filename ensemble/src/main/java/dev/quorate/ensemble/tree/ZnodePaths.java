@@ -1,5 +1,8 @@
 package dev.quorate.ensemble.tree;
 
+import dev.quorate.ensemble.tree.model.Refusal;
+import org.jspecify.annotations.Nullable;
+
 /** Validates znode paths by ZooKeeper's rules, with additional limits on length and depth. */
 public final class ZnodePaths {
     /** The maximum path length in chars. */
@@ -38,6 +41,13 @@ public final class ZnodePaths {
             }
         }
         return true;
+    }
+
+    /** Returns the limit that an invalid path exceeds, or null if it is only malformed. */
+    static @Nullable Refusal refusal(String path) {
+        boolean tooLong =
+                path.length() > MAX_LENGTH || path.chars().filter(c -> c == '/').count() > MAX_DEPTH;
+        return tooLong ? new Refusal.PathTooLong(path) : null;
     }
 
     /** Returns true for the system znodes, which cannot be deleted. */

@@ -1,6 +1,5 @@
 package dev.quorate.ensemble.tree;
 
-import dev.quorate.ensemble.tree.model.Hash;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -29,7 +28,6 @@ final class ZnodeTable {
     private int free = NONE;
     private final List<Integer> unallocatedPages = new ArrayList<>();
     private int count;
-    private long foundHash;
 
     int count() {
         return count;
@@ -75,7 +73,6 @@ final class ZnodeTable {
      * @param end the length of the path in bytes
      */
     int find(byte[] path, int end) {
-        foundHash = Hash.ROOT;
         if (end == 0 || (end == 1 && path[0] == '/')) {
             return ROOT;
         }
@@ -89,20 +86,13 @@ final class ZnodeTable {
             while (to < end && path[to] != '/') {
                 to++;
             }
-            long hash = Hash.name(path, from, to);
             id = child(id, path, from, to);
             if (id == NONE) {
                 return NONE;
             }
-            foundHash = Hash.mix(foundHash, hash);
             from = to + 1;
         }
         return id;
-    }
-
-    /** Returns the hash of the path that {@link #find} last resolved. */
-    long foundHash() {
-        return foundHash;
     }
 
     /** Returns the id of the named child, or {@link #NONE}. */

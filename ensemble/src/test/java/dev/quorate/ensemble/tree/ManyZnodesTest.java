@@ -9,6 +9,7 @@ import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.CreateMode;
 import dev.quorate.ensemble.tree.model.ErrorCode;
 import dev.quorate.ensemble.tree.model.Outcome;
+import dev.quorate.ensemble.tree.model.Refusal;
 import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.ensemble.tree.model.Response;
 import dev.quorate.ensemble.tree.model.SnapshotRecord;
@@ -77,6 +78,7 @@ class ManyZnodesTest {
         }
         TestTree.assertFailed(
                 tree.create(other, "/more", null, CreateMode.EPHEMERAL, Acl.OPEN), ErrorCode.QUOTA_EXCEEDED);
+        assertThat(tree.tree.refusal()).isEqualTo(new Refusal.TooManyEphemerals());
         assertThat(tree.create(other, "/more", null, CreateMode.PERSISTENT, Acl.OPEN))
                 .isInstanceOf(Outcome.Created.class);
         assertThat(tree.create("/mine", null, CreateMode.EPHEMERAL)).isInstanceOf(Outcome.Created.class);

@@ -14,6 +14,7 @@ import dev.quorate.ensemble.tree.model.FeatureLevel;
 import dev.quorate.ensemble.tree.model.Origin;
 import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.ensemble.tree.model.ReadLimits;
+import dev.quorate.ensemble.tree.model.Refusal;
 import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.ensemble.tree.model.Response;
 import dev.quorate.ensemble.wire.MalformedPacketException;
@@ -39,7 +40,8 @@ class SizeLimitTest {
         announce(1, size);
         tree.read(new Request.Exists("/c", true));
         assertFailed(tree.create("/c"), ErrorCode.QUOTA_EXCEEDED);
-        assertThat(tree.tree.sizeLimit().hasRefused(tree.zxid)).isTrue();
+        assertThat(tree.tree.refusal())
+                .isEqualTo(new Refusal.TreeTooLarge(size, tree.tree.sizeLimit().bytes()));
         assertFailed(tree.setData("/a", KILOBYTE + KILOBYTE), ErrorCode.QUOTA_EXCEEDED);
         assertFailed(tree.apply(new Command.SetAcl("/a", acl("user"), -1)), ErrorCode.QUOTA_EXCEEDED);
         assertFailed(tree.create("/a"), ErrorCode.NODE_EXISTS);
@@ -92,7 +94,8 @@ class SizeLimitTest {
         announce(1, 1 << 20);
         assertThat(tree.apply(caller, multi))
                 .isEqualTo(TxnApplier.multiFailed(ops.size(), 0, ErrorCode.QUOTA_EXCEEDED));
-        assertThat(tree.tree.sizeLimit().hasRefused(tree.zxid)).isTrue();
+        assertThat(tree.tree.refusal())
+                .isEqualTo(new Refusal.TreeTooLarge(size, tree.tree.sizeLimit().bytes()));
         assertThat(tree.tree.sizeBytes()).isEqualTo(size);
 
         announce(1, 10 << 20);

@@ -7,17 +7,10 @@ import dev.quorate.ensemble.member.port.Clock;
 import dev.quorate.ensemble.member.port.MemberSettings;
 import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.tree.ZnodePaths;
-import dev.quorate.ensemble.tree.model.Acl;
-import dev.quorate.ensemble.tree.model.AuthIdentity;
-import dev.quorate.ensemble.tree.model.Command;
-import dev.quorate.ensemble.tree.model.ErrorCode;
-import dev.quorate.ensemble.tree.model.FeatureLevel;
 import dev.quorate.ensemble.tree.model.Migration;
-import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.ensemble.tree.model.QuotaViolation;
+import dev.quorate.ensemble.tree.model.Refusal;
 import dev.quorate.ensemble.tree.model.Request;
-import dev.quorate.ensemble.tree.model.Response;
-import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.slf4j.Logger;
@@ -27,9 +20,6 @@ import org.slf4j.Logger;
  * For a limit, it names the setting or says that the limit is fixed. Lines are rate-limited for each cause.
  */
 final class RefusalLog {
-    /** The tree's limit on the entries of an ACL. Its outcomes do not distinguish a long ACL from an invalid one. */
-    static final int MAX_ACL_ENTRIES = 250;
-
     private enum Cause {
         NOT_SERVING,
         MIGRATION,
@@ -298,17 +288,6 @@ final class RefusalLog {
                         + " grow the data. Delete znodes or enlarge the disks (quorate.diskReserveBytes)");
     }
 
-    void onTreeSizeLimit(Client client, long sizeBytes, long limitBytes) {
-        warn(
-                Cause.TREE_SIZE,
-                REFUSED_REQUEST,
-                client,
-                "the write would grow the tree from " + sizeBytes
-                        + " bytes to more than its limit of " + limitBytes
-                        + " bytes. Delete znodes or give every voter a"
-                        + " larger heap (quorate.treeBytesLimit)");
-    }
-
     void onSessionLimit(Client client, long maxSessions) {
         warn(
                 Cause.SESSIONS,
@@ -354,121 +333,63 @@ final class RefusalLog {
                         + "} to POST /v1/level of the admin API. The operator does so after levelSettleSeconds");
     }
 
-    /** Logs the response if it reports an exceeded limit. A success allocates nothing. */
-    void checkRead(Client client, Request.Read read, Response response) {
-        if (response instanceof Response.Failed failed) {
-            onReadFailed(client, read, failed.error());
-        } else if (read instanceof Request.MultiRead multi && response instanceof Response.Multi results) {
-            for (int i = 0; i < results.parts().size(); i++) {
-                checkRead(client, multi.ops().get(i), results.parts().get(i).response());
-            }
-        }
+    void onTransactionTooLarge(Client client) {
+        warn(
+                Cause.TRANSACTION_BYTES,
+                REFUSED_REQUEST,
+                client,
+                "the write exceeds the maximum size of a transaction (fixed limit)");
     }
 
-    /** Logs the outcome if it reports an exceeded limit. A success allocates nothing. */
-    void checkWrite(Client client, Command command, Outcome outcome, boolean levelTwo) {
-        if (outcome instanceof Outcome.Failed failed) {
-            onWriteFailed(client, command, failed.error(), levelTwo);
-        } else if (outcome instanceof Outcome.MultiFailed failed && command instanceof Command.Multi multi) {
-            for (int i = 0; i < failed.results().size(); i++) {
-                onWriteFailed(client, multi.ops().get(i), failed.results().get(i), levelTwo);
-            }
-        }
-    }
-
-    private void onReadFailed(Client client, Request.Read read, ErrorCode error) {
-        if (error == ErrorCode.SYSTEM_ERROR) {
-            boolean restored = read instanceof Request.SetWatches;
-            warn(
-                    restored ? Cause.RESTORED_WATCHES : Cause.WATCHES,
-                    restored ? DISCONNECTED : REFUSED_REQUEST,
-                    client,
-                    "the watches of all sessions would exceed "
-                            + settings.reads().maxMemberWatchBytes()
-                            + " bytes (quorate.watchBytesLimit), or its own "
-                            + settings.reads().maxWatchBytes()
-                            + " bytes (quorate.sessionWatchBytesLimit)");
-        } else if (error == ErrorCode.MARSHALLING_ERROR) {
-            warn(
-                    Cause.REPLY_BYTES,
-                    REFUSED_REQUEST,
-                    client,
-                    "the reply" + (read instanceof Request.ReadOp op ? " for " + LogText.quote(op.path()) : "")
-                            + " would exceed " + settings.reads().maxReplyBytes() + " bytes (quorate.replyBytesLimit)");
-        } else if (error == ErrorCode.BAD_ARGUMENTS && read instanceof Request.Exists exists) {
-            checkPath(client, exists.path());
-        } else if (error == ErrorCode.BAD_ARGUMENTS && read instanceof Request.AddWatch watch) {
-            checkPath(client, watch.path());
-        }
-    }
-
-    private void onWriteFailed(Client client, Command command, ErrorCode error, boolean levelTwo) {
-        if (error == ErrorCode.MARSHALLING_ERROR) {
-            warn(
-                    Cause.TRANSACTION_BYTES,
-                    REFUSED_REQUEST,
-                    client,
-                    "the write exceeds the maximum size of a transaction (fixed limit)");
-        } else if (error == ErrorCode.QUOTA_EXCEEDED) {
-            warn(
-                    Cause.EPHEMERALS,
-                    REFUSED_REQUEST,
-                    client,
-                    "the session has the maximum number of ephemeral znodes (fixed limit)");
-        } else if (error == ErrorCode.UNIMPLEMENTED
-                && command instanceof Command.Create create
-                && !create.mode().hasTtl()
-                && ZnodePaths.isQuotaPath(create.path())) {
-            onFeatureLevelTooLow(client, FeatureLevel.TWO);
-        } else if (error == ErrorCode.INVALID_ACL && command instanceof Command.Create create) {
-            checkAcl(client, create.path(), create.acl(), levelTwo);
-        } else if (error == ErrorCode.INVALID_ACL && command instanceof Command.CreateIfNotExists conditional) {
-            checkAcl(client, conditional.path(), conditional.create().acl(), levelTwo);
-        } else if (error == ErrorCode.INVALID_ACL && command instanceof Command.SetAcl set) {
-            checkAcl(client, set.path(), set.acl(), levelTwo);
-        } else if (error == ErrorCode.BAD_ARGUMENTS) {
-            switch (command) {
-                case Command.Op op -> checkPath(client, op.path());
-                case Command.SetAcl set -> checkPath(client, set.path());
-                default -> {}
-            }
-        }
-    }
-
-    private void checkAcl(Client client, String path, List<Acl> acl, boolean levelTwo) {
-        boolean hasNewIdentity = client.caller().identities().stream().anyMatch(AuthIdentity::isSaslOrX509);
-        if (!levelTwo
-                && acl.stream()
-                        .map(Acl::identity)
-                        .anyMatch(id -> id.isSaslOrX509()
-                                || (hasNewIdentity && id.scheme().equals("auth")))) {
-            onFeatureLevelTooLow(client, FeatureLevel.TWO);
-        }
-        // An "auth" entry expands to one entry for each identity except the client's address.
-        int perAuthEntry = Math.max(1, client.caller().identities().size() - 1);
-        long entries = 0;
-        for (Acl entry : acl) {
-            entries += entry.identity().scheme().equals("auth") ? perAuthEntry : 1;
-        }
-        if (entries > MAX_ACL_ENTRIES) {
-            warn(
-                    Cause.ACL_ENTRIES,
-                    REFUSED_REQUEST,
-                    client,
-                    "the ACL for " + LogText.quote(path) + " has more than " + MAX_ACL_ENTRIES
-                            + " entries (fixed limit)");
-        }
-    }
-
-    private void checkPath(Client client, String path) {
-        if (path.length() > ZnodePaths.MAX_LENGTH
-                || path.chars().filter(c -> c == '/').count() > ZnodePaths.MAX_DEPTH) {
-            warn(
-                    Cause.PATH,
-                    REFUSED_REQUEST,
-                    client,
-                    "path " + LogText.quote(path) + " exceeds " + ZnodePaths.MAX_LENGTH + " characters or "
-                            + ZnodePaths.MAX_DEPTH + " segments (fixed limit)");
+    void onRefusedByTree(Client client, Refusal refusal) {
+        switch (refusal) {
+            case Refusal.LevelTooLow level -> onFeatureLevelTooLow(client, level.requiredLevel());
+            case Refusal.PathTooLong path ->
+                warn(
+                        Cause.PATH,
+                        REFUSED_REQUEST,
+                        client,
+                        "path " + LogText.quote(path.path()) + " exceeds " + ZnodePaths.MAX_LENGTH + " characters or "
+                                + ZnodePaths.MAX_DEPTH + " segments (fixed limit)");
+            case Refusal.AclTooLong acl ->
+                warn(
+                        Cause.ACL_ENTRIES,
+                        REFUSED_REQUEST,
+                        client,
+                        "the ACL for " + LogText.quote(acl.path()) + " has more than " + acl.maxEntries()
+                                + " entries (fixed limit)");
+            case Refusal.TooManyEphemerals ephemerals ->
+                warn(
+                        Cause.EPHEMERALS,
+                        REFUSED_REQUEST,
+                        client,
+                        "the session has the maximum number of ephemeral znodes (fixed limit)");
+            case Refusal.TreeTooLarge tree ->
+                warn(
+                        Cause.TREE_SIZE,
+                        REFUSED_REQUEST,
+                        client,
+                        "the write would grow the tree from " + tree.sizeBytes() + " bytes to more than its limit of "
+                                + tree.limitBytes()
+                                + " bytes. Delete znodes or give every voter a larger heap (quorate.treeBytesLimit)");
+            case Refusal.TooManyWatches watches ->
+                warn(
+                        watches.restored() ? Cause.RESTORED_WATCHES : Cause.WATCHES,
+                        watches.restored() ? DISCONNECTED : REFUSED_REQUEST,
+                        client,
+                        "the watches of all sessions would exceed "
+                                + settings.reads().maxMemberWatchBytes()
+                                + " bytes (quorate.watchBytesLimit), or its own "
+                                + settings.reads().maxWatchBytes()
+                                + " bytes (quorate.sessionWatchBytesLimit)");
+            case Refusal.ReplyTooLarge reply ->
+                warn(
+                        Cause.REPLY_BYTES,
+                        REFUSED_REQUEST,
+                        client,
+                        "the reply" + (reply.path() == null ? "" : " for " + LogText.quote(reply.path()))
+                                + " would exceed " + settings.reads().maxReplyBytes()
+                                + " bytes (quorate.replyBytesLimit)");
         }
     }
 

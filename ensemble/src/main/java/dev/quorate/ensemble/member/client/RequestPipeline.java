@@ -5,13 +5,13 @@ import dev.quorate.ensemble.member.port.MemberSettings;
 import dev.quorate.ensemble.member.replica.Forwarder;
 import dev.quorate.ensemble.member.replica.OutcomeCallback;
 import dev.quorate.ensemble.member.replica.Replica;
-import dev.quorate.ensemble.tree.DataTree;
 import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.ErrorCode;
 import dev.quorate.ensemble.tree.model.FeatureLevel;
 import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.ensemble.tree.model.QuotaViolation;
+import dev.quorate.ensemble.tree.model.Refusal;
 import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.ensemble.tree.model.Response;
 import dev.quorate.ensemble.tree.model.TxnFlags;
@@ -89,6 +89,7 @@ final class RequestPipeline {
 
         private long zxid;
         private @Nullable QuotaViolation quotaViolation;
+        private @Nullable Refusal refusal;
         private boolean syncReleased;
         /** The estimated reply size of a read that arrived behind a write in flight; otherwise 0. */
         private long replyBytes;
@@ -108,6 +109,7 @@ final class RequestPipeline {
             this.zxid = zxid;
             this.outcome = outcome;
             quotaViolation = services.replica().tree().quotaViolation();
+            refusal = services.replica().tree().refusal();
             services.audit().onApplied(caller, request, zxid, outcome);
             drain(true); // the reads behind this write cannot wait, even without a quorum
         }
@@ -367,13 +369,13 @@ final class RequestPipeline {
                 if (outcome == null) {
                     return false;
                 }
-                answerWrite(pending, write.command(), outcome, Response.of(write, outcome));
+                answerWrite(pending, outcome, Response.of(write, outcome));
             }
             case Request.WriteMulti write -> {
                 if (outcome == null) {
                     return false;
                 }
-                answerWrite(pending, write.multi(), outcome, Response.of(write, outcome));
+                answerWrite(pending, outcome, Response.of(write, outcome));
             }
             case Request.CloseSession closing -> {
                 if (outcome == null) {
@@ -417,19 +419,22 @@ final class RequestPipeline {
         if (response == null) {
             return false;
         }
+        Refusal refusal = services.replica().tree().refusal();
         if (!pending.caller.equals(client.caller())) {
             // The read may have set a watch, whose events must be checked against the current identities.
             services.replica().tree().updateIdentities(client.caller());
         }
         reply(pending, response);
-        services.refusals().checkRead(client, read, response);
+        if (refusal != null) {
+            services.refusals().onRefusedByTree(client, refusal);
+        }
         if (read instanceof Request.SetWatches && response instanceof Response.Failed) {
             close();
         }
         return true;
     }
 
-    private void answerWrite(Pending pending, Command command, Outcome outcome, Response response) {
+    private void answerWrite(Pending pending, Outcome outcome, Response response) {
         // ZooKeeper closes the connection without a reply when the session has moved.
         if (outcome instanceof Outcome.Failed failed && failed.error() == ErrorCode.SESSION_MOVED) {
             services.refusals().onSessionMoved(client);
@@ -441,12 +446,10 @@ final class RequestPipeline {
         if (violation != null) {
             services.refusals().onQuotaExceeded(client, violation);
         }
-        DataTree tree = services.replica().tree();
-        if (tree.sizeLimit().hasRefused(pending.zxid)) {
-            services.refusals()
-                    .onTreeSizeLimit(client, tree.sizeBytes(), tree.sizeLimit().bytes());
-        } else if (violation == null || !violation.refused()) {
-            services.refusals().checkWrite(client, command, outcome, tree.hasLevel(FeatureLevel.TWO));
+        if (pending.refusal != null) {
+            services.refusals().onRefusedByTree(client, pending.refusal);
+        } else if (Forwarder.TOO_LONG.equals(outcome)) {
+            services.refusals().onTransactionTooLarge(client);
         }
     }
 

@@ -27,7 +27,8 @@ public final class Forwarder {
     /** The approximate size of one message, because heartbeats wait behind it. */
     private static final long CHUNK_BYTES = 256 << 10;
 
-    private static final Outcome TOO_LONG = new Outcome.Failed(ErrorCode.MARSHALLING_ERROR);
+    /** The outcome of a write that does not fit into a peer message. */
+    public static final Outcome TOO_LONG = new Outcome.Failed(ErrorCode.MARSHALLING_ERROR);
 
     /** A check outside a multi changes nothing, regardless of the caller. */
     private static final Command NO_OP = new Command.Check("", Command.ANY_VERSION);

@@ -39,6 +39,18 @@ public final class Hash {
         return hash;
     }
 
+    /** Hashes the absolute path in the first {@code end} bytes. An empty path means the root. */
+    public static long path(byte[] path, int end) {
+        long hash = ROOT;
+        for (int from = 1, to = 1; from < end; from = ++to) {
+            while (to < end && path[to] != '/') {
+                to++;
+            }
+            hash = mix(hash, name(path, from, to));
+        }
+        return hash;
+    }
+
     /**
      * Hashes with SipHash-1-3 (Aumasson and Bernstein, 2012), so that clients can find colliding names only by brute
      * force.

@@ -8,8 +8,7 @@ import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.CreateMode;
-import dev.quorate.ensemble.tree.model.ErrorCode;
-import dev.quorate.ensemble.tree.model.Outcome;
+import dev.quorate.ensemble.tree.model.Refusal;
 import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.ensemble.tree.model.Response;
 import java.util.List;
@@ -184,9 +183,9 @@ class RefusalLogTest extends ClientRig {
     @Test
     void aclLimitInTheWarningIsTheLimitOfTheTree() {
         RecordedConnection connection = connect();
-        write(connection, createWithAcl("/a", RefusalLog.MAX_ACL_ENTRIES));
+        write(connection, createWithAcl("/a", 250));
         assertThat(connection.replies().getLast().response()).isEqualTo(new Response.Created("/a"));
-        write(connection, createWithAcl("/b", RefusalLog.MAX_ACL_ENTRIES + 1));
+        write(connection, createWithAcl("/b", 251));
         assertWarned(connection, "Refused a request from", "250 entries (fixed limit)");
     }
 
@@ -201,13 +200,31 @@ class RefusalLogTest extends ClientRig {
     }
 
     @Test
+    void pathThatOnlyItsSequenceNumberMakesTooLongIsLogged() {
+        RecordedConnection connection = connect();
+        write(
+                connection,
+                new Command.Create("/" + "x".repeat(65_530), null, Acl.OPEN, CreateMode.PERSISTENT_SEQUENTIAL));
+        assertWarned(connection, "Refused a request from", "500 segments (fixed limit)");
+    }
+
+    @Test
+    void featureLevelIsBlamedOnlyForAnAclThatItWouldAllow() {
+        RecordedConnection connection = connect();
+        write(connection, new Command.SetAcl("/", List.of(new Acl(Acl.ALL, new AuthIdentity("sasl", "a@b@c"))), -1));
+        assertThat(log.lines()).isEmpty();
+        write(connection, new Command.SetAcl("/", List.of(new Acl(Acl.ALL, new AuthIdentity("sasl", "a@b"))), -1));
+        assertThat(log.lines()).singleElement().asString().contains("needs feature level 2");
+    }
+
+    @Test
     void ephemeralAndTransactionSizeLimitsAreLogged() {
         RefusalLog refusals = new RefusalLog(settings(false), clock, log);
         RecordedConnection connection = new RecordedConnection();
         Client client = clients.newClient(connection);
-        refusals.checkWrite(client, createWithAcl("/a", 1), new Outcome.Failed(ErrorCode.QUOTA_EXCEEDED), true);
+        refusals.onRefusedByTree(client, new Refusal.TooManyEphemerals());
         assertWarned(connection, "Refused a request from", "ephemeral znodes (fixed limit)");
-        refusals.checkWrite(client, createWithAcl("/a", 1), new Outcome.Failed(ErrorCode.MARSHALLING_ERROR), true);
+        refusals.onTransactionTooLarge(client);
         assertWarned(connection, "Refused a request from", "transaction (fixed limit)");
     }
 }

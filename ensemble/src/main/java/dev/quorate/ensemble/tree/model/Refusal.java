@@ -1,0 +1,27 @@
+package dev.quorate.ensemble.tree.model;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The limit that made the tree refuse a request. An error code cannot say this, because each has several causes. A
+ * refusal is only for logs and metrics: it is not stored, sent or hashed. Quotas report a {@link QuotaViolation}.
+ */
+public sealed interface Refusal {
+    record LevelTooLow(int requiredLevel) implements Refusal {}
+
+    /** The path has too many characters or segments. */
+    record PathTooLong(String path) implements Refusal {}
+
+    record AclTooLong(String path, int maxEntries) implements Refusal {}
+
+    record TooManyEphemerals() implements Refusal {}
+
+    /** @param sizeBytes the size of the tree without the write */
+    record TreeTooLarge(long sizeBytes, long limitBytes) implements Refusal {}
+
+    /** @param restored whether the client was restoring its watches after a reconnect */
+    record TooManyWatches(boolean restored) implements Refusal {}
+
+    /** @param path null for a multiRead */
+    record ReplyTooLarge(@Nullable String path) implements Refusal {}
+}
