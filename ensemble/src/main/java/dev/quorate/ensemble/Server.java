@@ -30,6 +30,7 @@ import dev.quorate.ensemble.logging.Logging;
 import dev.quorate.ensemble.member.Loop;
 import dev.quorate.ensemble.member.Member;
 import dev.quorate.ensemble.member.port.DataLoss;
+import dev.quorate.ensemble.member.port.MemberContext;
 import dev.quorate.ensemble.member.port.Storage;
 import dev.quorate.ensemble.member.rollback.DiskRollbackDetector;
 import dev.quorate.ensemble.member.rollback.DiskWatermark;
@@ -138,9 +139,8 @@ public final class Server implements AutoCloseable {
         watermarkThread = new WatermarkThread(rollbackDetector, transport, loopExecutor);
         security = new SecurityServices(config, transport, loopExecutor);
         live = new LiveSettings(config.live(), this::onSettingsChanged);
-        member = new Member(
+        var context = new MemberContext(
                 ComponentSettings.member(config, live, this::clientPort, security.forClients()),
-                ComponentSettings.protocol(config, storage.identity().incarnation()),
                 storage,
                 transport,
                 new SystemClock(),
@@ -148,7 +148,10 @@ public final class Server implements AutoCloseable {
                 // Queue the exit behind the member's last messages to its peers.
                 (what, cause) -> network.loop()
                         .execute(() -> fatal.exit(ExitCode.STORAGE_FAULT, "Disk failure: " + what, cause)),
-                latencies);
+                latencies,
+                LoggerFactory.getLogger(Member.class));
+        member = new Member(
+                context, ComponentSettings.protocol(config, storage.identity().incarnation()));
         loop = new Loop(
                 member,
                 network.loop(),

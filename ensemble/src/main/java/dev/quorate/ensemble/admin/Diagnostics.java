@@ -1,7 +1,7 @@
 package dev.quorate.ensemble.admin;
 
 import dev.quorate.ensemble.member.MemberInspector;
-import dev.quorate.ensemble.member.catchup.SnapshotTaker;
+import dev.quorate.ensemble.member.history.SnapshotTaker;
 import dev.quorate.ensemble.member.replica.DigestLog;
 import dev.quorate.ensemble.metrics.ConnectionStats;
 import dev.quorate.ensemble.settings.SettingValues;

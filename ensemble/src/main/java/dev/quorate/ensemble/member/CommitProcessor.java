@@ -1,8 +1,9 @@
 package dev.quorate.ensemble.member;
 
-import dev.quorate.ensemble.member.catchup.SnapshotTaker;
+import dev.quorate.ensemble.member.history.LocalHistory;
 import dev.quorate.ensemble.member.leader.Leadership;
 import dev.quorate.ensemble.member.port.Clock;
+import dev.quorate.ensemble.member.port.MemberContext;
 import dev.quorate.ensemble.member.replica.Replica;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.Outcome;
@@ -10,16 +11,16 @@ import dev.quorate.ensemble.tree.model.Refusal;
 import dev.quorate.ensemble.tree.model.Txn;
 import dev.quorate.ensemble.zab.Effect;
 import dev.quorate.ensemble.zab.Entry;
-import dev.quorate.ensemble.zab.Zxid;
 
 /** Applies committed transactions and installed snapshots to the data tree, and reports each outcome. */
 final class CommitProcessor {
     private final Replica replica;
-    private final SnapshotTaker snapshots;
+    private final LocalHistory history;
     private final PendingRequests requests;
     private final RoleManager roles;
     private final Clock clock;
     private final ReconfigLog reconfigLog;
+    private final MigrationLog migrationLog;
 
     private long count;
     private long sessionsExpired;
@@ -27,25 +28,21 @@ final class CommitProcessor {
     private long applyNs;
 
     CommitProcessor(
-            Replica replica,
-            SnapshotTaker snapshots,
-            PendingRequests requests,
-            RoleManager roles,
-            Clock clock,
-            ReconfigLog reconfigLog) {
+            MemberContext context, Replica replica, LocalHistory history, PendingRequests requests, RoleManager roles) {
         this.replica = replica;
-        this.snapshots = snapshots;
+        this.history = history;
         this.requests = requests;
         this.roles = roles;
-        this.clock = clock;
-        this.reconfigLog = reconfigLog;
+        this.clock = context.clock();
+        this.reconfigLog = new ReconfigLog(context.log());
+        this.migrationLog = new MigrationLog(context.log());
     }
 
     void commit(Effect.Commit commit) {
         roles.duties().onCommit(commit.zxid());
         long startNs = clock.monotonicNs();
         replica.apply(commit.entries(), this::onApplied);
-        snapshots.onApplied(commit.entries());
+        history.snapshots().onApplied(commit.entries());
         count += commit.entries().size();
         applyNs += clock.monotonicNs() - startNs;
     }
@@ -67,14 +64,14 @@ final class CommitProcessor {
         requests.onApplied(entry.zxid(), txn, outcome);
     }
 
-    /** Replaces the data tree with the one that was built from the leader's snapshot at {@code zxid}. */
+    /** Continues the snapshot in progress, which is exact only between transactions. */
+    void endBatch() {
+        history.snapshots().step(roles.view().inSync());
+        migrationLog.observe(replica.tree());
+    }
+
     void installSnapshot(long zxid) {
-        snapshots.abandon();
-        replica.install();
-        if (replica.tree().lastZxid() < zxid) {
-            throw new IllegalStateException("The staged snapshot ends at zxid "
-                    + Zxid.text(replica.tree().lastZxid()) + ", expected " + Zxid.text(zxid));
-        }
+        history.installSnapshot(zxid);
         reconfigLog.reset();
         requests.onSnapshotInstalled(zxid);
     }

@@ -2,10 +2,12 @@ package dev.quorate.ensemble.member;
 
 import dev.quorate.ensemble.member.catchup.CatchUpSender;
 import dev.quorate.ensemble.member.client.ClientTable;
-import dev.quorate.ensemble.member.health.DiskPressure;
+import dev.quorate.ensemble.member.health.DiskHealth;
 import dev.quorate.ensemble.member.leader.Leadership;
 import dev.quorate.ensemble.member.port.Clock;
+import dev.quorate.ensemble.member.port.MemberContext;
 import dev.quorate.ensemble.member.port.Transport;
+import dev.quorate.ensemble.member.replica.PeerDriver;
 import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.ensemble.zab.Effect;
 import dev.quorate.ensemble.zab.Entry;
@@ -33,33 +35,28 @@ final class LeaderDuties implements RoleDuties {
     private final PendingRequests requests;
     private final ClientTable clients;
     private final CatchUpSender catchUp;
-    private final DiskPressure diskPressure;
-    private final HandOverTrigger handOver;
+    private final DiskHealth health;
     private final ProposalMetrics proposals;
 
     LeaderDuties(
-            int id,
+            MemberContext context,
             Leadership leadership,
             PeerDriver driver,
-            Transport transport,
-            Clock clock,
             PendingRequests requests,
             ClientTable clients,
             CatchUpSender catchUp,
-            DiskPressure diskPressure,
-            HandOverTrigger handOver,
+            DiskHealth health,
             ProposalMetrics proposals) {
-        this.id = id;
         this.leadership = leadership;
         this.driver = driver;
-        this.transport = transport;
-        this.clock = clock;
         this.requests = requests;
         this.clients = clients;
         this.catchUp = catchUp;
-        this.diskPressure = diskPressure;
-        this.handOver = handOver;
+        this.health = health;
         this.proposals = proposals;
+        this.id = context.settings().id();
+        this.transport = context.transport();
+        this.clock = context.clock();
         proposals.clearInFlight();
     }
 
@@ -98,12 +95,14 @@ final class LeaderDuties implements RoleDuties {
         leadership.tick(peer.hasFreshQuorum(), nowMs, clock.wallMs());
         PeerView view = peer.view();
         catchUp.releaseSyncedLearners(view.learners());
-        diskPressure.updateAsLeader(view);
+        health.pressure().updateAsLeader(view);
         leadership.acknowledge(
                 peer.quorumHeardMs(),
                 (learner, link, round) -> transport.send(
-                        learner, link, new MemberMessage.TouchAck(round, diskPressure.isRejectingWrites())));
-        handOver.checkDisk(view, nowMs);
+                        learner,
+                        link,
+                        new MemberMessage.TouchAck(round, health.pressure().isRejectingWrites())));
+        health.handOverIfUnfit(view, catchUp.isSending(), nowMs);
         // The hand-over may have ended this leadership. The peer then has no fresh quorum.
         if (peer.hasFreshQuorum() && leadership.mayReconfigure(nowMs) && leadership.reconfigure(peer.view(), nowMs)) {
             driver.step(new Event.NewEpochWanted(0));

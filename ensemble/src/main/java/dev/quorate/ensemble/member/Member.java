@@ -2,28 +2,24 @@ package dev.quorate.ensemble.member;
 
 import dev.quorate.ensemble.member.catchup.CatchUpLog;
 import dev.quorate.ensemble.member.catchup.CatchUpSender;
-import dev.quorate.ensemble.member.catchup.LogRepairSource;
-import dev.quorate.ensemble.member.catchup.SnapshotReceiver;
-import dev.quorate.ensemble.member.catchup.SnapshotTaker;
 import dev.quorate.ensemble.member.client.ClientTable;
 import dev.quorate.ensemble.member.client.RequestSampler;
 import dev.quorate.ensemble.member.client.SyncRequests;
+import dev.quorate.ensemble.member.health.DiskHealth;
 import dev.quorate.ensemble.member.health.DiskPressure;
-import dev.quorate.ensemble.member.health.SlowDiskDetector;
 import dev.quorate.ensemble.member.health.TreeCapacity;
-import dev.quorate.ensemble.member.leader.Leadership;
-import dev.quorate.ensemble.member.leader.SessionExpiryLog;
+import dev.quorate.ensemble.member.history.LocalHistory;
+import dev.quorate.ensemble.member.membership.LocalMembership;
 import dev.quorate.ensemble.member.port.ClientListener;
 import dev.quorate.ensemble.member.port.Clock;
-import dev.quorate.ensemble.member.port.FatalErrorHandler;
+import dev.quorate.ensemble.member.port.MemberContext;
 import dev.quorate.ensemble.member.port.MemberSettings;
-import dev.quorate.ensemble.member.port.RandomSource;
 import dev.quorate.ensemble.member.port.Storage;
 import dev.quorate.ensemble.member.port.Transport;
 import dev.quorate.ensemble.member.replica.Forwarder;
 import dev.quorate.ensemble.member.replica.OutcomeCallback;
+import dev.quorate.ensemble.member.replica.PeerDriver;
 import dev.quorate.ensemble.member.replica.Replica;
-import dev.quorate.ensemble.metrics.Latencies;
 import dev.quorate.ensemble.tree.DataTree;
 import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.Command;
@@ -38,197 +34,71 @@ import dev.quorate.ensemble.zab.PeerSettings;
 import dev.quorate.ensemble.zab.PeerView;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One ensemble member: wires the protocol, the data tree and the client sessions to the ports, and drives them from
  * the event loop. All methods run on the loop's thread; the simulator calls them directly.
  *
- * <p>Inputs arrive through {@link PeerMessageHandler}, {@link StorageEventHandler} and {@link #clients}.
+ * <p>Inputs arrive through {@link PeerMessageHandler}, {@link LocalHistory} and {@link #clients}.
  * {@link PeerDriver} feeds the resulting events to the protocol, and {@link EffectExecutor} performs its effects.
  * {@link CommitProcessor} applies committed transactions. Work that depends on the role is in {@link RoleDuties}.
  */
 public final class Member implements Loop.Handler {
-    private final MemberSettings settings;
+    private final MemberContext context;
     private final PeerSettings peerSettings;
-    private final Storage storage;
-    private final Transport transport;
-    private final Clock clock;
-    private final RandomSource random;
-    private final FatalErrorHandler fatal;
-    private final Logger log;
+    private final long startedMs;
 
-    private final LocalIdentity identity;
-    private final Replica replica;
-    private final ClientTable clients;
-    private final PendingRequests requests;
-    private final PeerAddressBook addressBook;
     private final PeerDriver driver;
-    private final RoleManager roles;
-    private final EffectExecutor effects;
-    private final CommitProcessor commits;
-    private final PeerMessageHandler peerMessages;
-    private final StorageEventHandler storageEvents;
-    private final TreeLoader loader;
-    private final SnapshotTaker snapshots;
-    private final SnapshotReceiver snapshotReceiver;
-    private final CatchUpSender catchUp;
-    private final DiskPressure diskPressure;
+    private final Replica replica;
+    private final LocalMembership membership;
+    private final DiskHealth health;
     private final TreeCapacity capacity;
-    private final HandOverTrigger handOver;
+    private final Forwarder forwarder;
+    private final ClientTable clients;
+    private final LocalHistory history;
+    private final RoleManager roles;
+    private final CommitProcessor commits;
+    private final EffectExecutor effects;
+    private final PeerMessageHandler peerMessages;
     private final ForcedRecoveryRequests forcedRecovery;
-    private final ProposalMetrics proposals;
     private final ReplicationMeter meter;
-    private final SessionExpiryLog expiryLog;
-    private final BootstrapLog bootstrapLog;
-    private final MigrationLog migrationLog;
-    private final BootstrapLevel bootstrapLevel;
 
-    /** Creates a member whose latencies are not published. */
-    public Member(
-            MemberSettings settings,
-            PeerSettings peerSettings,
-            Storage storage,
-            Transport transport,
-            Clock clock,
-            RandomSource random,
-            FatalErrorHandler fatal) {
-        this(settings, peerSettings, storage, transport, clock, random, fatal, new Latencies());
-    }
-
-    /** @param latencies receives the commit, snapshot and election latencies */
-    public Member(
-            MemberSettings settings,
-            PeerSettings peerSettings,
-            Storage storage,
-            Transport transport,
-            Clock clock,
-            RandomSource random,
-            FatalErrorHandler fatal,
-            Latencies latencies) {
-        this(
-                settings,
-                peerSettings,
-                storage,
-                transport,
-                clock,
-                random,
-                fatal,
-                latencies,
-                LoggerFactory.getLogger(Member.class));
-    }
-
-    Member(
-            MemberSettings settings,
-            PeerSettings peerSettings,
-            Storage storage,
-            Transport transport,
-            Clock clock,
-            RandomSource random,
-            FatalErrorHandler fatal,
-            Latencies latencies,
-            Logger log) {
-        this.settings = settings;
+    public Member(MemberContext context, PeerSettings peerSettings) {
+        this.context = context;
         this.peerSettings = peerSettings;
-        this.storage = storage;
-        this.transport = transport;
-        this.clock = clock;
-        this.random = random;
-        this.fatal = fatal;
-        this.log = log;
+        MemberSettings settings = context.settings();
+        Storage storage = context.storage();
+        Transport transport = context.transport();
+        Clock clock = context.clock();
         Storage.DiskIdentity disk = storage.identity();
         Configuration initial = Configuration.initial(settings.initialMembers());
+        startedMs = clock.monotonicMs();
 
-        // The data tree and its clients.
-        identity = new LocalIdentity(settings, storage, clock);
+        driver = new PeerDriver(initial, clock, this::execute);
         replica = new Replica(this::onWatchEvent, settings.levels());
-        diskPressure = new DiskPressure(settings.id(), disk.incarnation());
-        var forwarder = new Forwarder(new Origin(settings.id(), disk.incarnation(), disk.boot()));
+        membership = new LocalMembership(context, initial);
+        health = new DiskHealth(context, driver);
+        forcedRecovery = new ForcedRecoveryRequests(storage);
+
+        forwarder = new Forwarder(new Origin(settings.id(), disk.incarnation(), disk.boot()));
         capacity = new TreeCapacity(settings, replica, forwarder, transport);
         var syncs = new SyncRequests();
-        clients = new ClientTable(settings, clock, forwarder, syncs, replica, diskPressure);
-        requests = new PendingRequests(forwarder, syncs, clients, replica);
+        clients = new ClientTable(settings, clock, forwarder, syncs, replica, health.pressure());
+        var requests = new PendingRequests(forwarder, syncs, clients, replica);
 
-        // The transaction log, snapshots and catch-up.
-        driver = new PeerDriver(initial, clock, this::execute);
-        var slowDisk = new SlowDiskDetector();
-        snapshots = new SnapshotTaker(storage, replica, clock, settings, random, latencies.snapshot, log);
-        snapshotReceiver = new SnapshotReceiver(storage, replica);
-        var logWriter = new LogWriter(storage, replica, snapshotReceiver, slowDisk, clock, log);
-        catchUp = new CatchUpSender(storage, transport, driver::step, snapshots::request);
-        var catchUpLog = new CatchUpLog(clock, log);
-        var repairSource = new LogRepairSource(storage, transport);
         meter = new ReplicationMeter(clock);
-        loader = new TreeLoader(
-                storage, replica, snapshots, clients, driver, meter.metrics(), clock, log, this::startProtocol);
-
-        // Roles.
-        addressBook = new PeerAddressBook(settings.id(), transport, settings.seeds());
-        handOver = new HandOverTrigger(driver, slowDisk, diskPressure, catchUp, clock, log);
-        forcedRecovery = new ForcedRecoveryRequests(storage);
-        proposals = new ProposalMetrics(clock, latencies.commit);
-        expiryLog = new SessionExpiryLog(log);
-        migrationLog = new MigrationLog(log);
-        bootstrapLog = new BootstrapLog(
-                settings.id(), initial.voters(), disk.recovered().dataLoss() != null, log);
-        bootstrapLevel = new BootstrapLevel(settings.id(), settings.levels().highest(), initial.members());
-        roles = new RoleManager(
-                driver.view(),
-                new LearnerDuties(transport, requests, clients, catchUp),
-                this::newLeaderDuties,
-                requests,
-                clients,
-                catchUp,
-                slowDisk,
-                addressBook,
-                new RoleLog(clock, latencies.election, log));
-
-        // Inputs and outputs of the protocol.
-        commits = new CommitProcessor(replica, snapshots, requests, roles, clock, new ReconfigLog(log));
-        effects = new EffectExecutor(
-                transport,
-                logWriter,
-                commits,
-                roles,
-                clients,
-                catchUp,
-                catchUpLog,
-                repairSource,
-                identity,
-                addressBook);
-        peerMessages = new PeerMessageHandler(
-                driver,
-                roles,
-                transport,
-                identity,
-                addressBook,
-                requests,
-                clients,
-                diskPressure,
-                capacity,
-                catchUp,
-                catchUpLog,
-                snapshotReceiver,
-                bootstrapLog,
-                bootstrapLevel);
-        storageEvents = new StorageEventHandler(
-                driver,
-                loader,
-                logWriter,
-                snapshots,
-                snapshotReceiver,
-                catchUp,
-                repairSource,
-                diskPressure,
-                identity,
-                transport,
-                this::onStorageFailure);
+        var catchUp = new CatchUpSender(storage, transport, driver::step, this::requestSnapshot);
+        var catchUpLog = new CatchUpLog(clock, context.log());
+        history = new LocalHistory(context, driver, replica, clients, catchUp, health, membership, meter.metrics());
+        roles = new RoleManager(context, driver, replica, requests, clients, catchUp, health, membership);
+        commits = new CommitProcessor(context, replica, history, requests, roles);
+        effects = new EffectExecutor(transport, history, commits, roles, catchUp, catchUpLog, membership);
+        peerMessages = new PeerMessageHandler(driver, roles, membership, history, catchUp, catchUpLog, capacity);
     }
 
     /** Starts loading the data from disk. The member connects to its peers when that is done. */
     public void start() {
-        loader.load();
+        history.load(this::startProtocol);
     }
 
     /** Returns the listener for client connections. */
@@ -243,7 +113,7 @@ public final class Member implements Loop.Handler {
 
     /** Returns the listener for the results of storage operations. */
     public Storage.Listener disk() {
-        return storageEvents;
+        return history;
     }
 
     @Override
@@ -251,22 +121,18 @@ public final class Member implements Loop.Handler {
         if (!driver.isRunning()) {
             return;
         }
-        long nowMs = clock.monotonicMs();
+        long nowMs = context.clock().monotonicMs();
         driver.step(new Event.Tick());
-        storage.tick();
-        snapshotReceiver.tick();
-        if (diskPressure.isCheckDue(nowMs)) {
-            storage.checkFreeSpace();
-        }
+        history.tick();
+        health.tick(nowMs);
         roles.duties().tick(nowMs);
         if (roles.view().inSync()) {
             capacity.announceIfChanged(nowMs);
         }
-        forcedRecovery.tick(driver.peer(), clock.wallMs(), driver::step);
-        roles.reportSessionsIfDue(nowMs, settings.heartbeatMs());
+        forcedRecovery.tick(driver.peer(), context.clock().wallMs(), driver::step);
+        roles.tickSessions(nowMs);
         clients.tick();
-        expiryLog.tick(nowMs);
-        bootstrapLog.tick(roles.view().role(), nowMs);
+        membership.tick(roles.view().role(), nowMs);
     }
 
     @Override
@@ -275,10 +141,9 @@ public final class Member implements Loop.Handler {
             return;
         }
         roles.duties().submitPending();
-        snapshots.step(roles.view().inSync());
-        migrationLog.observe(replica.tree());
+        commits.endBatch();
         clients.flush();
-        transport.flush();
+        context.transport().flush();
     }
 
     /**
@@ -288,12 +153,12 @@ public final class Member implements Loop.Handler {
      * @param reason for the log line, which only a leader writes
      */
     public void handOver(String reason) {
-        handOver.request(reason);
+        health.handOver(reason);
     }
 
     /** Submits a command to the leader on behalf of the ensemble itself, not of a client. */
     public void submit(Command command, OutcomeCallback callback) {
-        requests.forwarder().submit(Caller.ENSEMBLE, command, callback);
+        forwarder.submit(Caller.ENSEMBLE, command, callback);
     }
 
     /**
@@ -311,35 +176,50 @@ public final class Member implements Loop.Handler {
         DataTree tree = replica.tree();
         PeerView view = driver.view();
         var work = new Status.Work(
-                proposals.count(),
+                roles.proposed(),
                 commits.count(),
-                snapshots.taken(),
+                history.snapshots().taken(),
                 commits.sessionsExpired(),
                 commits.applyNs(),
-                snapshots.lastDurationMs());
+                history.snapshots().lastDurationMs());
+        Transport.LocalInfo self = membership.localInfo();
+        var identity = new Status.MemberInfo(
+                self.id(),
+                self.clusterId(),
+                self.info().incarnation(),
+                self.info().boot(),
+                self.info().bootstrapped(),
+                membership.clientAddress(),
+                context.clock().monotonicMs() - startedMs);
+        DiskPressure pressure = health.pressure();
         var disk = new Status.Disk(
-                diskPressure.usableBytes(),
-                diskPressure.isLow(),
-                diskPressure.isRejectingWrites(),
-                storage.queuedBytes());
+                pressure.usableBytes(),
+                pressure.isLow(),
+                pressure.isRejectingWrites(),
+                context.storage().queuedBytes());
         return new Status(
-                identity.memberInfo(),
+                identity,
                 view,
                 Status.membership(view, tree.membership()),
                 Status.tree(tree, new Status.TreeSize(tree.sizeBytes(), capacity.limitBytes(), commits.sizeRefusals())),
                 work,
                 disk,
-                storage.quarantinedData(),
+                context.storage().quarantinedData(),
                 clients.isReadOnly());
     }
 
     /** Any thread may call this. */
     public MemberInspector inspector() {
-        return new MemberInspector(replica, roles, snapshots, meter.metrics(), clients.metrics(), clock);
+        return new MemberInspector(
+                replica, roles, history.snapshots(), meter.metrics(), clients.metrics(), context.clock());
     }
 
     private void onWatchEvent(WatchEvent event) {
         clients.onWatchEvent(event);
+    }
+
+    private void requestSnapshot() {
+        history.snapshots().request();
     }
 
     private void execute(Effect effect) {
@@ -351,52 +231,11 @@ public final class Member implements Loop.Handler {
         meter.onLoaded();
         driver.attach(new Peer(
                 peerSettings,
-                settings.initialMembers(),
-                storage.identity().recovered(),
+                context.settings().initialMembers(),
+                context.storage().identity().recovered(),
                 replica.loadedConfigurations(),
-                random::nextLong));
-        transport.start(peerMessages, identity.localInfo());
+                context.random()::nextLong));
+        context.transport().start(peerMessages, membership.localInfo());
         driver.start();
-    }
-
-    private RoleDuties newLeaderDuties(Effect.Activated activated) {
-        var leadership =
-                new Leadership(settings, storage.identity().incarnation(), replica, expiryLog, clock.monotonicMs());
-        if (activated.historyIsEmpty()) {
-            byte[] clusterKey = new byte[32];
-            random.nextBytes(clusterKey);
-            leadership.bootstrap(
-                    bootstrapLevel.choose(),
-                    identity.clusterId(),
-                    clusterKey,
-                    addressBook.initialMembers(roles.view().configuration().members()));
-        }
-        return new LeaderDuties(
-                settings.id(),
-                leadership,
-                driver,
-                transport,
-                clock,
-                requests,
-                clients,
-                catchUp,
-                diskPressure,
-                handOver,
-                proposals);
-    }
-
-    private void onStorageFailure(String operation, Exception cause) {
-        if (driver.isHalted()) {
-            return;
-        }
-        log.error("The disk failed: {}", operation, cause);
-        // A voter that has the whole log can take over without an election.
-        handOver.request("the disk failed");
-        driver.step(new Event.DiskFailed(operation));
-        transport.flush();
-        driver.halt();
-        clients.closeAll("the disk of this member failed");
-        clients.flush();
-        fatal.onStorageFailure(operation, cause);
     }
 }

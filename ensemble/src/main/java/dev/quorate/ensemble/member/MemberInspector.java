@@ -1,6 +1,6 @@
 package dev.quorate.ensemble.member;
 
-import dev.quorate.ensemble.member.catchup.SnapshotTaker;
+import dev.quorate.ensemble.member.history.SnapshotTaker;
 import dev.quorate.ensemble.member.port.Clock;
 import dev.quorate.ensemble.member.replica.DigestLog;
 import dev.quorate.ensemble.member.replica.Replica;

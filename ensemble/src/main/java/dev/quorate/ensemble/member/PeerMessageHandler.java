@@ -2,11 +2,11 @@ package dev.quorate.ensemble.member;
 
 import dev.quorate.ensemble.member.catchup.CatchUpLog;
 import dev.quorate.ensemble.member.catchup.CatchUpSender;
-import dev.quorate.ensemble.member.catchup.SnapshotReceiver;
-import dev.quorate.ensemble.member.client.ClientTable;
-import dev.quorate.ensemble.member.health.DiskPressure;
 import dev.quorate.ensemble.member.health.TreeCapacity;
+import dev.quorate.ensemble.member.history.LocalHistory;
+import dev.quorate.ensemble.member.membership.LocalMembership;
 import dev.quorate.ensemble.member.port.Transport;
+import dev.quorate.ensemble.member.replica.PeerDriver;
 import dev.quorate.ensemble.zab.Event;
 import dev.quorate.ensemble.zab.MemberMessage;
 import dev.quorate.ensemble.zab.Message;
@@ -14,71 +14,46 @@ import dev.quorate.ensemble.zab.PeerInfo;
 
 /**
  * Receives link changes and messages from other members. Protocol messages go to the protocol; forwarded writes,
- * session reports, syncs and snapshot chunks go to the component that handles them.
+ * session reports, syncs and snapshot chunks go to the subsystem that handles them.
  */
 final class PeerMessageHandler implements Transport.Listener {
     private final PeerDriver driver;
     private final RoleManager roles;
-    private final Transport transport;
-    private final LocalIdentity identity;
-    private final PeerAddressBook addressBook;
-    private final PendingRequests requests;
-    private final ClientTable clients;
-    private final DiskPressure diskPressure;
-    private final TreeCapacity capacity;
+    private final LocalMembership membership;
+    private final LocalHistory history;
     private final CatchUpSender catchUp;
     private final CatchUpLog catchUpLog;
-    private final SnapshotReceiver snapshotReceiver;
-    private final BootstrapLog bootstrapLog;
-    private final BootstrapLevel bootstrapLevel;
+    private final TreeCapacity capacity;
 
     PeerMessageHandler(
             PeerDriver driver,
             RoleManager roles,
-            Transport transport,
-            LocalIdentity identity,
-            PeerAddressBook addressBook,
-            PendingRequests requests,
-            ClientTable clients,
-            DiskPressure diskPressure,
-            TreeCapacity capacity,
+            LocalMembership membership,
+            LocalHistory history,
             CatchUpSender catchUp,
             CatchUpLog catchUpLog,
-            SnapshotReceiver snapshotReceiver,
-            BootstrapLog bootstrapLog,
-            BootstrapLevel bootstrapLevel) {
+            TreeCapacity capacity) {
         this.driver = driver;
         this.roles = roles;
-        this.transport = transport;
-        this.identity = identity;
-        this.addressBook = addressBook;
-        this.requests = requests;
-        this.clients = clients;
-        this.diskPressure = diskPressure;
-        this.capacity = capacity;
+        this.membership = membership;
+        this.history = history;
         this.catchUp = catchUp;
         this.catchUpLog = catchUpLog;
-        this.snapshotReceiver = snapshotReceiver;
-        this.bootstrapLog = bootstrapLog;
-        this.bootstrapLevel = bootstrapLevel;
+        this.capacity = capacity;
     }
 
     @Override
     public void onLinkUp(int peer, long link, PeerInfo info, String clusterId) {
         catchUp.onLinkUp(peer, link);
         capacity.onLinkUp(peer, link, info);
-        bootstrapLog.onLinkUp(peer, link);
-        bootstrapLevel.onLinkUp(peer, info.level());
-        if (identity.adoptClusterId(clusterId)) {
-            transport.updateLocalInfo(identity.localInfo());
-        }
+        membership.onLinkUp(peer, link, info, clusterId);
         driver.step(new Event.LinkUp(peer, link, info));
     }
 
     @Override
     public void onLinkDown(int peer, long link) {
         catchUp.onLinkDown(peer, link);
-        bootstrapLog.onLinkDown(peer, link);
+        membership.onLinkDown(peer, link);
         driver.step(new Event.LinkDown(peer, link));
     }
 
@@ -89,7 +64,7 @@ final class PeerMessageHandler implements Transport.Listener {
 
     @Override
     public void onDirectory(int peer, Transport.Directory directory) {
-        addressBook.onDirectory(directory);
+        membership.onDirectory(directory);
     }
 
     @Override
@@ -111,22 +86,18 @@ final class PeerMessageHandler implements Transport.Listener {
                 driver.step(new Event.Received(peer, link, protocol));
             }
             case MemberMessage.Forward forward -> roles.duties().onForward(peer, forward);
-            case MemberMessage.Touch touch -> {
-                diskPressure.onLearnerReport(peer, touch.lowOnDiskSpace());
-                roles.duties().onTouch(peer, link, touch);
-            }
+            case MemberMessage.Touch touch -> roles.onTouch(peer, link, touch);
             case MemberMessage.TouchAck ack -> {
                 if (isLeaderLink(link)) {
-                    clients.lease().onAcknowledged(ack.round());
-                    diskPressure.setRejectingWrites(ack.refusing());
+                    roles.onTouchAck(ack);
                 }
             }
             case MemberMessage.Capacity size -> capacity.onPeerCapacity(peer, size.bytes());
             case MemberMessage.SyncRequest sync -> roles.duties().onSyncRequest(peer, link, sync.token());
-            case MemberMessage.SyncReply reply -> requests.onSyncAnswered(reply.token(), reply.zxid());
+            case MemberMessage.SyncReply reply -> roles.onSyncReply(reply);
             case MemberMessage.SnapshotChunk chunk -> {
                 if (isLeaderLink(link)) {
-                    snapshotReceiver.onChunk(chunk);
+                    history.onChunkFromLeader(chunk);
                 }
             }
         }

@@ -2,47 +2,60 @@ package dev.quorate.ensemble.member;
 
 import dev.quorate.ensemble.member.catchup.CatchUpSender;
 import dev.quorate.ensemble.member.client.ClientTable;
-import dev.quorate.ensemble.member.health.SlowDiskDetector;
+import dev.quorate.ensemble.member.health.DiskHealth;
+import dev.quorate.ensemble.member.leader.Leadership;
+import dev.quorate.ensemble.member.leader.SessionExpiryLog;
+import dev.quorate.ensemble.member.membership.LocalMembership;
+import dev.quorate.ensemble.member.port.MemberContext;
+import dev.quorate.ensemble.member.replica.PeerDriver;
+import dev.quorate.ensemble.member.replica.Replica;
 import dev.quorate.ensemble.zab.Effect;
+import dev.quorate.ensemble.zab.MemberMessage;
 import dev.quorate.ensemble.zab.PeerView;
 import dev.quorate.ensemble.zab.PeerView.RoleName;
-import java.util.function.Function;
 
 /** Tracks the role that the protocol last announced, selects its {@link RoleDuties} and propagates role changes. */
 final class RoleManager {
-    private final LearnerDuties learnerDuties;
-    private final Function<Effect.Activated, RoleDuties> newLeaderDuties;
+    private final MemberContext context;
+    private final PeerDriver driver;
+    private final Replica replica;
     private final PendingRequests requests;
     private final ClientTable clients;
     private final CatchUpSender catchUp;
-    private final SlowDiskDetector slowDisk;
-    private final PeerAddressBook addressBook;
+    private final DiskHealth health;
+    private final LocalMembership membership;
+    private final LearnerDuties learnerDuties;
     private final RoleLog roleLog;
+    private final ProposalMetrics proposals;
+    private final SessionExpiryLog expiryLog;
 
     private PeerView view;
     private RoleDuties duties;
     private long nextReportMs;
 
     RoleManager(
-            PeerView initial,
-            LearnerDuties learnerDuties,
-            Function<Effect.Activated, RoleDuties> newLeaderDuties,
+            MemberContext context,
+            PeerDriver driver,
+            Replica replica,
             PendingRequests requests,
             ClientTable clients,
             CatchUpSender catchUp,
-            SlowDiskDetector slowDisk,
-            PeerAddressBook addressBook,
-            RoleLog roleLog) {
-        this.learnerDuties = learnerDuties;
-        this.newLeaderDuties = newLeaderDuties;
+            DiskHealth health,
+            LocalMembership membership) {
+        this.context = context;
+        this.driver = driver;
+        this.replica = replica;
         this.requests = requests;
         this.clients = clients;
         this.catchUp = catchUp;
-        this.slowDisk = slowDisk;
-        this.addressBook = addressBook;
-        this.roleLog = roleLog;
-        this.view = initial;
-        this.duties = learnerDuties;
+        this.health = health;
+        this.membership = membership;
+        learnerDuties = new LearnerDuties(context.transport(), requests, clients, catchUp);
+        roleLog = new RoleLog(context.clock(), context.latencies().election, context.log());
+        proposals = new ProposalMetrics(context.clock(), context.latencies().commit);
+        expiryLog = new SessionExpiryLog(context.log());
+        view = driver.view();
+        duties = learnerDuties;
     }
 
     /** Returns the view as of the last role change. For current zxids and learners, use {@link PeerDriver#view}. */
@@ -55,11 +68,32 @@ final class RoleManager {
         return duties;
     }
 
-    void reportSessionsIfDue(long nowMs, long intervalMs) {
+    /** Returns the number of transactions that this member has proposed since the process started. */
+    long proposed() {
+        return proposals.count();
+    }
+
+    /** Reports the active sessions once per heartbeat, and logs those that have expired. */
+    void tickSessions(long nowMs) {
         if (nowMs >= nextReportMs) {
-            nextReportMs = nowMs + intervalMs;
+            nextReportMs = nowMs + context.settings().heartbeatMs();
             duties.reportSessions(nowMs);
         }
+        expiryLog.tick(nowMs);
+    }
+
+    void onTouch(int peer, long link, MemberMessage.Touch touch) {
+        health.pressure().onLearnerReport(peer, touch.lowOnDiskSpace());
+        duties.onTouch(peer, link, touch);
+    }
+
+    void onTouchAck(MemberMessage.TouchAck ack) {
+        clients.lease().onAcknowledged(ack.round());
+        health.pressure().setRejectingWrites(ack.refusing());
+    }
+
+    void onSyncReply(MemberMessage.SyncReply reply) {
+        requests.onSyncAnswered(reply.token(), reply.zxid());
     }
 
     void onRoleChanged(PeerView next) {
@@ -67,9 +101,7 @@ final class RoleManager {
         view = next;
         learnerDuties.onRoleChanged(next);
         roleLog.onRoleChanged(previous, next);
-        if (next.role() != previous.role() || next.leader() != previous.leader()) {
-            slowDisk.reset();
-        }
+        health.onRoleChanged(previous, next);
         clients.setExcluded(next.exclusion() != null);
         if (next.role() != RoleName.LEADING) {
             duties = learnerDuties;
@@ -82,12 +114,22 @@ final class RoleManager {
             requests.rewind();
             clients.onLeaderLinkChanged();
         }
-        addressBook.setInSync(next.inSync());
+        membership.setInSync(next.inSync());
         clients.setServing(next.inSync());
     }
 
     void onActivated(Effect.Activated activated) {
-        duties = newLeaderDuties.apply(activated);
+        long incarnation = context.storage().identity().incarnation();
+        var leadership = new Leadership(
+                context.settings(),
+                incarnation,
+                replica,
+                expiryLog,
+                context.clock().monotonicMs());
+        if (activated.historyIsEmpty()) {
+            membership.bootstrap(leadership, view.configuration());
+        }
+        duties = new LeaderDuties(context, leadership, driver, requests, clients, catchUp, health, proposals);
         requests.rewind();
     }
 

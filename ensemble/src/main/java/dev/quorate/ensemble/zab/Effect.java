@@ -4,32 +4,35 @@ import java.util.List;
 
 /** An action that a {@link Peer} asks its member to perform. The member performs effects strictly in list order. */
 public sealed interface Effect {
+    /** An effect that changes this member's history on disk. */
+    sealed interface Write extends Effect {}
+
     /** Send a message on a link. The message is dropped silently if the link is closed. */
     record Send(int peer, long link, Message message) implements Effect {}
 
     /** Append to the log, or to the staged history if there is one. Completes with {@link Event.Appended}. */
-    record Append(long generation, List<Entry> entries) implements Effect {}
+    record Append(long generation, List<Entry> entries) implements Write {}
 
     /**
      * Make both epochs durable, after all earlier appends. If a history is staged, it atomically replaces the old one
      * at the same moment. Completes with {@link Event.EpochsSaved}.
      */
-    record SaveEpochs(long generation, long acceptedEpoch, long currentEpoch) implements Effect {}
+    record SaveEpochs(long generation, long acceptedEpoch, long currentEpoch) implements Write {}
 
     /** Durably drop all log entries after {@code zxid}. Completes with {@link Event.Truncated}. */
-    record Truncate(long generation, long zxid) implements Effect {}
+    record Truncate(long generation, long zxid) implements Write {}
 
     /**
      * Stage a replacement for a damaged history: its log entries up to {@code afterZxid}, followed by those appended
      * from now on. The next {@link SaveEpochs} installs it atomically. An earlier {@link Fence} discards it.
      */
-    record BeginResync(long generation, long afterZxid) implements Effect {}
+    record BeginResync(long generation, long afterZxid) implements Write {}
 
     /**
      * Write log entries that are missing from a damaged history. Completes with {@link Event.Filled}, or with {@link
      * Event.Repaired} if no hole remains.
      */
-    record Fill(long generation, List<Entry> entries) implements Effect {}
+    record Fill(long generation, List<Entry> entries) implements Write {}
 
     /**
      * Answer a peer with a damaged log: send it {@link Message.Records} with a prefix of the requested range, which may
@@ -38,7 +41,7 @@ public sealed interface Effect {
     record SendRecords(int peer, long link, long afterZxid, long toZxid) implements Effect {}
 
     /** A role has ended: discard any staged history and finish pending writes. Completes with {@link Event.Fenced}. */
-    record Fence(long generation) implements Effect {}
+    record Fence(long generation) implements Write {}
 
     /** Make the initial members durable. Completes with {@link Event.InitialMembersSaved}. */
     record SaveInitialMembers(List<InitialMember> members) implements Effect {}
@@ -62,7 +65,7 @@ public sealed interface Effect {
     record SendSnapshot(int peer, long link) implements Effect {}
 
     /** Stage the snapshot that is about to arrive from the leader. Completes with {@link Event.SnapshotStaged}. */
-    record StageSnapshot(long generation) implements Effect {}
+    record StageSnapshot(long generation) implements Write {}
 
     /**
      * The staged snapshot at {@code zxid} is now the history, so its tree replaces the current one. This also follows a

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.ensemble.logging.RecordingLogger;
 import dev.quorate.ensemble.member.client.RecordedConnection;
+import dev.quorate.ensemble.member.membership.BootstrapLog;
+import dev.quorate.ensemble.member.port.MemberContext;
 import dev.quorate.ensemble.member.port.MemberSettings;
 import dev.quorate.ensemble.member.port.RandomSource;
 import dev.quorate.ensemble.member.port.Transport;
@@ -88,9 +90,8 @@ class MemberTest {
                 .maxUnappliedBytes(1 << 30)
                 .build();
         PeerSettings peers = PeerSettings.defaults(ID, INCARNATION).withConfigurations(TxnCodec::configuration);
-        member = new Member(
+        var context = new MemberContext(
                 settings,
-                peers,
                 storage,
                 transport,
                 clock,
@@ -100,6 +101,7 @@ class MemberTest {
                 },
                 latencies,
                 logger);
+        member = new Member(context, peers);
         storage.setListener(member.disk());
         member.start();
         settle();

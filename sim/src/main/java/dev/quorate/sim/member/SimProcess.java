@@ -4,6 +4,7 @@ import dev.quorate.ensemble.member.Member;
 import dev.quorate.ensemble.member.Status;
 import dev.quorate.ensemble.member.port.ClientListener;
 import dev.quorate.ensemble.member.port.ClientSecurity;
+import dev.quorate.ensemble.member.port.MemberContext;
 import dev.quorate.ensemble.member.port.MemberSettings;
 import dev.quorate.ensemble.member.port.RandomSource;
 import dev.quorate.ensemble.member.port.SaslAuthenticator;
@@ -12,6 +13,7 @@ import dev.quorate.ensemble.member.rollback.DiskRollbackDetector;
 import dev.quorate.ensemble.member.rollback.DiskWatermark;
 import dev.quorate.ensemble.member.rollback.ReplicationState;
 import dev.quorate.ensemble.member.rollback.WatermarkSender;
+import dev.quorate.ensemble.metrics.Latencies;
 import dev.quorate.ensemble.settings.SettingValues;
 import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.storage.FileStorage;
@@ -38,6 +40,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * One process of a simulated member, from its start to its crash. It connects the server's real {@link Member} to the
@@ -91,14 +94,16 @@ public final class SimProcess implements NetworkHost {
                 ReplicationState.of(() -> status().peer()),
                 reason -> owner.onRollbackDetected(this, reason));
         SimTransport transport = context.network().attach(this, rollbackDetector);
-        Member started = new Member(
+        var outside = new MemberContext(
                 memberSettings(),
-                peerSettings(identity.incarnation()),
                 storage,
                 new CheckedTransport(context, id(), transport),
                 clock,
                 new SeededRandomSource(random),
-                (what, cause) -> owner.onStorageFailure(this, what, cause));
+                (what, cause) -> owner.onStorageFailure(this, what, cause),
+                new Latencies(),
+                LoggerFactory.getLogger(Member.class));
+        Member started = new Member(outside, peerSettings(identity.incarnation()));
         files.setListener(storage.listener(started.disk()));
         member = started;
         context.scheduler()

@@ -37,6 +37,7 @@ public final class CatchUpSender {
     private final Storage storage;
     private final Transport transport;
     private final Consumer<Event> step;
+    private final LogRepairSource repairs;
     private final Runnable requestSnapshot;
     private final Map<Long, Transfer> transfers = new HashMap<>();
     /**
@@ -53,6 +54,7 @@ public final class CatchUpSender {
         this.storage = storage;
         this.transport = transport;
         this.step = step;
+        this.repairs = new LogRepairSource(storage, transport);
         this.requestSnapshot = requestSnapshot;
     }
 
@@ -83,6 +85,15 @@ public final class CatchUpSender {
 
     public void sendSnapshot(Effect.SendSnapshot effect) {
         begin(new Transfer(effect.peer(), effect.link(), 0, 0, 0, true));
+    }
+
+    /** Answers a member that is repairing its damaged log. Any role does this. */
+    public void sendRecords(Effect.SendRecords effect) {
+        repairs.send(effect);
+    }
+
+    public void onRecordsRead(long token, List<Entry> entries) {
+        repairs.onRecordsRead(token, entries);
     }
 
     private void begin(Transfer transfer) {

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Sends log entries to members that are repairing a damaged log. Each request is answered with one chunk. */
-public final class LogRepairSource {
+final class LogRepairSource {
     private static final int CHUNK_BYTES = 256 << 10;
 
     private final Storage storage;
@@ -18,17 +18,17 @@ public final class LogRepairSource {
     private final Map<Long, Effect.SendRecords> pendingReads = new HashMap<>();
     private long lastToken;
 
-    public LogRepairSource(Storage storage, Transport transport) {
+    LogRepairSource(Storage storage, Transport transport) {
         this.storage = storage;
         this.transport = transport;
     }
 
-    public void send(Effect.SendRecords effect) {
+    void send(Effect.SendRecords effect) {
         pendingReads.put(++lastToken, effect);
         storage.readRecords(lastToken, effect.afterZxid(), effect.toZxid(), CHUNK_BYTES);
     }
 
-    public void onRecordsRead(long token, List<Entry> entries) {
+    void onRecordsRead(long token, List<Entry> entries) {
         Effect.SendRecords effect = pendingReads.remove(token);
         if (effect == null) {
             throw new IllegalStateException("Unknown read token " + token);

@@ -1,3 +1,3 @@
-/** Tests of snapshots and catch-up. */
+/** Tests of catch-up. */
 @org.jspecify.annotations.NullMarked
 package dev.quorate.ensemble.member.catchup;

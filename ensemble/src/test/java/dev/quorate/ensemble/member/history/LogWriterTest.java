@@ -1,9 +1,9 @@
-package dev.quorate.ensemble.member;
+package dev.quorate.ensemble.member.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.ensemble.logging.RecordingLogger;
-import dev.quorate.ensemble.member.catchup.SnapshotReceiver;
+import dev.quorate.ensemble.member.ManualClock;
 import dev.quorate.ensemble.member.health.SlowDiskDetector;
 import dev.quorate.ensemble.member.port.Storage;
 import dev.quorate.ensemble.member.replica.Replica;

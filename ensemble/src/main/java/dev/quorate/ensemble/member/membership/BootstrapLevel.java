@@ -1,4 +1,4 @@
-package dev.quorate.ensemble.member;
+package dev.quorate.ensemble.member.membership;
 
 import dev.quorate.ensemble.tree.model.FeatureLevel;
 import dev.quorate.ensemble.zab.ConfigMember;

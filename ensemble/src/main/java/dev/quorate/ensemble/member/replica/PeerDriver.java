@@ -1,4 +1,4 @@
-package dev.quorate.ensemble.member;
+package dev.quorate.ensemble.member.replica;
 
 import dev.quorate.ensemble.member.port.Clock;
 import dev.quorate.ensemble.zab.Configuration;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Feeds events to the protocol state machine, {@link Peer}, one at a time. All effects of an event are executed before
  * the next event is processed, so an event that an effect causes waits in a queue.
  */
-final class PeerDriver {
+public final class PeerDriver {
     private final PeerView viewBeforeStart;
     private final Clock clock;
     private final Consumer<Effect> executor;
@@ -30,66 +30,66 @@ final class PeerDriver {
     private boolean halted;
 
     /** @param initial the configuration to report until the protocol has started */
-    PeerDriver(Configuration initial, Clock clock, Consumer<Effect> executor) {
+    public PeerDriver(Configuration initial, Clock clock, Consumer<Effect> executor) {
         this.viewBeforeStart = new PeerView(RoleName.LOOKING, 0, 0, 0, false, 0, 0, 0, List.of(), 0, initial, null);
         this.clock = clock;
         this.executor = executor;
     }
 
-    void attach(Peer recovered) {
+    public void attach(Peer recovered) {
         peer = recovered;
     }
 
     /** Starts the attached peer. */
-    void start() {
+    public void start() {
         peer().start(clock.monotonicMs()).forEach(executor);
     }
 
     /** Whether a peer is attached and the member has not halted. */
-    boolean isRunning() {
+    public boolean isRunning() {
         return peer != null && !halted;
     }
 
     /** Marks the member as permanently out of service. Callers then stop delivering ticks and messages. */
-    void halt() {
+    public void halt() {
         halted = true;
     }
 
-    boolean isHalted() {
+    public boolean isHalted() {
         return halted;
     }
 
     /** @throws IllegalStateException if no peer is attached yet */
-    Peer peer() {
+    public Peer peer() {
         if (peer == null) {
             throw new IllegalStateException("The protocol has not started");
         }
         return peer;
     }
 
-    PeerView view() {
+    public PeerView view() {
         return peer == null ? viewBeforeStart : peer.view();
     }
 
     /** Records that a link is alive, for input that is not an event of the protocol. */
-    void recordActivity(int peerId, long link) {
+    public void recordActivity(int peerId, long link) {
         if (peer != null) {
             peer.recordActivity(peerId, link, clock.monotonicMs());
         }
     }
 
-    void step(Event event) {
+    public void step(Event event) {
         events.add(event);
         processEvents();
     }
 
     /** Queues all events until {@link #resume}. */
-    void pause() {
+    public void pause() {
         paused = true;
     }
 
     /** Processes {@code first}, then the events that were queued during the pause. */
-    void resume(Event first) {
+    public void resume(Event first) {
         paused = false;
         events.addFirst(first);
         processEvents();

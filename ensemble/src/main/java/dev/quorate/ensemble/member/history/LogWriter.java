@@ -1,7 +1,6 @@
-package dev.quorate.ensemble.member;
+package dev.quorate.ensemble.member.history;
 
 import dev.quorate.ensemble.logging.RateLimitedLog;
-import dev.quorate.ensemble.member.catchup.SnapshotReceiver;
 import dev.quorate.ensemble.member.health.SlowDiskDetector;
 import dev.quorate.ensemble.member.port.Clock;
 import dev.quorate.ensemble.member.port.Storage;
@@ -11,7 +10,7 @@ import dev.quorate.ensemble.zab.Zxid;
 import org.slf4j.Logger;
 
 /**
- * Passes the protocol's appends, truncations, epoch changes and fences to the storage, and measures how long appends
+ * Passes the protocol's appends, epoch changes and fences to the storage, and measures how long appends
  * take to become durable. A <em>fence</em> marks the end of a role's writes.
  *
  * <p>A learner may be building a replacement for its history, from a snapshot or by resynchronizing a damaged log.
@@ -90,14 +89,6 @@ final class LogWriter {
         if (zxid >= inFlightZxid) {
             inFlightZxid = Zxid.NONE;
         }
-    }
-
-    void truncate(Effect.Truncate truncate) {
-        storage.truncate(truncate.generation(), truncate.zxid());
-    }
-
-    void fillHole(Effect.Fill fill) {
-        storage.fillHole(fill.generation(), fill.entries());
     }
 
     /** Starts to replace the damaged end of the log. */

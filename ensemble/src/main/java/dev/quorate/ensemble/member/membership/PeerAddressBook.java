@@ -1,4 +1,4 @@
-package dev.quorate.ensemble.member;
+package dev.quorate.ensemble.member.membership;
 
 import dev.quorate.ensemble.member.leader.InitialConfiguration;
 import dev.quorate.ensemble.member.port.Transport;
@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * peer has reported. A member that was offline while all other members were replaced can therefore still find the
  * ensemble, and a member in a quorum does not dial removed members.
  */
-public final class PeerAddressBook {
+final class PeerAddressBook {
     private static final Logger LOG = LoggerFactory.getLogger(PeerAddressBook.class);
 
     private final int id;
@@ -59,7 +59,7 @@ public final class PeerAddressBook {
         return new Directory(configuration.version(), addresses(configuration.all()));
     }
 
-    public static List<PeerAddress> addresses(List<ConfigMember> members) {
+    static List<PeerAddress> addresses(List<ConfigMember> members) {
         return members.stream()
                 .filter(member -> !member.address().isEmpty())
                 .map(member -> address(member.id(), member.address()))

@@ -1,4 +1,4 @@
-package dev.quorate.ensemble.member;
+package dev.quorate.ensemble.member.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package dev.quorate.ensemble.member.catchup;
+package dev.quorate.ensemble.member.history;
 
 import dev.quorate.ensemble.member.port.Storage;
 import dev.quorate.ensemble.member.replica.Replica;
@@ -12,12 +12,12 @@ import org.jspecify.annotations.Nullable;
  * Receives the leader's snapshot on a learner. The chunks are staged on disk and decoded into a second data tree, which
  * replaces the current tree when the snapshot is installed.
  */
-public final class SnapshotReceiver {
+final class SnapshotReceiver {
     private final Storage storage;
     private final Replica replica;
     private @Nullable Transfer transfer;
 
-    public SnapshotReceiver(Storage storage, Replica replica) {
+    SnapshotReceiver(Storage storage, Replica replica) {
         this.storage = storage;
         this.replica = replica;
     }
@@ -51,25 +51,25 @@ public final class SnapshotReceiver {
         }
     }
 
-    public void begin(long generation) {
+    void begin(long generation) {
         transfer = new Transfer(generation);
         replica.beginStaging();
     }
 
     /** The storage is switching to the staged history. The staged tree now survives the end of the role. */
-    public void keepStagedTree() {
+    void keepStagedTree() {
         transfer = null;
     }
 
     /** Drops the staged tree, unless {@link #keepStagedTree} was called. */
-    public void discard() {
+    void discard() {
         if (transfer != null) {
             transfer = null;
             replica.dropStaged();
         }
     }
 
-    public void onChunk(MemberMessage.SnapshotChunk chunk) {
+    void onChunk(MemberMessage.SnapshotChunk chunk) {
         Transfer current = transfer;
         if (current == null || !current.accept(chunk)) {
             return;
@@ -86,7 +86,7 @@ public final class SnapshotReceiver {
     }
 
     /** Builds the next slice of the tree once all chunks have arrived. */
-    public void tick() {
+    void tick() {
         Transfer current = transfer;
         if (current == null || !current.buildingTree) {
             return;
@@ -102,7 +102,8 @@ public final class SnapshotReceiver {
     }
 
     /** Returns the event that reports the staged snapshot to the protocol, or null if the snapshot was discarded. */
-    public @Nullable Event stagedEvent(long generation) {
+    @Nullable
+    Event stagedEvent(long generation) {
         if (transfer == null || transfer.generation != generation) {
             return null;
         }

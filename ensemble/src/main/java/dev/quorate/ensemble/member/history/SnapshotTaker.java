@@ -1,4 +1,4 @@
-package dev.quorate.ensemble.member.catchup;
+package dev.quorate.ensemble.member.history;
 
 import dev.quorate.ensemble.member.port.Clock;
 import dev.quorate.ensemble.member.port.MemberSettings;
@@ -46,7 +46,7 @@ public final class SnapshotTaker {
     private SnapshotCodec.@Nullable Writer writer;
     private @Nullable DataTree walked;
 
-    public SnapshotTaker(
+    SnapshotTaker(
             Storage storage,
             Replica replica,
             Clock clock,
@@ -79,7 +79,7 @@ public final class SnapshotTaker {
         return latest;
     }
 
-    public void onLoaded(long snapshotZxid) {
+    void onLoaded(long snapshotZxid) {
         latest = new Latest(snapshotZxid, clock.wallMs());
     }
 
@@ -158,19 +158,19 @@ public final class SnapshotTaker {
         }
     }
 
-    public void onChunkWritten() {
+    void onChunkWritten() {
         unwrittenChunks--;
     }
 
     /** Requests a snapshot when free space becomes low, because the purge that follows it may free some. */
-    public void onFreeSpace(long usableBytes, boolean isLow) {
+    void onFreeSpace(long usableBytes, boolean isLow) {
         if (schedule.onFreeSpace(usableBytes, isLow)) {
             request();
         }
     }
 
     /** @param zxid of the snapshot, or {@link Zxid#NONE} if the disk had no space for it */
-    public void onFinished(long zxid) {
+    void onFinished(long zxid) {
         finishing = false;
         if (zxid == Zxid.NONE) {
             return;
@@ -189,7 +189,7 @@ public final class SnapshotTaker {
     }
 
     /** Discards the snapshot in progress. Must be called before the tree is replaced. */
-    public void abandon() {
+    void abandon() {
         finishing = false;
         if (walked == null) {
             return;

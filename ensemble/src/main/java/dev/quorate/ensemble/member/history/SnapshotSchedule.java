@@ -1,4 +1,4 @@
-package dev.quorate.ensemble.member.catchup;
+package dev.quorate.ensemble.member.history;
 
 import dev.quorate.ensemble.zab.Entry;
 import java.util.List;

@@ -1,9 +1,10 @@
-package dev.quorate.ensemble.member;
+package dev.quorate.ensemble.member.history;
 
-import dev.quorate.ensemble.member.catchup.SnapshotTaker;
 import dev.quorate.ensemble.member.client.ClientTable;
 import dev.quorate.ensemble.member.port.Clock;
+import dev.quorate.ensemble.member.port.MemberContext;
 import dev.quorate.ensemble.member.port.Storage;
+import dev.quorate.ensemble.member.replica.PeerDriver;
 import dev.quorate.ensemble.member.replica.Replica;
 import dev.quorate.ensemble.metrics.ReplicationMetrics;
 import dev.quorate.ensemble.zab.ConfigurationAt;
@@ -29,8 +30,8 @@ final class TreeLoader {
     private final ReplicationMetrics metrics;
     private final Clock clock;
     private final Logger log;
-    private final Runnable onFirstLoad;
 
+    private Runnable onFirstLoad = () -> {};
     /** Non-null during a reload. */
     private @Nullable ResumeEvent resumeEvent;
 
@@ -39,24 +40,20 @@ final class TreeLoader {
     private long replayedEntries;
 
     TreeLoader(
-            Storage storage,
+            MemberContext context,
             Replica replica,
             SnapshotTaker snapshots,
             ClientTable clients,
             PeerDriver driver,
-            ReplicationMetrics metrics,
-            Clock clock,
-            Logger log,
-            Runnable onFirstLoad) {
-        this.storage = storage;
+            ReplicationMetrics metrics) {
         this.replica = replica;
         this.snapshots = snapshots;
         this.clients = clients;
         this.driver = driver;
         this.metrics = metrics;
-        this.clock = clock;
-        this.log = log;
-        this.onFirstLoad = onFirstLoad;
+        this.storage = context.storage();
+        this.clock = context.clock();
+        this.log = context.log();
     }
 
     /** Creates the event with which the protocol resumes after a reload. */
@@ -64,7 +61,12 @@ final class TreeLoader {
         Event create(List<ConfigurationAt> loadedConfigurations);
     }
 
-    void load() {
+    void start(Runnable onLoaded) {
+        onFirstLoad = onLoaded;
+        load();
+    }
+
+    private void load() {
         startedMs = clock.monotonicMs();
         replayedEntries = 0;
         storage.load();

@@ -1,4 +1,4 @@
-package dev.quorate.ensemble.member;
+package dev.quorate.ensemble.member.membership;
 
 import dev.quorate.ensemble.zab.MemberIds;
 import dev.quorate.ensemble.zab.PeerView.RoleName;
@@ -9,9 +9,9 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 
 /** Warns periodically while a member with an empty disk cannot bootstrap or join, naming the members it waits for. */
-final class BootstrapLog {
+public final class BootstrapLog {
     /** Members that are started together normally connect within this time. */
-    static final long GRACE_MS = 5_000;
+    public static final long GRACE_MS = 5_000;
 
     static final long INTERVAL_MS = 30_000;
 

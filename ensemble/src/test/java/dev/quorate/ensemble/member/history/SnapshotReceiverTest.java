@@ -1,4 +1,4 @@
-package dev.quorate.ensemble.member.catchup;
+package dev.quorate.ensemble.member.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

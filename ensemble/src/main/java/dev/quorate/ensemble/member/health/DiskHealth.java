@@ -1,0 +1,86 @@
+package dev.quorate.ensemble.member.health;
+
+import dev.quorate.ensemble.member.port.MemberContext;
+import dev.quorate.ensemble.member.replica.PeerDriver;
+import dev.quorate.ensemble.zab.Event;
+import dev.quorate.ensemble.zab.PeerView;
+import dev.quorate.ensemble.zab.Zxid;
+
+/**
+ * Watches the disks of this member and its learners. It starts a hand-over (Raft's leadership transfer) on request, or
+ * when the leader's disk is slow or low on space, and keeps members that are low on space from taking over.
+ */
+public final class DiskHealth {
+    /** Requests within this time count as one hand-over in the log. A shutdown makes two requests, for example. */
+    private static final long LOG_INTERVAL_MS = 5_000;
+
+    private final MemberContext context;
+    private final PeerDriver driver;
+    private final DiskPressure pressure;
+    private final SlowDiskDetector slowDisk = new SlowDiskDetector();
+
+    private long loggedEpoch = -1;
+    private long loggedMs;
+
+    public DiskHealth(MemberContext context, PeerDriver driver) {
+        this.context = context;
+        this.driver = driver;
+        this.pressure = new DiskPressure(
+                context.settings().id(), context.storage().identity().incarnation());
+    }
+
+    /** Returns the part that tracks free space and decides which writes are rejected. */
+    public DiskPressure pressure() {
+        return pressure;
+    }
+
+    /** Returns the part that the log writer reports its appends to. */
+    public SlowDiskDetector slowDisk() {
+        return slowDisk;
+    }
+
+    public void tick(long nowMs) {
+        if (pressure.isCheckDue(nowMs)) {
+            context.storage().checkFreeSpace();
+        }
+    }
+
+    public void onRoleChanged(PeerView previous, PeerView next) {
+        if (next.role() != previous.role() || next.leader() != previous.leader()) {
+            slowDisk.reset();
+        }
+    }
+
+    /** Called on every tick of an activated leader. */
+    public void handOverIfUnfit(PeerView view, boolean isCatchUpReading, long nowMs) {
+        if (slowDisk.shouldHandOver(view, isCatchUpReading, nowMs)) {
+            handOver("the disk is slow (" + slowDisk + ")");
+        } else if (pressure.shouldHandOver(view, nowMs)) {
+            handOver("the disk is low on space");
+        }
+    }
+
+    public void handOver(String reason) {
+        PeerView view = driver.view();
+        // Only a leader has learners, and it needs a voter among them to hand over to.
+        if (view.learners().stream().anyMatch(learner -> learner.voter() && learner.inSync())) {
+            logRequest(view, reason);
+        }
+        driver.step(new Event.HandOver(pressure.unfitSuccessors(view)));
+    }
+
+    private void logRequest(PeerView view, String reason) {
+        long nowMs = context.clock().monotonicMs();
+        if (view.epoch() == loggedEpoch && nowMs - loggedMs < LOG_INTERVAL_MS) {
+            return;
+        }
+        loggedEpoch = view.epoch();
+        loggedMs = nowMs;
+        context.log()
+                .info(
+                        "Handing over leadership of epoch {} at zxid {}: {}",
+                        view.epoch(),
+                        Zxid.text(view.lastLoggedZxid()),
+                        reason);
+    }
+}

@@ -1,0 +1,3 @@
+/** Tests of bootstrap and peer addresses. */
+@org.jspecify.annotations.NullMarked
+package dev.quorate.ensemble.member.membership;
