@@ -9,7 +9,7 @@
     <version>0.3.0</version>
   </parent>
   <artifactId>testkit</artifactId>
-  <description>Fixtures for tests and for the benchmark: a certificate authority, an S3 server and a relay.</description>
+  <description>Fixtures for tests, the benchmark and the quickstart: ports, child processes, in-process members, a raw client, a CA and an S3 server.</description>
 
   <dependencies>
     <dependency>

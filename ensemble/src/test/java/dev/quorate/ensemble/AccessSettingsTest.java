@@ -36,7 +36,7 @@ class AccessSettingsTest {
     Path folder;
 
     private static ZooKeeper connect(TestEnsemble ensemble) throws Exception {
-        return new ZooKeeper(ensemble.address(1), 30_000, event -> {});
+        return new ZooKeeper(ensemble.clientAddress(1), 30_000, event -> {});
     }
 
     private static List<ACL> acl(@Nullable String scheme, @Nullable String id) {

@@ -16,7 +16,6 @@ import dev.quorate.admin.Routes;
 import dev.quorate.admin.RuntimeSettings;
 import dev.quorate.admin.TlsStatus;
 import dev.quorate.admin.tls.AdminTls;
-import dev.quorate.ensemble.ConfiguredServers.Running;
 import dev.quorate.testkit.Credential;
 import dev.quorate.testkit.TestCa;
 import java.io.IOException;
@@ -44,12 +43,12 @@ class AdminTlsTest {
     private final TestCa ca = new TestCa("ca");
     private final TlsTests log = new TlsTests();
     private final Path folder;
-    private final ConfiguredServers servers;
+    private final TestEnsemble servers;
     private int port;
 
     AdminTlsTest(@TempDir Path folder) {
         this.folder = folder;
-        this.servers = new ConfiguredServers(folder);
+        this.servers = new TestEnsemble(folder);
     }
 
     @AfterEach
@@ -126,7 +125,7 @@ class AdminTlsTest {
         log.awaitWarning("Refused admin client", "did not complete within 500 ms");
     }
 
-    private Running start(Credential credential, String settings) throws Exception {
+    private RunningMember start(Credential credential, String settings) throws Exception {
         var member = servers.start(
                 "member",
                 "clientPort=0",

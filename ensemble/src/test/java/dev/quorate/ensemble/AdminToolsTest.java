@@ -39,7 +39,7 @@ class AdminToolsTest {
         try (var ensemble = new TestEnsemble(folder, 1, ALL_WORDS);
                 var clients = new TestClients()) {
             var port = ensemble.socketAddress(1);
-            var client = clients.connect(ensemble.address(1));
+            var client = clients.connect(ensemble.clientAddress(1));
             String session = "0x" + Long.toHexString(client.getSessionId());
             lockAndWatch(client);
 
@@ -111,8 +111,8 @@ class AdminToolsTest {
         try (var ensemble = new TestEnsemble(folder, 1, "ensembleAuthName=blue");
                 var clients = new TestClients()) {
             var port = ensemble.socketAddress(1);
-            var first = clients.connect(ensemble.address(1));
-            var second = clients.connect(ensemble.address(1));
+            var first = clients.connect(ensemble.clientAddress(1));
+            var second = clients.connect(ensemble.clientAddress(1));
             first.addAuthInfo("ensemble", "blue".getBytes(UTF_8));
             second.addAuthInfo("ensemble", new byte[0]);
             first.exists("/a", true);
@@ -137,7 +137,9 @@ class AdminToolsTest {
                             "zk_ensemble_auth_fail\t0\n",
                             "zk_cnt_unavailable_time\t0\n");
             second.addAuthInfo("ensemble", "green".getBytes(UTF_8));
-            await().untilAsserted(() -> assertThat(word(port, "mntr")).containsPattern("zk_ensemble_auth_fail\t[1-9]"));
+            await().atMost(TestEnsemble.LIMIT)
+                    .untilAsserted(
+                            () -> assertThat(word(port, "mntr")).containsPattern("zk_ensemble_auth_fail\t[1-9]"));
         }
     }
 
@@ -147,7 +149,7 @@ class AdminToolsTest {
                 var clients = new TestClients()) {
             var expected = new ArrayList<String>();
             for (String prefix : List.of("/a", "/b")) {
-                var client = clients.connect(ensemble.address(1));
+                var client = clients.connect(ensemble.clientAddress(1));
                 var paths = IntStream.range(1000, 2500)
                         .mapToObj(number -> prefix + number)
                         .toList();
@@ -175,7 +177,7 @@ class AdminToolsTest {
             int followerId = ensemble.follower(0);
             var leader = ensemble.socketAddress(ensemble.leader());
             var follower = ensemble.socketAddress(followerId);
-            var client = clients.connect(ensemble.address(followerId));
+            var client = clients.connect(ensemble.clientAddress(followerId));
             for (int i = 0; i < 128; i++) {
                 client.setData("/", new byte[0], -1, (code, replyPath, context, stat) -> {}, null);
             }
@@ -196,17 +198,19 @@ class AdminToolsTest {
 
             client.close();
             ensemble.stop(followerId);
-            await().until(() -> word(leader, "isro").equals("null"));
+            await().atMost(TestEnsemble.LIMIT).until(() -> word(leader, "isro").equals("null"));
             assertThat(word(leader, "ruok")).isEqualTo("imok");
             for (String word : List.of("srvr", "stat", "mntr", "conf", "cons", "dump", "wchs")) {
                 assertThat(word(leader, word)).isEqualTo(NOT_SERVING);
             }
             ensemble.start(followerId);
-            await().untilAsserted(
+            await().atMost(TestEnsemble.LIMIT)
+                    .untilAsserted(
                             () -> assertThat(word(leader, "mntr")).containsPattern("zk_cnt_unavailable_time\t[1-9]"));
-            await().untilAsserted(() -> assertThat(word(ensemble.socketAddress(followerId), "mntr"))
-                    .containsPattern("zk_sum_startup_txns_loaded\t1\\d\\d")
-                    .contains("zk_cnt_startup_snap_load_time\t1\n", "zk_cnt_startup_txns_load_time\t1\n"));
+            await().atMost(TestEnsemble.LIMIT)
+                    .untilAsserted(() -> assertThat(word(ensemble.socketAddress(followerId), "mntr"))
+                            .containsPattern("zk_sum_startup_txns_loaded\t1\\d\\d")
+                            .contains("zk_cnt_startup_snap_load_time\t1\n", "zk_cnt_startup_txns_load_time\t1\n"));
         }
     }
 
@@ -220,7 +224,7 @@ class AdminToolsTest {
                 "quorate.noQuorumLimitMs=1000")) {
             var port = ensemble.socketAddress(ensemble.leader());
             ensemble.stop(ensemble.follower(0));
-            await().until(() -> word(port, "isro").equals("ro"));
+            await().atMost(TestEnsemble.LIMIT).until(() -> word(port, "isro").equals("ro"));
             assertThat(word(port, "srvr")).contains("\nREAD-ONLY mode; ", "\nMode: read-only\n");
         }
     }
@@ -230,7 +234,7 @@ class AdminToolsTest {
         var admin = FreePorts.nextAddress();
         try (var ensemble = withAdminPort(admin, "quorate.adminDetails=true");
                 var clients = new TestClients()) {
-            var client = clients.connect(ensemble.address(1));
+            var client = clients.connect(ensemble.clientAddress(1));
             lockAndWatch(client);
             long session = client.getSessionId();
             var fields = Map.ofEntries(
@@ -283,7 +287,7 @@ class AdminToolsTest {
                                 + "\nmetricsProvider.className=org.apache.zookeeper.metrics.prometheus."
                                 + "PrometheusMetricsProvider");
                 var clients = new TestClients()) {
-            lockAndWatch(clients.connect(ensemble.address(1)));
+            lockAndWatch(clients.connect(ensemble.clientAddress(1)));
             for (String name : List.of("cons", "dump", "wchc", "wchp", "envi", "sysp", "conf", "icfg")) {
                 assertThat(get(admin, "/commands/" + name))
                         .startsWith("HTTP/1.1 403")
@@ -309,13 +313,7 @@ class AdminToolsTest {
     }
 
     private TestEnsemble withAdminPort(InetSocketAddress admin, String settings) throws Exception {
-        return new TestEnsemble(
-                folder,
-                1,
-                "admin.enableServer=true",
-                "admin.serverAddress=127.0.0.1",
-                "admin.serverPort=" + admin.getPort(),
-                settings);
+        return new TestEnsemble(folder, 1, "admin.serverPort=" + admin.getPort(), settings);
     }
 
     private static void lockAndWatch(ZooKeeper client) throws Exception {

@@ -30,7 +30,7 @@ class AuditTest {
     void everyWriteIsLoggedWithItsIdentityAddressAndResult(@TempDir Path folder) throws Exception {
         Path file = folder.resolve("audit.log");
         String session;
-        try (var servers = new ConfiguredServers(folder)) {
+        try (var servers = new TestEnsemble(folder)) {
             var member = servers.start(
                             "member",
                             "clientPort=" + FreePorts.next(),

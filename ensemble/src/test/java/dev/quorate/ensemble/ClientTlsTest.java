@@ -16,7 +16,6 @@ import dev.quorate.admin.MemberStatus;
 import dev.quorate.admin.Routes;
 import dev.quorate.admin.TlsStatus;
 import dev.quorate.admin.tls.Certificates;
-import dev.quorate.ensemble.ConfiguredServers.Running;
 import dev.quorate.testkit.Credential;
 import dev.quorate.testkit.FreePorts;
 import dev.quorate.testkit.RawClient;
@@ -55,13 +54,13 @@ class ClientTlsTest {
     private final TestCa ca = new TestCa("ca");
     private final TlsTests log = new TlsTests();
     private final Path folder;
-    private final ConfiguredServers servers;
+    private final TestEnsemble servers;
     private final Credential alice = ca.issue("CN=alice");
     private final int securePort;
 
     ClientTlsTest(@TempDir Path folder) {
         this.folder = folder;
-        this.servers = new ConfiguredServers(folder);
+        this.servers = new TestEnsemble(folder);
         this.securePort = FreePorts.next();
     }
 
@@ -343,7 +342,7 @@ class ClientTlsTest {
         return exchange(socket, "ruok");
     }
 
-    private Running start(String... lines) throws Exception {
+    private RunningMember start(String... lines) throws Exception {
         var files = ca.issue("CN=member", HOST).writePem(folder.resolve("tls"));
         return servers.start(
                         "member", "secureClientPort=" + securePort, pemLines("ssl.", files), String.join("\n", lines))
@@ -369,12 +368,12 @@ class ClientTlsTest {
         return exchange(secure(context, port), "ruok");
     }
 
-    private static TlsStatus status(Running member) throws Exception {
+    private static TlsStatus status(RunningMember member) throws Exception {
         return Objects.requireNonNull(AdminJson.readResponse(member.get(Routes.STATUS), MemberStatus.class)
                 .tls());
     }
 
-    private static TlsStatus.Loaded loaded(Running member) throws Exception {
+    private static TlsStatus.Loaded loaded(RunningMember member) throws Exception {
         return Objects.requireNonNull(status(member).client());
     }
 

@@ -32,11 +32,11 @@ class DataDirectoriesTest {
     @TempDir
     private Path folder;
 
-    private ConfiguredServers servers;
+    private TestEnsemble servers;
 
     @BeforeEach
     void create() {
-        servers = new ConfiguredServers(folder);
+        servers = new TestEnsemble(folder);
     }
 
     @AfterEach
@@ -111,7 +111,6 @@ class DataDirectoriesTest {
                 Disk.class.getClassLoader(), new Class<?>[] {Disk.class}, (proxy, method, arguments) -> {
                     throw failure;
                 });
-        Server.start(servers.load("data", ANY_PORT), fsyncNs -> disk, ConfiguredServers::fail)
-                .close();
+        servers.launch(servers.load("data", ANY_PORT), fsyncNs -> disk).server().close();
     }
 }

@@ -25,7 +25,7 @@ class ExtremeSettingsTest {
                 "minSessionTimeout=518400000",
                 "maxSessionTimeout=2147483647")) {
             try (var clients = new TestClients()) {
-                var client = clients.connect(ensemble.address(1));
+                var client = clients.connect(ensemble.clientAddress(1));
                 assertThat(client.getSessionTimeout()).isEqualTo(518_400_000);
                 for (int i = 0; i < 20; i++) {
                     client.create("/" + i, new byte[8], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
@@ -34,7 +34,7 @@ class ExtremeSettingsTest {
             ensemble.stop(1);
             ensemble.start(1);
             try (var clients = new TestClients()) {
-                assertThat(clients.connect(ensemble.address(1)).getChildren("/", false))
+                assertThat(clients.connect(ensemble.clientAddress(1)).getChildren("/", false))
                         .hasSize(21);
             }
         }

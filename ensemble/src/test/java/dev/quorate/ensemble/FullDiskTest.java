@@ -33,7 +33,7 @@ class FullDiskTest {
             int leader = ensemble.leader();
             int first = ensemble.follower(0);
             int second = ensemble.follower(first);
-            var client = clients.connect(ensemble.address(second));
+            var client = clients.connect(ensemble.clientAddress(second));
             create(client, "/a");
             create(client, "/b");
             ensemble.disk(first).setUsableBytes(1000);
@@ -52,7 +52,8 @@ class FullDiskTest {
             assertThat(client.getChildren("/", false))
                     .contains("b", "quorum-has-space")
                     .doesNotContain("a");
-            try (var newcomer = new ZooKeeper(ensemble.address(first), TestClients.SESSION_TIMEOUT_MS, event -> {})) {
+            try (var newcomer =
+                    new ZooKeeper(ensemble.clientAddress(first), TestClients.SESSION_TIMEOUT_MS, event -> {})) {
                 await().atMost(LIMIT).until(() -> newcomer.exists("/b", false) != null);
             }
             assertThat(ensemble.leader()).isEqualTo(leader);
@@ -61,7 +62,6 @@ class FullDiskTest {
                     .until(() -> !ensemble.observe(second).status().disk().rejectingWrites());
             create(client, "/c");
             assertThat(clients.losses()).isZero();
-            assertThat(ensemble.fatalFailures).isEmpty();
         }
     }
 
@@ -70,7 +70,7 @@ class FullDiskTest {
         try (var ensemble = new TestEnsemble(folder, 3);
                 var clients = new TestClients()) {
             int leader = ensemble.leader();
-            var client = clients.connect(ensemble.address(ensemble.follower(0)));
+            var client = clients.connect(ensemble.clientAddress(ensemble.follower(0)));
             ensemble.disk(leader).setUsableBytes(1000);
             await().atMost(LIMIT).until(() -> ensemble.leader() != leader);
             create(client, "/after-hand-over");
@@ -86,14 +86,17 @@ class FullDiskTest {
             int leader = ensemble.leader();
             int first = ensemble.follower(0);
             int second = ensemble.follower(first);
-            var client = clients.connect(ensemble.address(first));
+            var client = clients.connect(ensemble.clientAddress(first));
             ensemble.disk(leader).failFsyncs();
             client.setData("/", new byte[8], -1, (code, path, context, stat) -> {}, null);
             await().atMost(Duration.ofSeconds(5))
                     .until(() -> ensemble.peer(first).role() == RoleName.LEADING
                             || ensemble.peer(second).role() == RoleName.LEADING);
             create(client, "/after-hand-over");
-            assertThat(ensemble.fatalFailures).singleElement().asString().contains("member " + leader, "Disk failure");
+            assertThat(ensemble.claimFatalFailures())
+                    .singleElement()
+                    .asString()
+                    .contains("member " + leader, "Disk failure");
             assertThat(clients.losses()).isZero();
         }
     }

@@ -32,13 +32,13 @@ class KerberosTest {
     private static final String BROKER = "kafka/broker1@EXAMPLE.COM";
 
     private final Path folder;
-    private final ConfiguredServers servers;
+    private final TestEnsemble servers;
     private final SaslClients clients = new SaslClients();
     private final SimpleKdcServer kdc = new SimpleKdcServer();
 
     KerberosTest(@TempDir Path folder) throws Exception {
         this.folder = folder;
-        this.servers = new ConfiguredServers(folder);
+        this.servers = new TestEnsemble(folder);
     }
 
     @BeforeEach

@@ -1,26 +1,19 @@
 package dev.quorate.ensemble;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
-import dev.quorate.ensemble.config.Config;
-import dev.quorate.testkit.FreePorts;
 import dev.quorate.testkit.RawClient;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -83,31 +76,23 @@ class MalformedBytesTest {
 
     private final long seed = Long.getLong("quorate.seed", 20_261_121);
     private final Random random = new Random(seed);
-    private final AtomicReference<@Nullable Throwable> fatalFailure = new AtomicReference<>();
 
     @TempDir
     private Path folder;
 
-    private @Nullable Server server;
-    private InetSocketAddress address = new InetSocketAddress(0);
+    private TestEnsemble ensemble;
+    private InetSocketAddress address;
 
     @BeforeEach
     void start() throws Exception {
-        address = FreePorts.nextAddress();
-        var file = folder.resolve("zoo.cfg");
-        Files.writeString(
-                file,
-                "dataDir=" + folder + "\nclientPort=" + address.getPort()
-                        + "\nadmin.enableServer=false\njute.maxbuffer=100000\nmaxClientCnxns=0\n");
-        server = Server.start(Config.load(file, Map.of(), "127.0.0.1"), (code, what, cause) -> fatalFailure.set(cause));
-        awaitServing();
+        ensemble = new TestEnsemble(folder, 1, "jute.maxbuffer=100000", "maxClientCnxns=0");
+        address = ensemble.socketAddress(1);
     }
 
+    /** Fails if the member had a fatal failure. */
     @AfterEach
     void stop() {
-        if (server != null) {
-            server.close();
-        }
+        ensemble.close();
     }
 
     @Test
@@ -122,7 +107,6 @@ class MalformedBytesTest {
             }
             assertServed(bystander, "at the end of seed " + seed);
         }
-        assertThat(fatalFailure.get()).isNull();
     }
 
     /** A client's identities are replicated with each of its writes, so their size must be bounded. */
@@ -141,7 +125,6 @@ class MalformedBytesTest {
                     .containsOnly(0);
             assertServed(bystander, "after many writes with a long but accepted name");
         }
-        assertThat(fatalFailure.get()).isNull();
     }
 
     /** Returns the error code of each reply, 0 for success, until the last reply or until the connection closes. */
@@ -330,13 +313,5 @@ class MalformedBytesTest {
         try (var newcomer = new RawClient(address)) {
             assertThat(newcomer.handshake()).as("a new session %s", when).isPositive();
         }
-    }
-
-    private void awaitServing() {
-        await().untilAsserted(() -> {
-            try (var client = new RawClient(address)) {
-                assertThat(client.handshake()).isPositive();
-            }
-        });
     }
 }

@@ -9,7 +9,6 @@ import static dev.quorate.ensemble.TlsTests.stallHandshake;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.ensemble.ConfiguredServers.Running;
 import dev.quorate.testkit.Credential;
 import dev.quorate.testkit.FreePorts;
 import dev.quorate.testkit.TestCa;
@@ -42,13 +41,13 @@ class PeerTlsTest {
     private final TestCa ca = new TestCa("ca");
     private final TlsTests log = new TlsTests();
     private final Path folder;
-    private final ConfiguredServers servers;
+    private final TestEnsemble servers;
     private final List<Integer> peerPorts = new ArrayList<>();
     private final List<String> serverLines = new ArrayList<>();
 
     PeerTlsTest(@TempDir Path folder) {
         this.folder = folder;
-        this.servers = new ConfiguredServers(folder);
+        this.servers = new TestEnsemble(folder);
     }
 
     @AfterEach
@@ -61,11 +60,11 @@ class PeerTlsTest {
     void rollingRestartsSwitchTlsOnAndOffWithoutLosingASession() throws Exception {
         addServerLines(HOST, HOST, HOST);
         var credential = ca.issue("CN=member", HOST);
-        var members = new ArrayList<Running>();
+        var members = new ArrayList<RunningMember>();
         for (int id = 1; id <= 3; id++) {
             members.add(start(id, credential, ""));
         }
-        members.forEach(Running::awaitServing);
+        members.forEach(RunningMember::awaitServing);
         var addresses =
                 members.stream().map(member -> member.config().clientAddress()).toList();
         try (var clients = new TestClients()) {
@@ -75,7 +74,7 @@ class PeerTlsTest {
                 for (int id = 1; id <= 3; id++) {
                     servers.stop(members.get(id - 1));
                     members.set(id - 1, start(id, credential, mode));
-                    members.forEach(Running::awaitServing);
+                    members.forEach(RunningMember::awaitServing);
                 }
             }
             await().atMost(LIMIT).ignoreExceptions().until(() -> client.exists("/session", false) != null);
@@ -234,7 +233,7 @@ class PeerTlsTest {
         }
     }
 
-    private Running start(int id, Credential credential, String settings) throws Exception {
+    private RunningMember start(int id, Credential credential, String settings) throws Exception {
         var name = "member" + id;
         servers.writeMyId(name, id);
         return servers.start(

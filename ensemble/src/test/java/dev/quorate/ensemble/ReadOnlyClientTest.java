@@ -40,7 +40,7 @@ class ReadOnlyClientTest {
     void clientReadsWithoutAQuorumAndWritesOnceItIsBack() throws Exception {
         try (var ensemble = startPair()) {
             try (var clients = new TestClients()) {
-                clients.connect(ensemble.address(1))
+                clients.connect(ensemble.clientAddress(1))
                         .create("/a", DATA, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             }
             ensemble.stop(2);
@@ -49,7 +49,7 @@ class ReadOnlyClientTest {
             assertThat(word(ensemble, "srvr")).contains("Mode: read-only\n");
             assertThat(word(ensemble, "mntr")).contains("zk_server_state\tread-only\n");
 
-            var client = new ZooKeeper(ensemble.address(1), TestClients.SESSION_TIMEOUT_MS, event -> {}, true);
+            var client = new ZooKeeper(ensemble.clientAddress(1), TestClients.SESSION_TIMEOUT_MS, event -> {}, true);
             try {
                 await().atMost(LIMIT).until(() -> client.getState() == ZooKeeper.States.CONNECTEDREADONLY);
                 assertThat(client.getData("/a", false, null)).isEqualTo(DATA);

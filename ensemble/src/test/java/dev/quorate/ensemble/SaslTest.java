@@ -34,12 +34,12 @@ class SaslTest {
     private static final byte[] DATA = {1};
 
     private final Path folder;
-    private final ConfiguredServers servers;
+    private final TestEnsemble servers;
     private final SaslClients clients = new SaslClients();
 
     SaslTest(@TempDir Path folder) {
         this.folder = folder;
-        this.servers = new ConfiguredServers(folder);
+        this.servers = new TestEnsemble(folder);
     }
 
     @AfterEach

@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quorate.admin.AdminJson;
 import dev.quorate.admin.MemberStatus;
-import dev.quorate.ensemble.ConfiguredServers.Running;
 import dev.quorate.testkit.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,7 +32,7 @@ class SecretRotationTest {
     /** With two members, the quorum returns after a restart only if each accepts the other's key. */
     @Test
     void membersOneStepApartAuthenticateEachOther() throws Exception {
-        try (var servers = new ConfiguredServers(folder);
+        try (var servers = new TestEnsemble(folder);
                 var log = new CapturedLog()) {
             String lines = servers.serverLine(1) + "\n" + servers.serverLine(2);
             write("1.key", OLD_KEY);
@@ -69,7 +68,7 @@ class SecretRotationTest {
 
     @Test
     void tokenWorksAsLongAsAFileHoldsItAndABrokenFileChangesNothing() throws Exception {
-        try (var servers = new ConfiguredServers(folder);
+        try (var servers = new TestEnsemble(folder);
                 var log = new CapturedLog()) {
             var member =
                     servers.start("member", "clientPort=" + FreePorts.next()).awaitServing();
@@ -88,16 +87,16 @@ class SecretRotationTest {
         }
     }
 
-    private static int commandStatus(Running member) throws Exception {
+    private static int commandStatus(RunningMember member) throws Exception {
         return member.post("/v1/settings", "{}").statusCode();
     }
 
-    private Running start(ConfiguredServers servers, int id, String lines) throws Exception {
+    private RunningMember start(TestEnsemble servers, int id, String lines) throws Exception {
         servers.writeMyId("member" + id, id);
         return servers.start("member" + id, lines, "quorate.peerKeyFile=" + folder.resolve(id + ".key"));
     }
 
-    private static List<String> keyIds(Running member) throws Exception {
+    private static List<String> keyIds(RunningMember member) throws Exception {
         return Objects.requireNonNull(AdminJson.readResponse(member.get("/v1/status"), MemberStatus.class)
                 .peerKeyIds());
     }

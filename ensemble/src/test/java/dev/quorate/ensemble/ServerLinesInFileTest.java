@@ -19,11 +19,11 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("integration")
 class ServerLinesInFileTest {
-    private ConfiguredServers servers;
+    private TestEnsemble servers;
 
     @BeforeEach
     void create(@TempDir Path folder) {
-        servers = new ConfiguredServers(folder);
+        servers = new TestEnsemble(folder);
     }
 
     @AfterEach

@@ -3,17 +3,10 @@ package dev.quorate.ensemble;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.ensemble.admin.MemberView;
-import dev.quorate.ensemble.config.Config;
 import dev.quorate.ensemble.zab.ConfigMember;
 import dev.quorate.testkit.FreePorts;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.zookeeper.admin.ZooKeeperAdmin;
@@ -25,42 +18,25 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests members whose own server line has a wildcard address, as is common in containers. */
 @Tag("integration")
 class WildcardHostTest {
-    private final List<Server> servers = new ArrayList<>();
+    private final TestEnsemble servers;
 
-    @TempDir
-    private Path folder;
+    WildcardHostTest(@TempDir Path folder) {
+        servers = new TestEnsemble(folder);
+    }
 
     @AfterEach
     void stop() {
-        servers.forEach(Server::close);
+        servers.close();
     }
 
     @Test
     void ensembleBootstrapsWithAddressesKnownToPeers() throws Exception {
         int[] ports = IntStream.generate(FreePorts::next).limit(5).toArray();
-        for (int id = 1; id <= 2; id++) {
-            var file = Files.writeString(folder.resolve(id + ".cfg"), """
-                    dataDir=%s
-                    clientPort=%d
-                    admin.enableServer=false
-                    quorate.peerAuth=none
-                    server.1=%s:%d:1
-                    server.2=%s:%d:1
-                    """.formatted(
-                            folder.resolve("data" + id),
-                            ports[id],
-                            id == 1 ? "0.0.0.0" : "localhost",
-                            ports[3],
-                            id == 2 ? "0.0.0.0" : "localhost",
-                            ports[4]));
-            servers.add(Server.start(
-                    Config.load(file, Map.of("QUORATE_ID", Integer.toString(id)), "127.0.0.1"), (code, what, cause) -> {
-                        throw new AssertionError(what, cause);
-                    }));
-        }
-        await().atMost(60, TimeUnit.SECONDS)
-                .until(() -> servers.stream().allMatch(server -> observe(server).isServing()));
-        assertThat(observe(servers.getFirst())
+        var first = start(1, lines(ports[1], "0.0.0.0:" + ports[3], "localhost:" + ports[4]));
+        start(2, lines(ports[2], "localhost:" + ports[3], "0.0.0.0:" + ports[4]))
+                .awaitServing();
+        assertThat(first.awaitServing()
+                        .observe()
                         .status()
                         .membership()
                         .configuration()
@@ -74,17 +50,16 @@ class WildcardHostTest {
     @Test
     void newMemberJoinsALoopbackEnsembleByItsWildcardAddress() throws Exception {
         int[] ports = IntStream.generate(FreePorts::next).limit(6).toArray();
-        var lines = new StringBuilder("admin.enableServer=false\nreconfigEnabled=true\nskipACL=yes\n");
+        var lines = new StringBuilder("reconfigEnabled=true\nskipACL=yes\n");
         for (int id = 1; id <= 2; id++) {
             lines.append("server.%d=127.0.0.1:%d:1;127.0.0.1:%d\n".formatted(id, ports[id + 2], ports[id - 1]));
         }
-        start(1, lines);
+        var first = start(1, lines);
         start(2, lines);
+        first.awaitServing();
+        var third = start(3, lines.append("server.3=127.0.0.1:%d:1;127.0.0.1:%d\n".formatted(ports[5], ports[2])));
         await().atMost(60, TimeUnit.SECONDS)
-                .until(() -> observe(servers.getFirst()).isServing());
-        start(3, lines.append("server.3=127.0.0.1:%d:1;127.0.0.1:%d\n".formatted(ports[5], ports[2])));
-        await().atMost(60, TimeUnit.SECONDS)
-                .until(() -> observe(servers.getLast()).status().peer().inSync());
+                .until(() -> third.observe().status().peer().inSync());
         try (var client = new ZooKeeperAdmin("127.0.0.1:" + ports[0], 30_000, event -> {})) {
             String joining = "server.3=0.0.0.0:%d:1;%d".formatted(ports[5], ports[2]);
             assertThat(client.reconfigure(joining, null, null, -1, null))
@@ -93,17 +68,13 @@ class WildcardHostTest {
         }
     }
 
-    private void start(int id, CharSequence settings) throws Exception {
-        var file = Files.writeString(folder.resolve(id + ".cfg"), settings + "dataDir=" + folder.resolve("data" + id));
-        servers.add(Server.start(
-                Config.load(file, Map.of("QUORATE_ID", Integer.toString(id)), "127.0.0.1"), (code, what, cause) -> {
-                    throw new AssertionError(what, cause);
-                }));
+    private static String lines(int clientPort, String first, String second) {
+        return "clientPort=%d\nquorate.peerAuth=none\nserver.1=%s:1\nserver.2=%s:1"
+                .formatted(clientPort, first, second);
     }
 
-    private static MemberView observe(Server server) {
-        var view = new CompletableFuture<MemberView>();
-        server.loop().post(() -> view.complete(server.observe()));
-        return view.orTimeout(20, TimeUnit.SECONDS).join();
+    private RunningMember start(int id, CharSequence settings) throws Exception {
+        servers.writeMyId("data" + id, id);
+        return servers.start("data" + id, settings.toString());
     }
 }

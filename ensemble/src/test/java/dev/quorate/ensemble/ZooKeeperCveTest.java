@@ -10,7 +10,6 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.quorate.admin.Routes;
-import dev.quorate.ensemble.ConfiguredServers.Running;
 import dev.quorate.ensemble.tree.ZnodePaths;
 import dev.quorate.testkit.FreePorts;
 import dev.quorate.testkit.RawClient;
@@ -65,13 +64,13 @@ class ZooKeeperCveTest {
     private static final String FORGED = "x\tuser=admin\r\n{\"operation\":\"forged\"}\u2028\u001b[2J";
 
     private final Path folder;
-    private final ConfiguredServers servers;
+    private final TestEnsemble servers;
     private final SaslClients clients = new SaslClients();
     private final CapturedLog log = new CapturedLog();
 
     ZooKeeperCveTest(@TempDir Path folder) {
         this.folder = folder;
-        this.servers = new ConfiguredServers(folder);
+        this.servers = new TestEnsemble(folder);
     }
 
     @AfterEach
@@ -336,16 +335,16 @@ class ZooKeeperCveTest {
         assertThat(second.observe().isServing()).isFalse();
     }
 
-    private Running start(String... settings) throws Exception {
+    private RunningMember start(String... settings) throws Exception {
         return servers.start("member", "clientPort=" + FreePorts.next(), String.join("\n", settings))
                 .awaitServing();
     }
 
-    private ZooKeeper connect(Running member) throws Exception {
+    private ZooKeeper connect(RunningMember member) throws Exception {
         return clients.anonymous(member.config().clientAddress());
     }
 
-    private ZooKeeper owner(Running member) throws Exception {
+    private ZooKeeper owner(RunningMember member) throws Exception {
         var client = connect(member);
         client.addAuthInfo("digest", "owner:password".getBytes(UTF_8));
         return client;
@@ -356,7 +355,7 @@ class ZooKeeperCveTest {
     }
 
     /** Sends one request with xid 1 in a new session, and returns the first packet that comes back. */
-    private static RawClient.Reply send(Running member, int opcode, Record body) throws Exception {
+    private static RawClient.Reply send(RunningMember member, int opcode, Record body) throws Exception {
         var packet = new ByteArrayOutputStream();
         var archive = BinaryOutputArchive.getArchive(packet);
         new RequestHeader(1, opcode).serialize(archive, "header");
@@ -368,11 +367,11 @@ class ZooKeeperCveTest {
         }
     }
 
-    private static String word(Running member, String word) throws Exception {
+    private static String word(RunningMember member, String word) throws Exception {
         return RawClient.ask(member.config().ports().client(), word);
     }
 
-    private static HttpRequest.Builder admin(Running member, String path) {
+    private static HttpRequest.Builder admin(RunningMember member, String path) {
         int port = Objects.requireNonNull(member.config().ports().admin()).getPort();
         return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
                 .timeout(LIMIT);

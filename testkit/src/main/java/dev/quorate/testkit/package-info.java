@@ -1,3 +1,3 @@
-/** Fixtures for tests and for the benchmark, such as throwaway certificates. No released artifact contains them. */
+/** Fixtures for tests, the benchmark and the quickstart. No released artifact contains them. */
 @org.jspecify.annotations.NullMarked
 package dev.quorate.testkit;

@@ -10,22 +10,24 @@ import dev.quorate.admin.AdminClient;
 import dev.quorate.cli.Cli;
 import dev.quorate.ensemble.InProcessEnsemble;
 import dev.quorate.testkit.CuttingRelay;
+import dev.quorate.testkit.RawClient;
+import java.io.EOFException;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.net.URI;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.KeeperException.ConnectionLossException;
 import org.apache.zookeeper.Watcher.Event.KeeperState;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
@@ -46,8 +48,8 @@ class BackupRestoreTest {
         return folder.resolve("my backup.qbk");
     }
 
-    private void destroy(InProcessEnsemble ensemble, List<Integer> running) throws IOException {
-        running.forEach(ensemble::stop);
+    private void destroy(InProcessEnsemble ensemble) throws IOException {
+        ensemble.ids().forEach(ensemble::stop);
         for (int id : IDS) {
             Clients.deleteContent(ensemble.dataDir(id));
         }
@@ -58,8 +60,8 @@ class BackupRestoreTest {
         new Cli().ok(line("restore", backup, "--config", config, "--id", id, "--cluster-id", "restored"));
     }
 
-    private void replaceWithRestored(InProcessEnsemble ensemble, List<Integer> running) throws Exception {
-        destroy(ensemble, running);
+    private void replaceWithRestored(InProcessEnsemble ensemble) throws Exception {
+        destroy(ensemble);
         for (int id : IDS) {
             restore(backup(), id);
             ensemble.start(id);
@@ -67,26 +69,28 @@ class BackupRestoreTest {
         ensemble.awaitServing();
     }
 
-    private static int leader(InProcessEnsemble ensemble) {
-        return ensemble.status(1).leader();
-    }
-
     @Test
     void backupUnderLoadSurvivesTheLossOfItsSourceAndRestoresTheModel() throws Exception {
         try (var ensemble = new InProcessEnsemble(folder, 3, "snapCount=100")) {
             var lost = new AtomicInteger();
+            long epoch = ensemble.status(1).epoch();
+            int leader = ensemble.leader();
+            var epochAtLoss = new AtomicLong();
             var relays = new ArrayList<CuttingRelay>();
             for (int id : IDS) {
                 relays.add(new CuttingRelay(ensemble.adminAddress(id), 300_000, () -> {
                     boolean first = lost.compareAndSet(0, id);
                     if (first) {
+                        epochAtLoss.set(ensemble.status(id).epoch());
+                    }
+                    // After an election, the backup may read from the member that the load needs.
+                    if (first && id != leader) {
                         ensemble.stop(id);
                     }
                     return first;
                 }));
             }
             String endpoints = relays.stream().map(CuttingRelay::address).collect(Collectors.joining(","));
-            int leader = leader(ensemble);
             SortedMap<String, String> model;
             try (var client = connect(ensemble.clientAddress(leader));
                     var load = new WriteLoad(client)) {
@@ -98,7 +102,10 @@ class BackupRestoreTest {
                 load.awaitMoreWrites();
 
                 assertThat(run.err()).contains("Cannot read the history of", "Trying");
-                assertThat(lost.get()).isNotIn(0, leader);
+                assertThat(lost.get()).isNotZero();
+                if (epochAtLoss.get() == epoch) {
+                    assertThat(lost.get()).as("a follower is asked first").isNotEqualTo(leader);
+                }
                 assertThat(zxid).isGreaterThan(acknowledged).isLessThan(load.lastAcknowledgedZxid());
                 model = load.modelAt(zxid);
             } finally {
@@ -107,8 +114,7 @@ class BackupRestoreTest {
                 }
             }
 
-            replaceWithRestored(
-                    ensemble, IDS.stream().filter(id -> id != lost.get()).toList());
+            replaceWithRestored(ensemble);
 
             try (var client = connect(ensemble.clientAddress(1))) {
                 var restored = new TreeMap<String, @Nullable String>();
@@ -140,11 +146,7 @@ class BackupRestoreTest {
                             .asInt())
                     .isEqualTo(1);
             // The original goes on to later zxids and epochs, which its client sees.
-            int leader = leader(ensemble);
-            new AdminClient()
-                    .handOver(URI.create("http://" + ensemble.adminAddress(leader)), InProcessEnsemble.TOKEN)
-                    .join();
-            await().atMost(Clients.LIMIT).until(() -> leader(ensemble) != leader && leader(ensemble) != 0);
+            handOver(ensemble);
             createZnode(old, "/later", "");
             old.register(event -> {
                 if (event.getState() == KeeperState.Expired) {
@@ -153,14 +155,14 @@ class BackupRestoreTest {
             });
             long seenZxid = old.exists("/later", false).getCzxid();
 
-            replaceWithRestored(ensemble, IDS);
+            replaceWithRestored(ensemble);
 
             assertThat(expired.await(60, TimeUnit.SECONDS))
                     .as("the old client learns of the expiry")
                     .isTrue();
             old.close();
-            assertThat(isAdmitted(ensemble.clientAddress(2), seenZxid)).isTrue();
-            assertThat(isAdmitted(ensemble.clientAddress(2), Long.MAX_VALUE)).isFalse();
+            assertThat(isAdmitted(ensemble, seenZxid)).isTrue();
+            assertThat(isAdmitted(ensemble, Long.MAX_VALUE)).isFalse();
             assertThat(ensemble.status(1).clusterId()).isEqualTo("restored").isNotEqualTo(original);
             try (var client = connect(ensemble.clientAddress(3))) {
                 client.addAuthInfo("digest", Clients.bytes("app:secret"));
@@ -172,28 +174,36 @@ class BackupRestoreTest {
         }
     }
 
-    /** Asks for a new session as a client that has seen this zxid. */
-    private static boolean isAdmitted(String address, long seenZxid) throws IOException {
-        int port = Integer.parseInt(address.substring(address.indexOf(':') + 1));
-        try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-            socket.setSoTimeout(60_000);
-            byte[] request = new byte[48];
-            ByteBuffer.wrap(request)
-                    .putInt(44)
-                    .putInt(0)
-                    .putLong(seenZxid)
-                    .putInt(30_000)
-                    .putLong(0)
-                    .putInt(16);
-            socket.getOutputStream().write(request);
-            byte[] response = socket.getInputStream().readNBytes(20);
-            return response.length == 20 && ByteBuffer.wrap(response).getLong(12) != 0;
+    /** Asks again if an election comes between, until the leader has a later epoch. */
+    private static void handOver(InProcessEnsemble ensemble) {
+        long epoch = ensemble.status(ensemble.leader()).epoch();
+        try (var admin = new AdminClient()) {
+            await().atMost(Clients.LIMIT).ignoreExceptions().until(() -> {
+                int leader = ensemble.leader();
+                boolean done = ensemble.status(leader).epoch() > epoch;
+                if (!done) {
+                    admin.handOver(URI.create("http://" + ensemble.adminAddress(leader)), InProcessEnsemble.TOKEN)
+                            .join();
+                }
+                return done;
+            });
+        }
+        ensemble.awaitServing();
+    }
+
+    /** Asks member 2 for a new session as a client that has seen this zxid. */
+    private static boolean isAdmitted(InProcessEnsemble ensemble, long seenZxid) throws IOException {
+        ensemble.awaitServing();
+        try (var client = new RawClient(ensemble.socketAddress(2))) {
+            return client.handshake(RawClient.Session.NONE, 30_000, seenZxid).id() != 0;
+        } catch (EOFException refused) {
+            return false;
         }
     }
 
     @Test
     void membersThatStartEmptyOrFromAnotherBackupNeverOutvoteTheRestoredOnes() throws Exception {
-        try (var ensemble = new InProcessEnsemble(folder, 3, "quorate.peerTimeoutMs=500")) {
+        try (var ensemble = new InProcessEnsemble(folder, 3)) {
             Path other = folder.resolve("other.qbk");
             try (var client = connect(ensemble.clientAddress(1))) {
                 createZnode(client, "/app", "wanted");
@@ -201,8 +211,10 @@ class BackupRestoreTest {
                 client.setData("/app", Clients.bytes("other"), -1);
                 ensemble.cli().ok(line("backup", other));
             }
-            destroy(ensemble, IDS);
+            destroy(ensemble);
             restore(backup(), 1);
+            // The members must outlast their timeouts while the test checks that none serves.
+            ensemble.configure("quorate.peerTimeoutMs=500");
             for (int id : IDS) {
                 ensemble.start(id);
             }
@@ -218,7 +230,8 @@ class BackupRestoreTest {
             replaceData(ensemble, 2, backup());
             assertServes(ensemble, 3, "wanted");
 
-            destroy(ensemble, IDS);
+            destroy(ensemble);
+            ensemble.configure(InProcessEnsemble.PEER_TIMEOUT);
             for (int id : IDS) {
                 restore(id == 3 ? other : backup(), id);
                 ensemble.start(id);
@@ -237,7 +250,11 @@ class BackupRestoreTest {
     private static void assertServes(InProcessEnsemble ensemble, int id, String data) throws Exception {
         ensemble.awaitServing();
         try (var client = connect(ensemble.clientAddress(id))) {
-            assertThat(client.getData("/app", false, null)).isEqualTo(Clients.bytes(data));
+            // An election may disconnect the client.
+            byte[] served = await().atMost(Clients.LIMIT)
+                    .ignoreException(ConnectionLossException.class)
+                    .until(() -> client.getData("/app", false, null), Objects::nonNull);
+            assertThat(served).isEqualTo(Clients.bytes(data));
         }
     }
 }

@@ -32,7 +32,7 @@ class LiveSettingsTest {
                 var clients = new TestClients()) {
             var settings = ensemble.server(1).settings();
             assertThat(settings.overrides()).containsOnlyKeys("snapCount", "4lw.commands.whitelist");
-            var client = clients.connect(ensemble.address(1));
+            var client = clients.connect(ensemble.clientAddress(1));
             assertThat(word(ensemble.socketAddress(1), "isro")).contains("not in the whitelist");
 
             assertThat(settings.replace(Map.of("4lw.commands.whitelist", "isro, conf", "snapCount", "100")))
