@@ -25,7 +25,8 @@ class MonitorsTest {
             new Owner("zk", "uid"),
             EnsembleSpec.of(3, "i", StorageSpec.defaults()),
             IDENTITY,
-            IDENTITY.initialMembers());
+            IDENTITY.initialMembers(),
+            List.of());
 
     @Test
     void podMonitorSelectsMembersByAnExistingPort() {

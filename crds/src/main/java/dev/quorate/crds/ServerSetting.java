@@ -1,5 +1,7 @@
 package dev.quorate.crds;
 
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.InputStream;
@@ -12,7 +14,7 @@ import java.util.TreeMap;
 /**
  * A server setting that {@code spec.config} may contain. A test generates the list from the server's own declarations.
  *
- * @param accepted describes the accepted values; {@code MIN to MAX (UNIT)} for a number
+ * @param accepted describes the accepted values in words
  * @param pattern the regular expression that a value must match
  * @param live whether a running member applies a change
  * @param supportedLevel the feature level of the first release that offers the setting
@@ -20,19 +22,32 @@ import java.util.TreeMap;
  */
 public record ServerSetting(
         String key, String accepted, String pattern, boolean live, int supportedLevel, int activeLevel) {
+    /** The inclusive bounds of a numeric setting, and the unit to show in messages. */
+    public record Range(long min, long max, String unit) {}
+
     private static final String FILE = "server-settings.json";
-    private static final SortedMap<String, ServerSetting> ALL = load();
+    private static final SortedMap<String, ServerSetting> ALL = load(ServerSetting.class, "key");
+    private static final SortedMap<String, Range> RANGES = load(Range.class, "min");
 
     /** Returns all settings by key. */
     public static SortedMap<String, ServerSetting> all() {
         return ALL;
     }
 
-    private static SortedMap<String, ServerSetting> load() {
+    /** Returns the ranges that this release's server accepts for the numeric settings, by key. */
+    public static SortedMap<String, Range> ranges() {
+        return RANGES;
+    }
+
+    /** Reads the entries that have the given field. */
+    private static <T> SortedMap<String, T> load(Class<T> type, String field) {
+        var json = new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
         try (InputStream in = Objects.requireNonNull(ServerSetting.class.getResourceAsStream(FILE), FILE)) {
-            var settings = new TreeMap<String, ServerSetting>();
-            for (ServerSetting setting : new ObjectMapper().readValue(in, ServerSetting[].class)) {
-                settings.put(setting.key(), setting);
+            var settings = new TreeMap<String, T>();
+            for (JsonNode entry : json.readTree(in)) {
+                if (entry.has(field)) {
+                    settings.put(entry.get("key").asText(), json.treeToValue(entry, type));
+                }
             }
             return Collections.unmodifiableSortedMap(settings);
         } catch (IOException e) {

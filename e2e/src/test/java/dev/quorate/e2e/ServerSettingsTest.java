@@ -5,13 +5,13 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import dev.quorate.crds.EnsembleSpec;
 import dev.quorate.crds.HealSpec;
+import dev.quorate.crds.ServerSetting.Range;
 import dev.quorate.crds.StorageSpec;
 import dev.quorate.ensemble.config.Config;
 import dev.quorate.ensemble.config.ConfigException;
 import dev.quorate.ensemble.settings.Setting;
 import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.operator.desired.ServerSettings;
-import dev.quorate.operator.desired.ServerSettings.Range;
 import dev.quorate.operator.desired.SpecCheck;
 import java.io.IOException;
 import java.math.BigInteger;

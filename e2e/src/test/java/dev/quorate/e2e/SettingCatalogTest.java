@@ -3,6 +3,7 @@ package dev.quorate.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.quorate.crds.ServerSetting;
 import dev.quorate.ensemble.settings.Setting;
 import dev.quorate.ensemble.settings.Settings;
@@ -11,7 +12,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
@@ -35,15 +35,17 @@ class SettingCatalogTest {
                     + "|ssl(?!.*\\.(protocol|enabledProtocols|ciphersuites)$).*"
                     + "|enforce\\.auth\\..*|sessionRequireClientSASLAuth|sasl\\.serverconfig|quorate\\.kerberosRealm|.*portUnification");
 
-    private static final Pattern NEEDS_LEVEL = Pattern.compile("Needs feature level (\\d+)");
-
     @Test
     void catalogMatchesTheServersSettings() throws IOException {
         var json = new ObjectMapper();
         var lines = new ArrayList<String>();
         for (Setting<?> setting : Settings.all()) {
             if (isForUsers(setting)) {
-                lines.add("  " + json.writeValueAsString(entry(setting)));
+                ObjectNode entry = json.valueToTree(entry(setting));
+                if (setting.range() != null) {
+                    entry.setAll(json.<ObjectNode>valueToTree(setting.range()));
+                }
+                lines.add("  " + entry);
             }
         }
         String text = lines.stream().sorted().collect(Collectors.joining(",\n", "[\n", "\n]\n"));
@@ -62,7 +64,7 @@ class SettingCatalogTest {
                 .filteredOn(
                         setting -> isForUsers(setting) && !setting.defaultText().isEmpty())
                 .isNotEmpty()
-                .allSatisfy(setting -> assertThat(setting.defaultText()).matches(pattern(setting.accepted())));
+                .allSatisfy(setting -> assertThat(setting.defaultText()).matches(pattern(setting)));
     }
 
     /** A secret would be readable in the spec, in a ConfigMap and in annotations. */
@@ -75,19 +77,20 @@ class SettingCatalogTest {
     /** A key keeps the feature level of the release that first listed it. */
     private static ServerSetting entry(Setting<?> setting) {
         ServerSetting before = ServerSetting.all().get(setting.key());
-        Matcher needs = NEEDS_LEVEL.matcher(setting.description());
+
         return new ServerSetting(
                 setting.key(),
                 setting.accepted(),
-                pattern(setting.accepted()),
+                pattern(setting),
                 setting.is(Setting.Trait.LIVE),
                 before == null ? FeatureLevels.SUPPORTED.highest() : before.supportedLevel(),
-                needs.find() ? Integer.parseInt(needs.group(1)) : 1);
+                setting.is(Setting.Trait.NEEDS_LEVEL_2) ? 2 : 1);
     }
 
     /** No pattern allows a line break or a backslash, which could add a line to zoo.cfg. */
-    private static String pattern(String accepted) {
-        if (accepted.matches("-?\\d+ to \\d+ \\(.*\\)")) {
+    private static String pattern(Setting<?> setting) {
+        String accepted = setting.accepted();
+        if (setting.range() != null) {
             return "-?[0-9]{1,19}";
         }
         if (accepted.startsWith("one of ")) {

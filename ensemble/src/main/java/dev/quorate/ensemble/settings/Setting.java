@@ -17,8 +17,13 @@ public final class Setting<T> {
         /** The key is accepted for compatibility with ZooKeeper and has no effect. The log lists it at start-up. */
         IGNORED,
         /** Error messages must not quote the value. */
-        SECRET
+        SECRET,
+        /** The setting has an effect only while feature level 2 is active. */
+        NEEDS_LEVEL_2
     }
+
+    /** The inclusive bounds of a number. */
+    public record Range(long min, long max, String unit) {}
 
     private final int index;
     private final String key;
@@ -52,6 +57,11 @@ public final class Setting<T> {
     /** Describes the accepted values, including their bounds and unit. */
     public String accepted() {
         return type.accepted();
+    }
+
+    /** Returns null unless the value is a number. */
+    public @Nullable Range range() {
+        return type.range();
     }
 
     /** Returns the default as it would be written in zoo.cfg, or an empty string if there is none. */

@@ -18,8 +18,13 @@ import org.jspecify.annotations.Nullable;
  * @param accepted describes the accepted values, for error messages and the manual
  * @param parser returns null for text that is not accepted
  * @param substitute returns the value to use for text that only ZooKeeper accepts, and null for other text
+ * @param range the bounds of a number, and null for other types
  */
-record SettingType<T>(String accepted, Function<String, @Nullable T> parser, Function<String, @Nullable T> substitute) {
+record SettingType<T>(
+        String accepted,
+        Function<String, @Nullable T> parser,
+        Function<String, @Nullable T> substitute,
+        Setting.@Nullable Range range) {
     static final SettingType<Path> PATH = new SettingType<>("a path", SettingType::parsePath);
     static final SettingType<String> TEXT = new SettingType<>("text", text -> text);
     static final SettingType<String> HOST = new SettingType<>("a host name or address", text -> text);
@@ -44,6 +49,10 @@ record SettingType<T>(String accepted, Function<String, @Nullable T> parser, Fun
         this(accepted, parser, text -> null);
     }
 
+    SettingType(String accepted, Function<String, @Nullable T> parser, Function<String, @Nullable T> substitute) {
+        this(accepted, parser, substitute, null);
+    }
+
     /** A switch that accepts any text, as in ZooKeeper. Text that says neither true nor off gives the default. */
     static SettingType<Boolean> lenientSwitch(boolean defaultValue) {
         return new SettingType<>(BOOLEAN.accepted(), BOOLEAN.parser(), text -> defaultValue && !meansOff(text));
@@ -51,7 +60,11 @@ record SettingType<T>(String accepted, Function<String, @Nullable T> parser, Fun
 
     /** Substitutes {@code off} for a word such as {@code no}, with which the first release starts. */
     SettingType<T> whenOff(T off) {
-        return new SettingType<>(accepted, parser, text -> meansOff(text) ? off : null);
+        return substituting(text -> meansOff(text) ? off : null);
+    }
+
+    private SettingType<T> substituting(Function<String, @Nullable T> other) {
+        return new SettingType<>(accepted, parser, other, range);
     }
 
     private static boolean meansOff(String text) {
@@ -65,8 +78,7 @@ record SettingType<T>(String accepted, Function<String, @Nullable T> parser, Fun
 
     /** @param whenTooLow the substitute for a number below {@code min} */
     static SettingType<Integer> clamped(int min, int max, String unit, int whenTooLow) {
-        var inRange = integer(min, max, unit);
-        return new SettingType<>(inRange.accepted(), inRange.parser(), text -> {
+        return integer(min, max, unit).substituting(text -> {
             Long number = parseNumber(text, Long.MIN_VALUE, Long.MAX_VALUE);
             if (number == null) {
                 return null;
@@ -76,14 +88,20 @@ record SettingType<T>(String accepted, Function<String, @Nullable T> parser, Fun
     }
 
     static SettingType<Long> number(long min, long max, String unit) {
-        return new SettingType<>(min + " to " + max + " (" + unit + ")", text -> parseNumber(text, min, max));
+        return bounded(min, max, unit, number -> number);
     }
 
     static SettingType<Integer> integer(int min, int max, String unit) {
-        return new SettingType<>(number(min, max, unit).accepted(), text -> {
+        return bounded(min, max, unit, Long::intValue);
+    }
+
+    private static <N> SettingType<N> bounded(long min, long max, String unit, Function<Long, N> convert) {
+        Function<String, @Nullable N> parser = text -> {
             Long number = parseNumber(text, min, max);
-            return number == null ? null : number.intValue();
-        });
+            return number == null ? null : convert.apply(number);
+        };
+        return new SettingType<>(
+                min + " to " + max + " (" + unit + ")", parser, text -> null, new Setting.Range(min, max, unit));
     }
 
     /** Accepts the names of the constants in any case. */

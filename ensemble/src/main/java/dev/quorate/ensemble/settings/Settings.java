@@ -189,12 +189,14 @@ public final class Settings {
             "extendedTypesEnabled",
             BOOLEAN,
             "false",
-            "Allows clients of this member to create TTL znodes. Needs feature level 2.");
+            "Allows clients of this member to create TTL znodes.",
+            Setting.Trait.NEEDS_LEVEL_2);
     public static final Setting<Boolean> ENFORCE_QUOTA = define(
             "enforceQuota",
             BOOLEAN,
             "false",
-            "Refuses writes of this member's clients that exceed a hard quota. Needs feature level 2.");
+            "Refuses writes of this member's clients that exceed a hard quota.",
+            Setting.Trait.NEEDS_LEVEL_2);
     public static final Setting<Boolean> SKIP_ACL =
             define("skipACL", SettingType.YES, "no", "Gives every client of this member all permissions.");
     public static final Setting<Set<String>> ENSEMBLE_AUTH_NAMES = optional(

@@ -39,6 +39,7 @@ class ConfigDocTest {
     private static String row(Setting<?> setting) {
         return "| `" + setting.key() + "` | " + setting.accepted() + " | " + setting.defaultText() + " | "
                 + (setting.is(Setting.Trait.IGNORED) ? "No effect. " : "") + setting.description()
+                + (setting.is(Setting.Trait.NEEDS_LEVEL_2) ? " Needs feature level 2." : "")
                 + (setting.is(Setting.Trait.LIVE) ? " Can change at run time." : "") + " |\n";
     }
 }

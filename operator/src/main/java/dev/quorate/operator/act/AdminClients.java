@@ -56,7 +56,7 @@ public final class AdminClients implements AutoCloseable {
     public void update(ObservedState observed) {
         ResourceNames names = observed.names();
         List<String> podUids = observed.pods().values().stream()
-                .filter(pod -> TlsModes.startedWith(pod.inputs()).admin() == AdminMode.Required)
+                .filter(pod -> TlsModes.startedWith(pod.origin().inputs()).admin() == AdminMode.Required)
                 .map(ObservedPod::uid)
                 .toList();
         if (podUids.isEmpty()) {

@@ -56,7 +56,7 @@ final class MemberCommands {
 
     private static MemberReport leaderReport(Contact leader, MemberStatus status) {
         MemberReport report = MemberStatusMapper.toReport(status, leader.podUid(), 0);
-        if (!report.inSync() || report.leader() != leader.id()) {
+        if (!report.inSync() || report.election().leader() != leader.id()) {
             throw new StaleViewException("Member " + leader.id() + " is no longer the leader");
         }
         return report;
@@ -139,7 +139,7 @@ final class MemberCommands {
      * @return false if the member already has these settings
      */
     boolean changeSettings(Contact member, Map<String, String> settings, ResourceNames names) {
-        if (settings.equals(fetchReport(member).settings())) {
+        if (settings.equals(fetchReport(member).loaded().settings())) {
             return false;
         }
         awaitCommand(

@@ -3,13 +3,15 @@ package dev.quorate.operator.act;
 import dev.quorate.admin.MemberStatus;
 import dev.quorate.admin.MigrationStatus;
 import dev.quorate.admin.TlsStatus;
+import dev.quorate.operator.plan.state.Flags;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.MemberReport.Committed;
-import dev.quorate.operator.plan.state.MemberReport.Disk;
+import dev.quorate.operator.plan.state.MemberReport.Flag;
 import dev.quorate.operator.plan.state.MemberReport.QuarantinedData;
 import dev.quorate.operator.plan.state.MemberReport.Role;
 import dev.quorate.operator.plan.state.TlsReport;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -27,29 +29,28 @@ public final class MemberStatusMapper {
      * @param atMs the time of the poll, on the operator's monotonic clock
      */
     public static MemberReport toReport(MemberStatus status, String podUid, long atMs) {
+        Set<Flag> flags = Flags.where(Flag.class, flag -> switch (flag) {
+            case BOOTSTRAPPED -> status.founded();
+            case IN_SYNC -> status.isServing();
+            case AWAITS_READMISSION -> status.awaitsReadmission();
+            case CLOSED_TO_CLIENTS -> isClosed(status.migration());
+            case TREE_FULL -> status.treeSize() != null && status.treeSize().full();
+            case LOW_ON_DISK -> status.diskShort();
+            case REFUSES_WRITES -> status.writesRefused();
+        });
         return new MemberReport(
                 atMs,
                 podUid,
-                status.apiVersion(),
-                status.version(),
-                status.clusterId(),
-                role(status.role()),
-                status.leader(),
-                status.epoch(),
-                status.lastLoggedZxid(),
+                flags,
+                new MemberReport.Release(status.apiVersion(), status.version(), status.supportedLevel()),
+                new MemberReport.Election(role(status.role()), status.leader(), status.stayOutReason()),
+                new MemberReport.Data(
+                        status.clusterId(),
+                        status.epoch(),
+                        status.lastLoggedZxid(),
+                        quarantinedData(status.setAside())),
                 committed(status),
-                status.founded(),
-                status.isServing(),
-                status.stayOutReason(),
-                status.supportedLevel(),
-                status.settings(),
-                quarantinedData(status.setAside()),
-                new Disk(status.diskShort(), status.writesRefused()),
-                status.awaitsReadmission(),
-                status.treeSize() != null && status.treeSize().full(),
-                tls(status.tls()),
-                status.peerKeyIds(),
-                isClosed(status.migration()));
+                new MemberReport.Loaded(status.settings(), tls(status.tls()), status.peerKeyIds()));
     }
 
     private static boolean isClosed(@Nullable MigrationStatus migration) {

@@ -129,4 +129,9 @@ public record BackupJobs(ResourceNames names, EnsembleSpec spec, String image) {
                 .withSpec(spec)
                 .build();
     }
+
+    /** Returns the command after which a failed restore starts again. */
+    public static String retryRestoreCommand(ResourceNames names) {
+        return names.kubectl() + "delete job " + names.restoreJob();
+    }
 }

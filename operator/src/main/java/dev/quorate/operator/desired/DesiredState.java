@@ -34,12 +34,6 @@ public record DesiredState(
         separateLogs = List.copyOf(separateLogs);
     }
 
-    /** Creates the state of an ensemble in which no member has a log volume. */
-    public DesiredState(
-            ResourceNames names, Owner owner, EnsembleSpec spec, ClusterIdentity identity, List<Integer> seeds) {
-        this(names, owner, spec, identity, seeds, List.of());
-    }
-
     /** Returns a copy that builds Pods from the given inputs. */
     public DesiredState with(PodInputs inputs) {
         return new DesiredState(names, owner, inputs.into(spec), identity, seeds, separateLogs);

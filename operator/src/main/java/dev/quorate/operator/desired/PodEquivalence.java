@@ -35,7 +35,7 @@ public final class PodEquivalence {
     private static Pod pod(ResourceNames names, EnsembleSpec spec) {
         EnsembleSpec atStart =
                 spec.toBuilder().config(ServerSettings.atStart(spec)).build();
-        Pod pod = new DesiredState(names, OWNER, atStart, IDENTITY, List.of()).pod(1, "", true, List.of());
+        Pod pod = new DesiredState(names, OWNER, atStart, IDENTITY, List.of(), List.of()).pod(1, "", true, List.of());
         pod.getMetadata().getAnnotations().keySet().removeAll(List.of(Labels.INPUT_HASH, Labels.INPUTS));
         return pod;
     }

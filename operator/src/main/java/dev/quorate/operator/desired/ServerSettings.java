@@ -2,6 +2,7 @@ package dev.quorate.operator.desired;
 
 import dev.quorate.crds.EnsembleSpec;
 import dev.quorate.crds.ServerSetting;
+import dev.quorate.crds.ServerSetting.Range;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -11,8 +12,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -23,19 +22,6 @@ import org.jspecify.annotations.Nullable;
  * they reach a member.
  */
 public final class ServerSettings {
-    /**
-     * The integers that a setting accepts.
-     *
-     * @param min the lowest value, inclusive
-     * @param max the highest value, inclusive
-     * @param unit the unit to show in messages
-     */
-    public record Range(long min, long max, String unit) {
-        private boolean holds(String value) {
-            var number = new BigInteger(value);
-            return number.compareTo(BigInteger.valueOf(min)) >= 0 && number.compareTo(BigInteger.valueOf(max)) <= 0;
-        }
-    }
 
     /**
      * The dynamic settings, which a member applies while it runs. All others require a restart. No dynamic setting
@@ -46,7 +32,6 @@ public final class ServerSettings {
             .map(ServerSetting::key)
             .collect(Collectors.toUnmodifiableSet());
 
-    private static final Pattern RANGE = Pattern.compile("(-?[0-9]+) to ([0-9]+) \\((.*)\\)");
     private static final String TICK_TIME = "tickTime";
     private static final String MIN_SESSION_TIMEOUT = "minSessionTimeout";
     private static final String MAX_SESSION_TIMEOUT = "maxSessionTimeout";
@@ -68,14 +53,8 @@ public final class ServerSettings {
     private ServerSettings() {}
 
     private static SortedMap<String, Range> ranges() {
-        var ranges = new TreeMap<>(FIRST_RELEASE_RANGES);
-        ServerSetting.all().forEach((key, setting) -> {
-            Matcher range = RANGE.matcher(setting.accepted());
-            if (range.matches()) {
-                ranges.putIfAbsent(
-                        key, new Range(Long.parseLong(range.group(1)), Long.parseLong(range.group(2)), range.group(3)));
-            }
-        });
+        var ranges = new TreeMap<>(ServerSetting.ranges());
+        ranges.putAll(FIRST_RELEASE_RANGES);
         return Collections.unmodifiableSortedMap(ranges);
     }
 
@@ -135,7 +114,7 @@ public final class ServerSettings {
             if (setting == null) {
                 problems.add("spec.config: '" + key + "' is not a supported setting: remove it or use one of "
                         + String.join(", ", ServerSetting.all().keySet()));
-            } else if (!value.matches(setting.pattern()) || (range != null && !range.holds(value))) {
+            } else if (!value.matches(setting.pattern()) || (range != null && !holds(range, value))) {
                 problems.add(invalidValue(key, value)
                         + (range == null
                                 ? setting.accepted()
@@ -147,6 +126,12 @@ public final class ServerSettings {
             sessionTimeouts(settings, problems);
         }
         return problems;
+    }
+
+    private static boolean holds(Range range, String value) {
+        var number = new BigInteger(value);
+        return number.compareTo(BigInteger.valueOf(range.min())) >= 0
+                && number.compareTo(BigInteger.valueOf(range.max())) <= 0;
     }
 
     private static String invalidValue(String key, String value) {

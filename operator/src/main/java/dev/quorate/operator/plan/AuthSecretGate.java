@@ -24,7 +24,7 @@ final class AuthSecretGate {
             return observed;
         }
         return observed.memberPvcs().stream()
-                .flatMap(pvc -> Stream.ofNullable(pvc.inputs()))
+                .flatMap(pvc -> Stream.ofNullable(pvc.recorded().inputs()))
                 .findFirst()
                 .map(proven -> observed.with(
                         observed.spec().toBuilder().auth(proven.auth()).build()))

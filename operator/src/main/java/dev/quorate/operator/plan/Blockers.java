@@ -5,6 +5,7 @@ import dev.quorate.operator.desired.Credentials;
 import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.Labels;
 import dev.quorate.operator.desired.SpecCheck;
+import dev.quorate.operator.plan.state.Explanation;
 import dev.quorate.operator.plan.state.IdentityResolver;
 import dev.quorate.operator.plan.state.ObservedPvc;
 import dev.quorate.operator.plan.state.ObservedPvc.PvcOwner;
@@ -45,13 +46,13 @@ final class Blockers {
                                     .map(Blockers::describeIdentity)
                                     .collect(Collectors.joining(", "))));
         }
-        String bootstrapped = observed.bootstrappedClusterId();
+        String bootstrapped = observed.ensemble().bootstrappedClusterId();
         boolean other = bootstrapped != null
                 && !observed.memberPvcs().isEmpty()
                 && IdentityResolver.of(observed)
                         .filter(identity -> identity.clusterId().equals(bootstrapped))
                         .isEmpty()
-                && !IdentityResolver.authorizesRebootstrap(observed.rebootstrapToken(), bootstrapped);
+                && !IdentityResolver.authorizesRebootstrap(observed.ensemble().rebootstrapToken(), bootstrapped);
         return other
                 ? Optional.of(new Problem(
                         Reason.ClaimsDisagree,
@@ -63,7 +64,7 @@ final class Blockers {
     }
 
     private static String describeIdentity(ObservedPvc pvc) {
-        ClusterIdentity identity = pvc.identity();
+        ClusterIdentity identity = pvc.recorded().identity();
         return pvc.name()
                 + (identity == null
                         ? " has no valid annotations"
@@ -72,19 +73,21 @@ final class Blockers {
     }
 
     static Optional<Problem> dataLost(ObservedState observed) {
-        String bootstrapped = observed.bootstrappedClusterId();
+        String bootstrapped = observed.ensemble().bootstrappedClusterId();
         return bootstrapped != null
                         && observed.memberPvcs().isEmpty()
-                        && !IdentityResolver.authorizesRebootstrap(observed.rebootstrapToken(), bootstrapped)
+                        && !IdentityResolver.authorizesRebootstrap(
+                                observed.ensemble().rebootstrapToken(), bootstrapped)
                 ? Optional.of(new Problem(
                         Reason.DataLost,
-                        "All PVCs of cluster " + bootstrapped + " are gone, and its "
-                                + "data with them. Restore them from a backup with their labels and annotations; this message "
-                                + "then gives the next step. To restore a backup file instead, recreate the Ensemble with "
-                                + "spec.bootstrap.fromBackup. Or authorize a new, empty ensemble: "
-                                + observed.names().kubectl()
-                                + "annotate ensemble " + observed.names().ensemble()
-                                + " --overwrite quorate.dev/found-again=<a word not used before>"))
+                        Explanation.of("All PVCs of cluster " + bootstrapped + " are gone, and its "
+                                        + "data with them. Restore them from a backup with their labels and annotations; this message "
+                                        + "then gives the next step. To restore a backup file instead, recreate the Ensemble with "
+                                        + "spec.bootstrap.fromBackup. Or authorize a new, empty ensemble: ")
+                                .thenCommand(observed.names().kubectl()
+                                        + "annotate ensemble "
+                                        + observed.names().ensemble()
+                                        + " --overwrite quorate.dev/found-again=<a word not used before>")))
                 : Optional.empty();
     }
 
@@ -112,7 +115,7 @@ final class Blockers {
                 .filter(pod -> !pod.ours() && !pod.terminating())
                 .map(pod -> "Pod " + pod.name());
         Stream<String> pvcs = observed.memberPvcs().stream()
-                .filter(pvc -> pvc.owner() == PvcOwner.ANOTHER)
+                .filter(pvc -> pvc.ownership().owner() == PvcOwner.ANOTHER)
                 .map(pvc -> "PersistentVolumeClaim " + pvc.name());
         return Stream.of(objects, secret, pods, pvcs)
                 .flatMap(names -> names)
@@ -148,12 +151,13 @@ final class Blockers {
             // A member that started with a new key could not authenticate to the running members.
             return Optional.of(new Problem(
                     Reason.CredentialsIncomplete,
-                    "Secret " + observed.names().credentials()
-                            + " is gone. Members and the operator authenticate with its keys. Running members keep serving, "
-                            + "but none can be started or changed. Restore the Secret from a backup, or delete all Pods of the "
-                            + "ensemble at once, which interrupts service until they restart with a new Secret: "
-                            + observed.names().kubectl() + "delete pods --selector " + Labels.ENSEMBLE + "="
-                            + observed.names().ensemble()));
+                    Explanation.of(
+                                    "Secret " + observed.names().credentials()
+                                            + " is gone. Members and the operator authenticate with its keys. Running members keep serving, "
+                                            + "but none can be started or changed. Restore the Secret from a backup, or delete all Pods of the "
+                                            + "ensemble at once, which interrupts service until they restart with a new Secret: ")
+                            .thenCommand(observed.names().kubectl() + "delete pods --selector " + Labels.ENSEMBLE + "="
+                                    + observed.names().ensemble())));
         }
         return observed.live("Secret", observed.names().credentials())
                 .filter(live -> live instanceof Secret secret && !Credentials.isComplete(secret))

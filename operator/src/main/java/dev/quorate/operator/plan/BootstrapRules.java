@@ -3,6 +3,7 @@ package dev.quorate.operator.plan;
 import dev.quorate.crds.StorageSpec.ClaimPolicy;
 import dev.quorate.operator.desired.ClusterIdentity;
 import dev.quorate.operator.desired.DesiredState;
+import dev.quorate.operator.plan.state.Explanation;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.Membership;
 import dev.quorate.operator.plan.state.ObservedPod;
@@ -60,32 +61,33 @@ final class BootstrapRules {
         boolean empty = missing.stream().anyMatch(id -> hasNoVolume(observed, id));
         return Optional.of(new Problem(
                 Reason.FoundersMissing,
-                "The PVCs were created for "
-                        + identity.initialMembers().size()
-                        + " voters, and all of them must run once to bootstrap the ensemble "
-                        + "before spec.replicas can be lowered. Provide capacity for "
-                        + missing.stream().map(observed.names()::pod).collect(Collectors.joining(", ")) + ", or "
-                        + (empty
-                                ? "start over, since nothing is stored yet"
-                                : "if the ensemble never served, start over")
-                        + ": "
-                        + observed.names().kubectl() + "delete ensemble "
-                        + observed.names().ensemble() + " && "
-                        + observed.names().kubectl() + "delete pvc --ignore-not-found "
-                        + identity.initialMembers().stream()
-                                .map(observed.names()::pvc)
-                                .collect(Collectors.joining(" "))
-                        + ", then apply the Ensemble again"));
+                Explanation.of("The PVCs were created for "
+                                + identity.initialMembers().size()
+                                + " voters, and all of them must run once to bootstrap the ensemble "
+                                + "before spec.replicas can be lowered. Provide capacity for "
+                                + missing.stream().map(observed.names()::pod).collect(Collectors.joining(", "))
+                                + ", or "
+                                + (empty
+                                        ? "start over, since nothing is stored yet"
+                                        : "if the ensemble never served, start over")
+                                + ": ")
+                        .thenCommand(observed.names().kubectl() + "delete ensemble "
+                                + observed.names().ensemble() + " && "
+                                + observed.names().kubectl() + "delete pvc --ignore-not-found "
+                                + identity.initialMembers().stream()
+                                        .map(observed.names()::pvc)
+                                        .collect(Collectors.joining(" ")))
+                        .then(", then apply the Ensemble again")));
     }
 
     private static boolean hasNoVolume(ObservedState observed, int id) {
         ObservedPvc pvc = observed.pvcs().get(id);
-        return pvc != null && pvc.capacity() == null;
+        return pvc != null && pvc.volume().capacity() == null;
     }
 
     private static boolean isMissing(ObservedState observed, int id) {
         ObservedPod pod = observed.pods().get(id);
-        return !observed.pvcs().containsKey(id) || (pod != null && pod.trouble() != null);
+        return !observed.pvcs().containsKey(id) || (pod != null && pod.status().trouble() != null);
     }
 
     /** Marks the Ensemble and every PVC as bootstrapped once the first configuration is committed. */
@@ -94,9 +96,9 @@ final class BootstrapRules {
             return Optional.empty();
         }
         String clusterId = desired.identity().clusterId();
-        boolean ensemble = !clusterId.equals(observed.bootstrappedClusterId());
+        boolean ensemble = !clusterId.equals(observed.ensemble().bootstrappedClusterId());
         List<String> pvcs = observed.memberPvcs().stream()
-                .filter(pvc -> !clusterId.equals(pvc.bootstrapMark()) && !pvc.terminating())
+                .filter(pvc -> !clusterId.equals(pvc.recorded().bootstrapMark()) && !pvc.terminating())
                 .map(ObservedPvc::name)
                 .toList();
         return ensemble || !pvcs.isEmpty()
@@ -112,10 +114,10 @@ final class BootstrapRules {
         PvcOwner wanted = delete ? PvcOwner.THIS_ENSEMBLE : PvcOwner.NONE;
         List<Step.SetPvcOwners.Ownership> changes = Stream.concat(
                         observed.memberPvcs().stream(), LogVolumeRules.ofMembers(observed))
-                .filter(pvc -> pvc.owner() != wanted && !pvc.terminating())
+                .filter(pvc -> pvc.ownership().owner() != wanted && !pvc.terminating())
                 .map(pvc -> new Step.SetPvcOwners.Ownership(
                         pvc.name(),
-                        pvc.resourceVersion(),
+                        pvc.ownership().resourceVersion(),
                         delete ? desired.owner().reference() : null))
                 .toList();
         return changes.isEmpty() ? Optional.empty() : Optional.of(new Step.SetPvcOwners(changes));

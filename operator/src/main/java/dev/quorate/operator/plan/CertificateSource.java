@@ -6,6 +6,7 @@ import dev.quorate.operator.desired.TlsAnnotations;
 import dev.quorate.operator.desired.TlsModes;
 import dev.quorate.operator.desired.TlsObjects;
 import dev.quorate.operator.plan.state.CertificateBundle;
+import dev.quorate.operator.plan.state.Explanation;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.ObservedTls;
 import dev.quorate.operator.plan.state.Problem;
@@ -195,8 +196,8 @@ final class CertificateSource {
         if (secret == null && name.equals(observed.names().issuedCertificate())) {
             return new Problem(
                     Reason.CertificatePending,
-                    "Waiting for cert-manager to write Secret " + name + ". For its progress, run "
-                            + observed.names().kubectl() + "describe certificates.cert-manager.io " + name);
+                    Explanation.of("Waiting for cert-manager to write Secret " + name + ". For its progress, run ")
+                            .thenCommand(observed.names().kubectl() + "describe certificates.cert-manager.io " + name));
         }
         return new Problem(
                 Reason.CertificateUnusable,

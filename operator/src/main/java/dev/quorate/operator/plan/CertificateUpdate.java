@@ -5,7 +5,6 @@ import dev.quorate.operator.desired.TlsAnnotations;
 import dev.quorate.operator.desired.TlsModes;
 import dev.quorate.operator.desired.TlsObjects;
 import dev.quorate.operator.plan.state.CertificateBundle;
-import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.ObservedTls;
@@ -121,9 +120,9 @@ final class CertificateUpdate {
         return observed.memberPvcs().stream()
                 .flatMap(pvc -> Optional.ofNullable(observed.pods().get(pvc.id())).stream())
                 .filter(pod -> pod.ours() && pod.started() && !pod.terminal())
-                .filter(pod -> TlsModes.startedWith(pod.inputs()).usesTls())
+                .filter(pod -> TlsModes.startedWith(pod.origin().inputs()).usesTls())
                 .filter(pod -> observed.report(pod.id())
-                        .map(MemberReport::tls)
+                        .map(report -> report.loaded().tls())
                         .filter(tls -> tls.certificates().equals(certificate)
                                 && tls.authorities().equals(authorities))
                         .isEmpty())

@@ -3,7 +3,6 @@ package dev.quorate.operator.plan;
 import dev.quorate.crds.TlsSpec.ClientMode;
 import dev.quorate.operator.desired.TlsAnnotations;
 import dev.quorate.operator.desired.TlsModes;
-import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.ObservedTls;
 import dev.quorate.operator.plan.step.Step;
@@ -47,7 +46,7 @@ final class ClientPortGate {
         boolean plaintext = wanted(observed) == ClientMode.Required;
         return observed.pods().keySet().stream()
                 .filter(id -> observed.report(id)
-                        .map(MemberReport::tls)
+                        .map(report -> report.loaded().tls())
                         .filter(tls -> plaintext ? tls.hasPlaintextClients() : tls.hasTlsClients())
                         .isPresent())
                 .toList();
@@ -89,7 +88,7 @@ final class ClientPortGate {
     private static boolean allAcceptBoth(ObservedState observed) {
         return ObservedTls.modes(observed).stream().allMatch(modes -> modes.clients() == ClientMode.Optional)
                 && observed.memberPvcs().stream()
-                        .filter(pvc -> pvc.inputs() != null)
+                        .filter(pvc -> pvc.recorded().inputs() != null)
                         .allMatch(pvc -> observed.hasRecentReport(pvc.id()) && Diagnosis.isInSync(observed, pvc.id()));
     }
 

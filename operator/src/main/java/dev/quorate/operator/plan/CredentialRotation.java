@@ -2,7 +2,6 @@ package dev.quorate.operator.plan;
 
 import dev.quorate.operator.desired.Credentials;
 import dev.quorate.operator.desired.DesiredState;
-import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.Membership;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedState;
@@ -92,7 +91,9 @@ public final class CredentialRotation {
             return Optional.empty();
         }
         boolean pending = isPending(observed);
-        if (pending && observed.freshReports().stream().anyMatch(report -> report.peerKeyIds() == null)) {
+        if (pending
+                && observed.freshReports().stream()
+                        .anyMatch(report -> report.loaded().peerKeyIds() == null)) {
             return Optional.of(new Problem(
                     Reason.CredentialRotationUnsupported,
                     "The annotation " + Credentials.ROTATE + " asks for new credentials, but members run a release"
@@ -124,7 +125,9 @@ public final class CredentialRotation {
     }
 
     private static List<String> keyIds(ObservedState observed, ObservedPod pod) {
-        return observed.report(pod.id()).map(MemberReport::peerKeyIds).orElse(List.of());
+        return observed.report(pod.id())
+                .map(report -> report.loaded().peerKeyIds())
+                .orElse(List.of());
     }
 
     private static @Nullable String newRequest(ObservedState observed, Secret secret) {

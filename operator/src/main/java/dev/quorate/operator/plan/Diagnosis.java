@@ -2,12 +2,12 @@ package dev.quorate.operator.plan;
 
 import dev.quorate.operator.desired.ClusterIdentity;
 import dev.quorate.operator.desired.DesiredState;
+import dev.quorate.operator.plan.state.Explanation;
 import dev.quorate.operator.plan.state.IdentityResolver;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.Membership;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedPvc;
-import dev.quorate.operator.plan.state.ObservedPvc.NodeState;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.state.Problem.Reason;
@@ -52,7 +52,7 @@ public final class Diagnosis {
         Optional<ClusterIdentity> identity = IdentityResolver.of(observed);
         if (identity.isPresent()) {
             Membership membership = Membership.of(observed, identity.get());
-            SortedMap<Integer, String> lost = QuorumLoss.lost(observed, membership);
+            SortedMap<Integer, Explanation> lost = QuorumLoss.lost(observed, membership);
             if (!lost.isEmpty()) {
                 problems.add(QuorumLoss.problem(observed, membership, lost));
             }
@@ -103,7 +103,8 @@ public final class Diagnosis {
     private static Optional<Problem> justRemoved(
             ObservedState observed, ClusterIdentity identity, Membership membership, int id) {
         return observed.report(id)
-                .filter(report -> membership.known() && report.clusterId().equals(identity.clusterId()))
+                .filter(report ->
+                        membership.known() && report.data().clusterId().equals(identity.clusterId()))
                 .map(MemberReport::committed)
                 .filter(own -> own.version() > membership.version() && !own.contains(id))
                 .map(own -> new Problem(
@@ -112,7 +113,7 @@ public final class Diagnosis {
 
     /** Whether the QuorumLost message already describes this member. */
     private static boolean isCoveredByQuorumLoss(
-            Problem problem, SortedMap<Integer, String> lost, Membership membership, int id) {
+            Problem problem, SortedMap<Integer, Explanation> lost, Membership membership, int id) {
         return (problem.reason() == Reason.ClaimLost || problem.reason() == Reason.MemberStaysOut)
                 && lost.containsKey(id)
                 && membership.voters().contains(id);
@@ -125,10 +126,12 @@ public final class Diagnosis {
     private static Optional<Problem> newcomer(ObservedState observed, ClusterIdentity identity, int id) {
         ObservedPod pod = observed.pods().get(id);
         boolean late = pod != null
-                && pod.unreadyMs() > CUT_OFF_MS
-                && observed.report(id).filter(report -> report.leader() != 0).isEmpty();
+                && pod.status().unreadyMs() > CUT_OFF_MS
+                && observed.report(id)
+                        .filter(report -> report.election().leader() != 0)
+                        .isEmpty();
         return member(observed, identity, id).map(problem -> switch (problem.reason()) {
-            case MemberNotReady -> new Problem(Reason.Scaling, problem.message());
+            case MemberNotReady -> new Problem(Reason.Scaling, problem.explanation());
             case MemberStaysOut ->
                 late
                         ? problem
@@ -146,7 +149,7 @@ public final class Diagnosis {
         if (pvc == null) {
             return isBootstrapped(observed)
                     ? Optional.of(pvcLost(observed, id))
-                    : Optional.of(notReady(observed, id, "is being created"));
+                    : Optional.of(notReady(observed, id, Explanation.of("is being created")));
         }
         Optional<Problem> logLost = LogVolumeRules.problem(observed, id);
         if (logLost.isPresent()) {
@@ -155,24 +158,21 @@ public final class Diagnosis {
         if (pvc.terminating()) {
             return Optional.of(new Problem(
                     Reason.ClaimTerminating,
-                    "PVC " + pvc.name() + " is being deleted. "
-                            + "Its data is lost as soon as Pod "
-                            + observed.names().pod(id) + " terminates. "
-                            + ReplacementAdvice.of(observed, id)));
+                    Explanation.of("PVC " + pvc.name() + " is being deleted. "
+                                    + "Its data is lost as soon as Pod "
+                                    + observed.names().pod(id) + " terminates. ")
+                            .then(ReplacementAdvice.of(observed, id))));
         }
         if (pod == null || !pod.ours()) {
-            return oldProcess(observed, pvc)
-                    .or(
-                            () -> Optional.of(
-                                    notReady(
-                                            observed,
-                                            id,
-                                            pod == null
-                                                    ? "is waiting to be started"
-                                                    : "starts as soon as the Pod of the same name, left by an earlier Ensemble, has terminated")));
+            String why = pod == null
+                    ? "is waiting to be started"
+                    : "starts as soon as the Pod of the same name, left by an earlier Ensemble, has terminated";
+            return oldProcess(observed, pvc).or(() -> Optional.of(notReady(observed, id, Explanation.of(why))));
         }
-        if (pod.trouble() != null) {
-            return Optional.of(new Problem(Reason.PodTrouble, pod.name() + ": " + PodCauses.trouble(observed, pod)));
+        Explanation trouble = PodCauses.trouble(observed, pod);
+        if (trouble != null) {
+            return Optional.of(new Problem(
+                    Reason.PodTrouble, Explanation.of(pod.name() + ": ").then(trouble)));
         }
         return report(observed, identity, pod);
     }
@@ -180,58 +180,60 @@ public final class Diagnosis {
     private static Problem pvcLost(ObservedState observed, int id) {
         return new Problem(
                 Reason.ClaimLost,
-                "PVC " + observed.names().pvc(id) + " of member " + id
-                        + " is gone, so the member can no longer vote. The other members continue without it. "
-                        + ReplacementAdvice.of(observed, id));
+                Explanation.of("PVC " + observed.names().pvc(id) + " of member " + id
+                                + " is gone, so the member can no longer vote. The other members continue without it. ")
+                        .then(ReplacementAdvice.of(observed, id)));
     }
 
     /** Reports that a process of the PVC's member may still be running although its Pod is gone. */
-    static Optional<Problem> oldProcess(ObservedState observed, ObservedPvc pvc) {
-        String node = pvc.node();
-        if (node == null || pvc.nodeState() == NodeState.READY) {
+    private static Optional<Problem> oldProcess(ObservedState observed, ObservedPvc pvc) {
+        if (!pvc.host().mayRunOldProcess()) {
             return Optional.empty();
         }
-        String state = switch (pvc.nodeState()) {
+        Explanation state = switch (pvc.host().state()) {
             case READY -> throw new IllegalStateException("A Ready node is handled above");
             case NOT_READY ->
-                "The node is not Ready. The member starts as soon as it is. "
-                        + ReplacementAdvice.of(observed, pvc.id());
+                Explanation.of("The node is not Ready. The member starts as soon as it is. ")
+                        .then(ReplacementAdvice.of(observed, pvc.id()));
             case GONE ->
-                "The node is no longer part of the cluster. If you are sure that it is powered off, remove "
-                        + "the annotation quorate.dev/node from PVC " + pvc.name() + ". "
-                        + ReplacementAdvice.of(observed, pvc.id());
+                Explanation.of(
+                                "The node is no longer part of the cluster. If you are sure that it is powered off, remove "
+                                        + "the annotation quorate.dev/node from PVC " + pvc.name() + ". ")
+                        .then(ReplacementAdvice.of(observed, pvc.id()));
             case UNREADABLE ->
-                "The operator is not allowed to read nodes. Install it with rbac.readNodes=true, or bind it to the "
-                        + "ClusterRole quorate-operator-nodes";
+                Explanation.of(
+                        "The operator is not allowed to read nodes. Install it with rbac.readNodes=true, or bind it to the "
+                                + "ClusterRole quorate-operator-nodes");
         };
         return Optional.of(new Problem(
                 Reason.OldProcessMayRun,
-                observed.names().pod(pvc.id())
-                        + " is not restarted because its old process may still be running on node " + node + ". "
-                        + state));
+                Explanation.of(observed.names().pod(pvc.id())
+                                + " is not restarted because its old process may still be running on node "
+                                + pvc.host().node() + ". ")
+                        .then(state)));
     }
 
     private static Optional<Problem> report(ObservedState observed, ClusterIdentity identity, ObservedPod pod) {
         MemberReport any = observed.reports().get(pod.id());
-        if (any != null && !any.apiVersion().equals(MemberReport.API_VERSION)) {
+        if (any != null && !any.release().apiVersion().equals(MemberReport.API_VERSION)) {
             return Optional.of(new Problem(
                     Reason.UnknownAdminApi,
-                    pod.name() + " uses version " + any.apiVersion()
+                    pod.name() + " uses version " + any.release().apiVersion()
                             + " of the admin API, which this operator does not support. Upgrade the operator"));
         }
         MemberReport report = observed.report(pod.id()).orElse(null);
         if (report == null) {
             return Optional.of(notReady(observed, pod.id(), PodCauses.notReady(observed, pod)));
         }
-        if (!report.clusterId().isEmpty() && !report.clusterId().equals(identity.clusterId())) {
+        if (!report.data().clusterId().isEmpty() && !report.data().clusterId().equals(identity.clusterId())) {
             return Optional.of(new Problem(
                     Reason.WrongCluster,
                     pod.name() + " holds data of cluster "
-                            + report.clusterId() + ", but this ensemble is cluster " + identity.clusterId()
+                            + report.data().clusterId() + ", but this ensemble is cluster " + identity.clusterId()
                             + ". Check which volume is bound to PVC "
                             + observed.names().pvc(pod.id())));
         }
-        String exclusion = report.exclusionReason();
+        String exclusion = report.election().exclusionReason();
         if (exclusion != null) {
             return Optional.of(new Problem(
                     Reason.MemberStaysOut,
@@ -241,17 +243,19 @@ public final class Diagnosis {
             return Optional.of(notReady(
                     observed,
                     pod.id(),
-                    "cannot find the leader, although one exists. Check that it and "
-                            + "the other members can reach each other's peer ports. "
-                            + ReplacementAdvice.of(observed, pod.id())));
+                    Explanation.of("cannot find the leader, although one exists. Check that it and "
+                                    + "the other members can reach each other's peer ports. ")
+                            .then(ReplacementAdvice.of(observed, pod.id()))));
         }
         return isReady(observed, pod.id())
                 ? Optional.empty()
                 : Optional.of(notReady(observed, pod.id(), PodCauses.notReady(observed, pod)));
     }
 
-    private static Problem notReady(ObservedState observed, int id, String why) {
-        return new Problem(Reason.MemberNotReady, observed.names().pod(id) + " " + why);
+    private static Problem notReady(ObservedState observed, int id, Explanation why) {
+        return new Problem(
+                Reason.MemberNotReady,
+                Explanation.of(observed.names().pod(id) + " ").then(why));
     }
 
     /** Whether the member reports that it is in sync and its Pod is Ready. */
@@ -293,9 +297,9 @@ public final class Diagnosis {
         return MemberContacts.leader(observed).isPresent()
                 && observed.report(id)
                         .filter(report -> !report.inSync()
-                                && report.epoch() > 0
-                                && report.leader() == 0
-                                && report.exclusionReason() == null)
+                                && report.data().epoch() > 0
+                                && report.election().leader() == 0
+                                && report.election().exclusionReason() == null)
                         .isPresent();
     }
 
@@ -304,10 +308,12 @@ public final class Diagnosis {
         String clusterId =
                 IdentityResolver.of(observed).map(ClusterIdentity::clusterId).orElse(null);
         return clusterId != null
-                && (clusterId.equals(observed.bootstrappedClusterId())
-                        || observed.memberPvcs().stream().anyMatch(pvc -> clusterId.equals(pvc.bootstrapMark()))
+                && (clusterId.equals(observed.ensemble().bootstrappedClusterId())
+                        || observed.memberPvcs().stream()
+                                .anyMatch(pvc -> clusterId.equals(pvc.recorded().bootstrapMark()))
                         || isBootstrapReported(observed, clusterId)
-                        || observed.freshReports().stream().anyMatch(report -> report.quarantined() != null));
+                        || observed.freshReports().stream()
+                                .anyMatch(report -> report.data().quarantined() != null));
     }
 
     /** Whether a member that is in sync currently reports that the ensemble has bootstrapped. */
@@ -315,7 +321,7 @@ public final class Diagnosis {
         return observed.freshReports().stream()
                 .anyMatch(report -> report.bootstrapped()
                         && report.inSync()
-                        && report.clusterId().equals(clusterId));
+                        && report.data().clusterId().equals(clusterId));
     }
 
     /** Returns the desired state, or empty if the ensemble's identity cannot be determined. */

@@ -33,7 +33,7 @@ final class ExpectedDowntime {
                 && membership.known()
                 && pod != null
                 && !pod.ready()
-                && pod.unreadyMs() < EXCLUDED_MS;
+                && pod.status().unreadyMs() < EXCLUDED_MS;
         if (pvc == null
                 || !(unready || starting)
                 || !Diagnosis.isBootstrapped(observed)
@@ -41,7 +41,8 @@ final class ExpectedDowntime {
             return problem;
         }
         if (isTakingNewSpec(observed, pvc, pod)) {
-            return new Problem(pvc.inputs() == null ? Reason.MembersStarting : Reason.Rolling, problem.message());
+            return new Problem(
+                    pvc.recorded().inputs() == null ? Reason.MembersStarting : Reason.Rolling, problem.explanation());
         }
         return unready && pod != null && isReconnecting(observed, pod)
                 ? new Problem(Reason.LeaderChanging, pod.name() + " is reconnecting to the leader")
@@ -58,17 +59,17 @@ final class ExpectedDowntime {
                 Diagnosis.serves(observed, id) ? 0 : observed.planningInputs().steadyMs(id);
         long limitMs = observed.spec().readyTimeoutSeconds() * 1000L;
         if (pod == null || pod.terminating()) {
-            return pvc.inputs() != null && downMs < STOP_MS;
+            return pvc.recorded().inputs() != null && downMs < STOP_MS;
         }
         // A member whose Pod is Ready has started, and only its report is outstanding.
         boolean silent = pod.ready() && observed.planningInputs().steadyMs(id) > ObservedState.REPORT_MAX_AGE_MS;
         return observed.isCurrent(pod)
-                && pod.inputs() != null
+                && pod.origin().inputs() != null
                 && !silent
-                && pod.exitCode() == null
+                && pod.status().exitCode() == null
                 && !pod.crashing()
                 && observed.planningInputs().cutOffMs(id) <= Diagnosis.CUT_OFF_MS
-                && Math.max(downMs, pod.unreadyMs()) < limitMs;
+                && Math.max(downMs, pod.status().unreadyMs()) < limitMs;
     }
 
     /** The readiness probe ends this state after three seconds without a leader. */

@@ -34,7 +34,7 @@ final class FeatureLevelRules {
                 && membership.level() > 0
                 && membership.all().stream()
                         .allMatch(id -> observed.report(id)
-                                .filter(report -> report.supportedLevel() > membership.level())
+                                .filter(report -> report.release().supportedLevel() > membership.level())
                                 .isPresent());
     }
 

@@ -69,7 +69,7 @@ final class LogVolumeRules {
             return Optional.of("the spec asks for a separate log volume");
         }
         return pvc(observed, id)
-                .map(ObservedPvc::className)
+                .map(pvc -> pvc.volume().className())
                 .filter(present -> wanted.className() != null && !present.equals(wanted.className()))
                 .map(present ->
                         "its log PVC has StorageClass " + present + ", but the spec asks for " + wanted.className());
@@ -81,7 +81,7 @@ final class LogVolumeRules {
         if (!isLog(observed, pvc)) {
             return observed.spec().storage().size();
         }
-        return log == null ? pvc.size() : log.size();
+        return log == null ? pvc.volume().size() : log.size();
     }
 
     static boolean isLog(ObservedState observed, ObservedPvc pvc) {

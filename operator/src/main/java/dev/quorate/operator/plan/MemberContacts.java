@@ -19,13 +19,13 @@ final class MemberContacts {
 
     /** Returns the contact for a Pod, or empty if the Pod has no IP address. */
     static Optional<Contact> of(ObservedPod pod) {
-        return Optional.ofNullable(pod.ip()).map(ip -> new Contact(pod.id(), pod.uid(), ip));
+        return Optional.ofNullable(pod.status().ip()).map(ip -> new Contact(pod.id(), pod.uid(), ip));
     }
 
     /** Whether the member currently reports that it is the leader and in sync. */
     static boolean isLeader(ObservedState observed, int id) {
         return observed.report(id)
-                .filter(report -> report.inSync() && report.leader() == id)
+                .filter(report -> report.inSync() && report.election().leader() == id)
                 .isPresent();
     }
 }

@@ -49,7 +49,8 @@ final class MemberRules {
     private static boolean areRecorded(ObservedState observed, List<Step.RecordNodes.Note> notes) {
         return notes.stream()
                 .allMatch(note -> observed.memberPvcs().stream()
-                        .anyMatch(pvc -> pvc.name().equals(note.pvc()) && Objects.equals(pvc.node(), note.node())));
+                        .anyMatch(pvc -> pvc.name().equals(note.pvc())
+                                && Objects.equals(pvc.host().node(), note.node())));
     }
 
     /**
@@ -59,30 +60,31 @@ final class MemberRules {
     private static Optional<Step.RecordNodes.Note> note(ObservedState observed, ObservedPod pod) {
         ObservedPvc pvc = observed.pvcs().get(pod.id());
         String node = pod.stopped() ? null : pod.node();
-        if (pvc == null || pvc.owner() == PvcOwner.ANOTHER || pod.node() == null) {
+        if (pvc == null || pvc.ownership().owner() == PvcOwner.ANOTHER || pod.node() == null) {
             return Optional.empty();
         }
-        if (!pod.ours() && pvc.identity() == null) {
+        if (!pod.ours() && pvc.recorded().identity() == null) {
             return Optional.empty(); // Both belong to another application, such as a StatefulSet of the same name.
         }
-        if (pod.admission() != null && waitsForAdmission(observed, pod)) {
+        if (pod.origin().admission() != null && waitsForAdmission(observed, pod)) {
             boolean mayRun = pod.ours() && !pod.terminal() && !pod.terminating() && !pvc.terminating();
             return mayRun && !pod.hasLost(pvc)
                     ? Optional.of(new Step.RecordNodes.Note(
                             pvc.name(),
                             pvc.uid(),
                             node,
-                            new Step.RecordNodes.Waiting(pod.name(), pod.uid(), pod.admission())))
+                            new Step.RecordNodes.Waiting(
+                                    pod.name(), pod.uid(), pod.origin().admission())))
                     : Optional.empty();
         }
-        return Objects.equals(node, pvc.node())
+        return Objects.equals(node, pvc.host().node())
                 ? Optional.empty()
                 : Optional.of(new Step.RecordNodes.Note(pvc.name(), pvc.uid(), node, null));
     }
 
     static boolean waitsForAdmission(ObservedState observed, ObservedPod pod) {
-        return pod.admission() != null
-                && observed.live("ConfigMap", pod.admission()).isEmpty();
+        return pod.origin().admission() != null
+                && observed.live("ConfigMap", pod.origin().admission()).isEmpty();
     }
 
     /**
@@ -130,7 +132,8 @@ final class MemberRules {
                     .filter(other -> observed.live(other.config()).isPresent())
                     .map(pod)
                     .orElse(null);
-            starts.add(new Step.StartMembers.Start(pod.apply(selected), pvc.name(), pvc.uid(), pvc.node(), former));
+            starts.add(new Step.StartMembers.Start(
+                    pod.apply(selected), pvc.name(), pvc.uid(), pvc.host().node(), former));
         }
         return starts.isEmpty() ? Optional.empty() : Optional.of(new Step.StartMembers(starts));
     }
@@ -145,7 +148,7 @@ final class MemberRules {
                 .filter(pvc -> !pvc.removed()
                         && !pvc.terminating()
                         && !LogVolumeRules.isLost(observed, pvc.id())
-                        && Diagnosis.oldProcess(observed, pvc).isEmpty())
+                        && !pvc.host().mayRunOldProcess())
                 .toList();
     }
 
@@ -164,7 +167,7 @@ final class MemberRules {
         for (ObservedPod pod : observed.pods().values()) {
             String voter = ScaleRules.isVoterSoon(observed, membership, pod.id()) ? "true" : null;
             boolean confirmed = voter != null || leader != null || !bootstrapped;
-            if (!Objects.equals(voter, pod.voterLabel()) && !pod.terminating() && confirmed) {
+            if (!Objects.equals(voter, pod.labels().voter()) && !pod.terminating() && confirmed) {
                 var label = new TreeMap<String, @Nullable String>();
                 label.put(Labels.VOTER, voter);
                 changes.put(pod.name(), label);

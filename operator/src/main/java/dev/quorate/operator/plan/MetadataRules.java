@@ -57,8 +57,9 @@ final class MetadataRules {
                                         .or(() -> Labels.memberId(object, names::logPvc))
                                         .isPresent())
                         || observed.pods().values().stream()
-                                .anyMatch(
-                                        pod -> pod.ours() && metadata.getName().equals(pod.admission())));
+                                .anyMatch(pod -> pod.ours()
+                                        && metadata.getName()
+                                                .equals(pod.origin().admission())));
     }
 
     private static CommonMetadata wanted(ObservedState observed, HasMetadata object) {

@@ -46,12 +46,13 @@ final class ObjectRules {
     private static Stream<HasMetadata> missingConfigs(ObservedState observed, DesiredState desired) {
         return observed.pods().values().stream()
                 .filter(pod -> pod.ours()
-                        && pod.config() != null
-                        && pod.inputs() != null
-                        && observed.live("ConfigMap", pod.config()).isEmpty())
-                .map(pod -> new ConfigMapBuilder(desired.with(pod.inputs()).config())
+                        && pod.origin().config() != null
+                        && pod.origin().inputs() != null
+                        && observed.live("ConfigMap", pod.origin().config()).isEmpty())
+                .map(pod -> new ConfigMapBuilder(
+                                desired.with(pod.origin().inputs()).config())
                         .editMetadata()
-                        .withName(pod.config())
+                        .withName(pod.origin().config())
                         .endMetadata()
                         .build());
     }
@@ -131,7 +132,9 @@ final class ObjectRules {
                 .filter(config -> desired.owner().controls(config.getMetadata()))
                 .filter(config -> !config.getMetadata().getName().equals(current))
                 .filter(config -> observed.pods().values().stream()
-                        .noneMatch(pod -> config.getMetadata().getName().equals(pod.config())))
+                        .noneMatch(pod -> config.getMetadata()
+                                .getName()
+                                .equals(pod.origin().config())))
                 .findFirst()
                 .map(config -> delete(config, "no member uses it any more"));
     }

@@ -1,5 +1,6 @@
 package dev.quorate.operator.plan;
 
+import dev.quorate.operator.plan.state.Explanation;
 import dev.quorate.operator.plan.state.Membership;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedPvc;
@@ -152,7 +153,7 @@ final class PendingChanges {
 
     private static Optional<Problem> halted(ObservedState observed, Membership membership, List<ObservedPod> outdated) {
         return RollingUpdate.haltingPod(observed, membership)
-                .map(pod -> Objects.equals(pod.exitCode(), BUILD_TOO_OLD)
+                .map(pod -> Objects.equals(pod.status().exitCode(), BUILD_TOO_OLD)
                         ? new Problem(
                                 Reason.DowngradeRefused,
                                 pod.name() + " cannot be downgraded to image "
@@ -163,18 +164,24 @@ final class PendingChanges {
                                         + images(outdated) + ", the image of " + names(outdated))
                         : new Problem(
                                 Reason.RollHalted,
-                                pod.name() + " has the new spec and is not becoming Ready: "
-                                        + why(observed, pod)
-                                        + ". No other member is restarted. Correct the spec, or revert it to the "
-                                        + "one used by " + names(outdated) + " (image " + images(outdated) + ")"));
+                                Explanation.of(pod.name() + " has the new spec and is not becoming Ready: ")
+                                        .then(why(observed, pod))
+                                        .then(". No other member is restarted. Correct the spec, or revert it to the "
+                                                + "one used by " + names(outdated) + " (image " + images(outdated)
+                                                + ")")));
     }
 
-    private static String why(ObservedState observed, ObservedPod pod) {
-        String trouble = PodCauses.trouble(observed, pod);
+    private static Explanation why(ObservedState observed, ObservedPod pod) {
+        Explanation trouble = PodCauses.trouble(observed, pod);
         if (pod.crashing()) {
-            return "its container keeps crashing" + (trouble == null ? "" : " (" + trouble + ")");
+            Explanation crashing = Explanation.of("its container keeps crashing");
+            return trouble == null
+                    ? crashing
+                    : crashing.then(" (").then(trouble).then(")");
         }
-        return trouble != null ? trouble : "timed out after " + observed.spec().readyTimeoutSeconds() + " s";
+        return trouble != null
+                ? trouble
+                : Explanation.of("timed out after " + observed.spec().readyTimeoutSeconds() + " s");
     }
 
     private static String names(List<ObservedPod> pods) {
@@ -183,7 +190,9 @@ final class PendingChanges {
 
     private static String images(List<ObservedPod> pods) {
         return pods.stream()
-                .map(pod -> pod.inputs() == null ? "unknown" : pod.inputs().image())
+                .map(pod -> pod.origin().inputs() == null
+                        ? "unknown"
+                        : pod.origin().inputs().image())
                 .distinct()
                 .collect(Collectors.joining(" or "));
     }

@@ -48,8 +48,8 @@ final class PlacementRules {
         return observed.pods().values().stream()
                 .filter(pod -> !membership.isGuess() && pod.id() > membership.highestId())
                 .filter(pod -> pod.node() != null
-                        && pod.placement().exclusive()
-                        && !pod.placement().replaces().contains(id))
+                        && pod.origin().placement().exclusive()
+                        && !pod.origin().placement().replaces().contains(id))
                 .map(ObservedPod::id);
     }
 
@@ -65,8 +65,10 @@ final class PlacementRules {
     }
 
     private static boolean isRepelled(ObservedPod pod) {
-        String trouble = pod.trouble();
-        return pod.node() == null && !pod.terminal() && trouble != null && trouble.contains("anti-affinity");
+        return pod.node() == null
+                && !pod.terminal()
+                && pod.status().trouble() != null
+                && pod.flags().contains(ObservedPod.Flag.REPELLED);
     }
 
     private static Optional<Step> unblock(ObservedState observed, Membership membership, ObservedPod pending) {
@@ -76,13 +78,13 @@ final class PlacementRules {
                 .toList();
         // The scheduler may take minutes to retry a Pod after the predecessor that repelled it was recreated.
         if (predecessors.stream()
-                .anyMatch(pod -> !pending.placement().replaces().contains(pod.id())
-                        || pending.createdAt().isBefore(pod.createdAt()))) {
+                .anyMatch(pod -> !pending.origin().placement().replaces().contains(pod.id())
+                        || pending.origin().createdAt().isBefore(pod.origin().createdAt()))) {
             return Optional.of(new Step.DeleteObject(
                     "Pod", pending.name(), pending.uid(), "it is recreated to run next to a member that is leaving"));
         }
         return predecessors.stream()
-                .filter(pod -> membership.known() && pod.placement().repelsSuccessor())
+                .filter(pod -> membership.known() && pod.origin().placement().repelsSuccessor())
                 .flatMap(pod -> stop(observed, membership, pod).stream())
                 .findFirst();
     }

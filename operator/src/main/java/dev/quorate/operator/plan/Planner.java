@@ -1,5 +1,10 @@
 package dev.quorate.operator.plan;
 
+import static dev.quorate.operator.plan.Rule.Property.ALSO_IN_HIBERNATION;
+import static dev.quorate.operator.plan.Rule.Property.ALSO_ON_INVALID_SPEC;
+import static dev.quorate.operator.plan.Rule.Property.ALSO_WITHOUT_CREDENTIALS;
+import static dev.quorate.operator.plan.Rule.Property.DISPENSABLE;
+import static dev.quorate.operator.plan.Rule.Property.INDEPENDENT;
 import static dev.quorate.operator.plan.Rule.podRule;
 import static dev.quorate.operator.plan.Rule.rule;
 
@@ -32,9 +37,9 @@ public final class Planner {
      */
     private static final List<Rule<ObservedState>> POD_ADMISSION = List.of(
             podRule("note-nodes", MemberRules::recordNodes),
-            podRule("admit-pods", MemberRules::admitPods).dispensable(),
+            podRule("admit-pods", MemberRules::admitPods, DISPENSABLE),
             podRule("remove-bereft-pod", MemberRules::removePodWithLostPvc),
-            podRule("remove-restored-pod", RestoredPods::remove).dispensable());
+            podRule("remove-restored-pod", RestoredPods::remove, DISPENSABLE));
 
     /**
      * Also runs before the blockers, because certificates expire whatever else is wrong. These rules disrupt no member,
@@ -42,16 +47,16 @@ public final class Planner {
      * the binding Secret before any member presents a certificate from it.
      */
     private static final List<Rule<ObservedState>> CERTIFICATES = List.of(
-            podRule("issue-certificate", CertificateSource::issue).dispensable(),
-            podRule("request-certificate", CertificateSource::request).dispensable(),
-            podRule("publish-ca", CertificateUpdate::publish).dispensable(),
-            podRule("update-certificate", CertificateUpdate::next).dispensable(),
-            podRule("await-clients", ClientPortGate::record).dispensable());
+            podRule("issue-certificate", CertificateSource::issue, DISPENSABLE),
+            podRule("request-certificate", CertificateSource::request, DISPENSABLE),
+            podRule("publish-ca", CertificateUpdate::publish, DISPENSABLE),
+            podRule("update-certificate", CertificateUpdate::next, DISPENSABLE),
+            podRule("await-clients", ClientPortGate::record, DISPENSABLE));
 
     /** Comes last among the blockers, so it applies only if the identity is known and the PVCs are the ensemble's. */
     private static final Blocker CREDENTIALS = new Blocker("credentials-incomplete", Blockers::credentialsIncomplete);
 
-    /** Each of these stops all rules below, except those marked "alsoOnInvalidSpec" or "alsoWithoutCredentials". */
+    /** Each of these stops all rules below, except those with ALSO_ON_INVALID_SPEC or ALSO_WITHOUT_CREDENTIALS. */
     private static final List<Blocker> BLOCKERS = List.of(
             new Blocker("invalid-spec", Blockers::invalidSpec),
             new Blocker("claims-disagree", Blockers::pvcsDisagree),
@@ -63,21 +68,19 @@ public final class Planner {
     /** The PVCs carry the ensemble's identity, and the mark must be set before a Pod could bootstrap a second time. */
     private static final List<Rule<Rule.Input>> IDENTITY = List.of(
             rule("bootstrap", BootstrapRules::bootstrap),
-            rule("mark-founded", BootstrapRules::markBootstrapped).alsoInHibernation());
+            rule("mark-founded", BootstrapRules::markBootstrapped, ALSO_IN_HIBERNATION));
 
     /**
      * Bringing members back comes before any change. Each rule up to "start-members" prepares what a Pod needs. Quorum
      * recovery follows, because it needs a report from every member that can still run.
      */
     private static final List<Rule<Rule.Input>> AVAILABILITY = List.of(
-            rule("remove-ended-pod", MemberRules::removeTerminalPod)
-                    .dispensable()
-                    .alsoOnInvalidSpec(),
+            rule("remove-ended-pod", MemberRules::removeTerminalPod, DISPENSABLE, ALSO_ON_INVALID_SPEC),
             rule("replace-config", ObjectRules::replaceConfig),
-            rule("prerequisites", ObjectRules::missingPrerequisites).alsoOnInvalidSpec(),
+            rule("prerequisites", ObjectRules::missingPrerequisites, ALSO_ON_INVALID_SPEC),
             rule("credentials", ObjectRules::credentials),
             rule("keep-claims", ScaleRules::keepPvcs),
-            rule("start-members", MemberRules::startMembers).dispensable().alsoOnInvalidSpec(),
+            rule("start-members", MemberRules::startMembers, DISPENSABLE, ALSO_ON_INVALID_SPEC),
             rule("recover", QuorumRecovery::recover));
 
     /**
@@ -85,53 +88,51 @@ public final class Planner {
      * is labeled, and a member's inputs must be recorded before a restart so that it can return to them.
      */
     private static final List<Rule<Rule.Input>> SAFEGUARDS = List.of(
-            rule("budget", ObjectRules::budget).independent().alsoOnInvalidSpec(),
-            rule("objects", ObjectRules::drift)
-                    .dispensable()
-                    .independent()
-                    .alsoOnInvalidSpec()
-                    .alsoInHibernation(),
-            rule("binding", ObjectRules::binding).dispensable().independent(),
-            rule("network-policy", OptionalObjects::networkPolicy).dispensable().independent(),
-            rule("claim-owners", BootstrapRules::ownPvcs)
-                    .dispensable()
-                    .independent()
-                    .alsoOnInvalidSpec()
-                    .alsoWithoutCredentials()
-                    .alsoInHibernation(),
-            rule("labels", MemberRules::labels).alsoOnInvalidSpec(),
+            rule("budget", ObjectRules::budget, INDEPENDENT, ALSO_ON_INVALID_SPEC),
+            rule("objects", ObjectRules::drift, DISPENSABLE, INDEPENDENT, ALSO_ON_INVALID_SPEC, ALSO_IN_HIBERNATION),
+            rule("binding", ObjectRules::binding, DISPENSABLE, INDEPENDENT),
+            rule("network-policy", OptionalObjects::networkPolicy, DISPENSABLE, INDEPENDENT),
+            rule(
+                    "claim-owners",
+                    BootstrapRules::ownPvcs,
+                    DISPENSABLE,
+                    INDEPENDENT,
+                    ALSO_ON_INVALID_SPEC,
+                    ALSO_WITHOUT_CREDENTIALS,
+                    ALSO_IN_HIBERNATION),
+            rule("labels", MemberRules::labels, ALSO_ON_INVALID_SPEC),
             rule("note-requirements", UpgradeGate::recordOpen),
-            rule("note-inputs", StartupSpecSelector::recordInputs).dispensable().alsoInHibernation());
+            rule("note-inputs", StartupSpecSelector::recordInputs, DISPENSABLE, ALSO_IN_HIBERNATION));
 
     /** Restarting a member that is not serving costs nothing, and may unblock the changes below. */
     private static final List<Rule<Rule.Input>> REPAIR =
-            List.of(rule("restart-broken", RollingUpdateRules::restartBroken).dispensable());
+            List.of(rule("restart-broken", RollingUpdateRules::restartBroken, DISPENSABLE));
 
     /**
      * Later phases come first, so that one change finishes before the next starts, and a leader hands over before it is
      * removed. The group precedes the rolling update, which then does not restart members that are about to leave.
      */
     private static final List<Rule<Rule.Input>> MEMBERSHIP = List.of(
-            rule("retire-log", LogVolumeRules::retire).dispensable(),
+            rule("retire-log", LogVolumeRules::retire, DISPENSABLE),
             rule("retire", ScaleRules::retire),
             rule("hand-over-first", ScaleRules::handOverBefore),
             rule("change-members", ScaleRules::changeMembers),
-            rule("advertise", AddressRules::change).dispensable(),
-            rule("add-learners", ScaleRules::addLearners).dispensable(),
-            rule("unblock-placement", PlacementRules::unblock).dispensable());
+            rule("advertise", AddressRules::change, DISPENSABLE),
+            rule("add-learners", ScaleRules::addLearners, DISPENSABLE),
+            rule("unblock-placement", PlacementRules::unblock, DISPENSABLE));
 
     /** A new feature level needs all members updated, and a restart applies the dynamic settings as well. */
     private static final List<Rule<Rule.Input>> UPDATE = List.of(
             rule("restart-next", RollingUpdateRules::restartNext),
             rule("raise-level", FeatureLevelRules::raise),
-            rule("settings", SettingRules::change).dispensable(),
-            rule("remount-volume", VolumeRules::remount).dispensable());
+            rule("settings", SettingRules::change, DISPENSABLE),
+            rule("remount-volume", VolumeRules::remount, DISPENSABLE));
 
     /** No rule depends on these. Expansion is last because the storage provider may refuse it indefinitely. */
     private static final List<Rule<Rule.Input>> HOUSEKEEPING = List.of(
-            rule("rotate-credentials", CredentialRotation::next).dispensable(),
-            rule("prune-config", ObjectRules::pruneConfig).dispensable(),
-            rule("metadata", MetadataRules::update).dispensable().alsoInHibernation(),
+            rule("rotate-credentials", CredentialRotation::next, DISPENSABLE),
+            rule("prune-config", ObjectRules::pruneConfig, DISPENSABLE),
+            rule("metadata", MetadataRules::update, DISPENSABLE, ALSO_IN_HIBERNATION),
             rule("grow-volumes", VolumeRules::grow));
 
     private static final List<Rule<Rule.Input>> RULES = Stream.of(
@@ -181,7 +182,7 @@ public final class Planner {
     public static boolean isDispensable(String name) {
         return Stream.of(POD_ADMISSION, CERTIFICATES, RULES)
                 .flatMap(List::stream)
-                .anyMatch(rule -> rule.name().equals(name) && rule.isDispensable());
+                .anyMatch(rule -> rule.name().equals(name) && rule.is(DISPENSABLE));
     }
 
     /** Returns the problem of the first blocker that applies. */
@@ -198,7 +199,7 @@ public final class Planner {
         }
         Optional<Decision> upkeep = blockingProblem(observed).isPresent()
                 ? Optional.empty()
-                : evaluate(observed, refused, Rule::runsInHibernation);
+                : evaluate(observed, refused, rule -> rule.is(ALSO_IN_HIBERNATION));
         return upkeep.or(() -> Hibernation.stop(observed).map(step -> new Decision("hibernate", step)))
                 .or(() -> Optional.of(waitOrDone(observed)));
     }
@@ -209,7 +210,7 @@ public final class Planner {
                 ? Optional.empty()
                 : StartupSpecSelector.withLastValidSpec(observed)
                         .filter(valid -> blockingProblem(valid).isEmpty())
-                        .flatMap(valid -> evaluate(valid, refused, Rule::runsOnInvalidSpec));
+                        .flatMap(valid -> evaluate(valid, refused, rule -> rule.is(ALSO_ON_INVALID_SPEC)));
     }
 
     private static Optional<Decision> planWhileBlocked(ObservedState observed, Set<String> refused) {
@@ -219,7 +220,7 @@ public final class Planner {
                     .map(problem -> new Decision(blocker.name(), new Step.Wait(problem)));
             if (blocked.isPresent()) {
                 return blocker.equals(CREDENTIALS)
-                        ? evaluate(observed, refused, Rule::runsWithoutCredentials)
+                        ? evaluate(observed, refused, rule -> rule.is(ALSO_WITHOUT_CREDENTIALS))
                                 .or(() -> blocked)
                         : blocked;
             }
@@ -237,7 +238,7 @@ public final class Planner {
         return firstDecision(
                 RULES.stream()
                         .filter(selected)
-                        .filter(rule -> !refused.contains(rule.name()) && (allDispensable || rule.isIndependent())),
+                        .filter(rule -> !refused.contains(rule.name()) && (allDispensable || rule.is(INDEPENDENT))),
                 input);
     }
 

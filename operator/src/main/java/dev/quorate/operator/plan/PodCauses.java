@@ -1,5 +1,6 @@
 package dev.quorate.operator.plan;
 
+import dev.quorate.operator.plan.state.Explanation;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.NodeTrouble;
 import dev.quorate.operator.plan.state.ObservedPod;
@@ -11,30 +12,34 @@ final class PodCauses {
     private PodCauses() {}
 
     /** Returns why Kubernetes does not run the Pod, or null if it reports no cause. */
-    static @Nullable String trouble(ObservedState observed, ObservedPod pod) {
-        NodeTrouble node = observed.planningInputs().nodeTroubles().get(pod.id());
-        if (pod.trouble() == null || node == null || pod.node() != null) {
-            return pod.trouble();
+    static @Nullable Explanation trouble(ObservedState observed, ObservedPod pod) {
+        NodeTrouble node = observed.planningInputs().nodes().troubles().get(pod.id());
+        Explanation trouble = pod.status().trouble();
+        if (trouble == null || node == null || pod.node() != null) {
+            return trouble;
         }
         String state = switch (node.kind()) {
             case NOT_READY -> "is not Ready";
             case CORDONED -> "is cordoned (to undo that, run kubectl uncordon " + node.node() + ")";
         };
-        return "its volume belongs to node " + node.node() + ", which " + state + ". The Pod " + pod.trouble();
+        return Explanation.of("its volume belongs to node " + node.node() + ", which " + state + ". The Pod ")
+                .then(trouble);
     }
 
     /** Returns the rest of a sentence that starts with the name of a Pod whose member is not Ready. */
-    static String notReady(ObservedState observed, ObservedPod pod) {
-        int id = pod.id();
-        MemberReport report = observed.report(id).orElse(null);
-        if (observed.planningInputs().isNodeNotReady(id)) {
-            return "is on node " + pod.node() + ", which is not Ready. " + ReplacementAdvice.of(observed, id);
-        }
+    static Explanation notReady(ObservedState observed, ObservedPod pod) {
+        return observed.planningInputs().isNodeNotReady(pod.id())
+                ? Explanation.of("is on node " + pod.node() + ", which is not Ready. ")
+                        .then(ReplacementAdvice.of(observed, pod.id()))
+                : Explanation.of(progress(pod, observed.report(pod.id()).orElse(null)));
+    }
+
+    private static String progress(ObservedPod pod, @Nullable MemberReport report) {
         if (pod.terminating()) {
             return "is terminating";
         }
-        if (!pod.ready() && pod.exitCode() != null) {
-            return "is restarting after exit code " + pod.exitCode();
+        if (!pod.ready() && pod.status().exitCode() != null) {
+            return "is restarting after exit code " + pod.status().exitCode();
         }
         if (report == null) {
             return pod.node() == null
@@ -45,7 +50,7 @@ final class PodCauses {
         if (report.inSync()) {
             return "is in sync, but its Pod is not Ready yet";
         }
-        return report.leader() == 0 ? "is looking for the leader" : "is catching up with the leader";
+        return report.election().leader() == 0 ? "is looking for the leader" : "is catching up with the leader";
     }
 
     /** Returns the cause of an exclusion without the member's advice, which is meant for plain hosts. */

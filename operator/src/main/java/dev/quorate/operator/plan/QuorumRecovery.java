@@ -1,6 +1,7 @@
 package dev.quorate.operator.plan;
 
 import dev.quorate.operator.desired.DesiredState;
+import dev.quorate.operator.plan.state.Explanation;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.Membership;
 import dev.quorate.operator.plan.state.ObservedPod;
@@ -26,7 +27,7 @@ final class QuorumRecovery {
 
     /** Starts the recovery once the spec names exactly the lost members and all other members respond. */
     static Optional<Step> recover(ObservedState observed, DesiredState desired, Membership membership) {
-        SortedMap<Integer, String> lost = QuorumLoss.lost(observed, membership);
+        SortedMap<Integer, Explanation> lost = QuorumLoss.lost(observed, membership);
         boolean authorized = !lost.isEmpty()
                 && named(observed, membership).equals(lost.keySet())
                 && !isLeftOver(observed, membership, lost)
@@ -44,7 +45,8 @@ final class QuorumRecovery {
      * Any other member that it names survived that recovery, and may be the one whose data was kept. The check does not
      * apply to restored data, whose membership is known only after the recovery is authorized.
      */
-    private static boolean isLeftOver(ObservedState observed, Membership membership, SortedMap<Integer, String> lost) {
+    private static boolean isLeftOver(
+            ObservedState observed, Membership membership, SortedMap<Integer, Explanation> lost) {
         return newest(observed, membership, lost).isPresent()
                 && observed.spec().lostMembers().stream()
                         .anyMatch(id -> id <= membership.highestId()
@@ -53,7 +55,7 @@ final class QuorumRecovery {
 
     /** Returns the members to remove. If recovery uses restored data, all restored members stay and resynchronize. */
     private static List<Integer> membersToRemove(
-            ObservedState observed, Membership membership, SortedMap<Integer, String> lost) {
+            ObservedState observed, Membership membership, SortedMap<Integer, Explanation> lost) {
         boolean restored = newest(observed, membership, lost).isEmpty();
         return lost.keySet().stream()
                 .filter(id -> !awaitsReadmission(observed, id))
@@ -70,19 +72,20 @@ final class QuorumRecovery {
     }
 
     private static Optional<MemberReport.QuarantinedData> quarantined(ObservedState observed, int id) {
-        return observed.report(id).map(MemberReport::quarantined);
+        return observed.report(id).map(report -> report.data().quarantined());
     }
 
     /**
      * Returns the member with the newest copied or restored volume, for use when no member has other data. A volume
      * that has already been adopted comes first, because members refuse to adopt a second one.
      */
-    private static Optional<ObservedPod> restored(ObservedState observed, SortedMap<Integer, String> lost) {
+    private static Optional<ObservedPod> restored(ObservedState observed, SortedMap<Integer, Explanation> lost) {
         return lost.keySet().stream()
                 .filter(id -> quarantined(observed, id)
                         .filter(data -> !data.damaged())
                         .isPresent())
-                .max(Comparator.<Integer>comparingInt(id -> report(observed, id).epoch() > 0 ? 1 : 0)
+                .max(Comparator.<Integer>comparingInt(
+                                id -> report(observed, id).data().epoch() > 0 ? 1 : 0)
                         .thenComparingLong(
                                 id -> quarantined(observed, id).orElseThrow().epoch())
                         .thenComparing(
@@ -92,39 +95,47 @@ final class QuorumRecovery {
     }
 
     /** Returns the advice for the administrator, including the command to run. */
-    static String advice(ObservedState observed, Membership membership, SortedMap<Integer, String> lost) {
+    static Explanation advice(ObservedState observed, Membership membership, SortedMap<Integer, Explanation> lost) {
         SortedSet<Integer> silent = silent(observed, membership, lost);
         boolean none = silent.isEmpty() && newest(observed, membership, lost).isEmpty();
         Optional<ObservedPod> restored = none ? restored(observed, lost) : Optional.empty();
         if (none && restored.isEmpty()) {
-            return intactPvcsWarning(observed, lost) + "restore their PVCs from a backup, or delete the Ensemble and "
-                    + "its PVCs to start over";
+            return Explanation.of(intactPvcsWarning(observed, lost)
+                    + "restore their PVCs from a backup, or delete the Ensemble and " + "its PVCs to start over");
         }
         SortedSet<Integer> spared = named(observed, membership);
         spared.removeAll(lost.keySet());
         if (!spared.isEmpty()) {
-            return "spec.recovery.lostMembers also names " + pods(observed, spared) + ", which may come back, so "
-                    + "recovery has not started. To recover without the lost members: " + command(observed, lost);
+            return Explanation.of("spec.recovery.lostMembers also names " + pods(observed, spared)
+                            + ", which may come back, so "
+                            + "recovery has not started. To recover without the lost members: ")
+                    .thenCommand(command(observed, lost));
         }
         if (!named(observed, membership).equals(lost.keySet())) {
             if (restored.isPresent()) {
-                return "A member with a restored volume does not vote until you authorize it. To recover from the "
-                        + "newest volume, that of " + restored.get().name() + ", and discard all later writes: "
-                        + command(observed, lost);
+                return Explanation.of(
+                                "A member with a restored volume does not vote until you authorize it. To recover from the "
+                                        + "newest volume, that of "
+                                        + restored.get().name() + ", and discard all later writes: ")
+                        .thenCommand(command(observed, lost));
             }
-            return laterWritesWarning(observed, membership, lost) + "If they are permanently lost, recover without "
-                    + "them, which discards any writes that only they hold: "
-                    + command(observed, lost);
+            return Explanation.of(laterWritesWarning(observed, membership, lost)
+                            + "If they are permanently lost, recover without "
+                            + "them, which discards any writes that only they hold: ")
+                    .thenCommand(command(observed, lost));
         }
         if (isLeftOver(observed, membership, lost)) {
-            return "spec.recovery.lostMembers names former members, so it is treated as left over from an earlier "
-                    + "recovery. " + laterWritesWarning(observed, membership, lost) + "To recover without the members "
-                    + "that are lost now: "
-                    + command(observed, lost);
+            return Explanation.of(
+                            "spec.recovery.lostMembers names former members, so it is treated as left over from an earlier "
+                                    + "recovery. " + laterWritesWarning(observed, membership, lost)
+                                    + "To recover without the members "
+                                    + "that are lost now: ")
+                    .thenCommand(command(observed, lost));
         }
-        return silent.isEmpty()
-                ? "Recovering from the newest surviving data"
-                : "Recovery is waiting for these members to report their last zxid: " + pods(observed, silent);
+        return Explanation.of(
+                silent.isEmpty()
+                        ? "Recovering from the newest surviving data"
+                        : "Recovery is waiting for these members to report their last zxid: " + pods(observed, silent));
     }
 
     /**
@@ -132,13 +143,13 @@ final class QuorumRecovery {
      * quorum for a long time, or the survivor may have been lagging.
      */
     private static String laterWritesWarning(
-            ObservedState observed, Membership membership, SortedMap<Integer, String> lost) {
+            ObservedState observed, Membership membership, SortedMap<Integer, Explanation> lost) {
         ObservedPod left = newest(observed, membership, lost).orElse(null);
         ObservedPod restored = restored(observed, lost).orElse(null);
         if (left == null || restored == null) {
             return "";
         }
-        long own = report(observed, left.id()).lastLoggedZxid();
+        long own = report(observed, left.id()).data().lastLoggedZxid();
         long quarantinedZxid =
                 quarantined(observed, restored.id()).orElseThrow().lastZxid();
         if (quarantinedZxid <= own) {
@@ -151,7 +162,7 @@ final class QuorumRecovery {
     }
 
     /** Warns against deleting PVCs of members that cannot run at the moment but still have their data. */
-    private static String intactPvcsWarning(ObservedState observed, SortedMap<Integer, String> lost) {
+    private static String intactPvcsWarning(ObservedState observed, SortedMap<Integer, Explanation> lost) {
         var intactPvcsWarning = new TreeSet<>(lost.keySet());
         intactPvcsWarning.removeIf(id -> !observed.pvcs().containsKey(id)
                 || observed.pvcs().get(id).terminating()
@@ -162,7 +173,7 @@ final class QuorumRecovery {
                         + "Bring these members back first. Only if they are also permanently lost, ";
     }
 
-    private static String command(ObservedState observed, SortedMap<Integer, String> lost) {
+    private static String command(ObservedState observed, SortedMap<Integer, Explanation> lost) {
         String ids = lost.keySet().stream().map(String::valueOf).collect(Collectors.joining(","));
         return observed.names().kubectl() + "patch ensemble " + observed.names().ensemble()
                 + " --type=merge -p '{\"spec\":{\"recovery\":{\"lostMembers\":[" + ids + "]}}}'";
@@ -177,7 +188,7 @@ final class QuorumRecovery {
 
     /** Returns the members that are not lost but have not reported. They may hold the newest data. */
     private static SortedSet<Integer> silent(
-            ObservedState observed, Membership membership, SortedMap<Integer, String> lost) {
+            ObservedState observed, Membership membership, SortedMap<Integer, Explanation> lost) {
         var silent = new TreeSet<>(membership.running());
         silent.removeIf(id -> lost.containsKey(id) || observed.report(id).isPresent());
         return silent;
@@ -188,15 +199,15 @@ final class QuorumRecovery {
      * member whose own configuration does not include it has no usable data.
      */
     private static Optional<ObservedPod> newest(
-            ObservedState observed, Membership membership, SortedMap<Integer, String> lost) {
+            ObservedState observed, Membership membership, SortedMap<Integer, Explanation> lost) {
         return membership.all().stream()
                 .filter(id -> awaitsReadmission(observed, id)
                         || (!lost.containsKey(id) && observed.report(id).isPresent()))
                 .filter(id -> report(observed, id).committed().contains(id)
-                        && report(observed, id).epoch() > 0)
+                        && report(observed, id).data().epoch() > 0)
                 .max(Comparator.<Integer>comparingLong(
-                                id -> report(observed, id).epoch())
-                        .thenComparing(id -> report(observed, id).lastLoggedZxid(), Long::compareUnsigned)
+                                id -> report(observed, id).data().epoch())
+                        .thenComparing(id -> report(observed, id).data().lastLoggedZxid(), Long::compareUnsigned)
                         .thenComparingInt(id -> id))
                 .map(id -> Objects.requireNonNull(observed.pods().get(id)));
     }

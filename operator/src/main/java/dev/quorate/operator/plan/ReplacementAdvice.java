@@ -1,5 +1,6 @@
 package dev.quorate.operator.plan;
 
+import dev.quorate.operator.plan.state.Explanation;
 import dev.quorate.operator.plan.state.IdentityResolver;
 import dev.quorate.operator.plan.state.Membership;
 import dev.quorate.operator.plan.state.ObservedState;
@@ -11,23 +12,24 @@ final class ReplacementAdvice {
     private ReplacementAdvice() {}
 
     /** Returns the next step in the member's replacement. It has a command only if none has been given yet. */
-    static String of(ObservedState observed, int id) {
-        Optional<String> underWay = IdentityResolver.of(observed)
+    static Explanation of(ObservedState observed, int id) {
+        Optional<Explanation> underWay = IdentityResolver.of(observed)
                 .flatMap(identity -> underWay(observed, Membership.of(observed, identity), id));
         if (underWay.isPresent()) {
             return underWay.get();
         }
         boolean losesData = !observed.pvcs().containsKey(id) || Replacements.losesVolume(observed, id);
         if (observed.planningInputs().replace().contains(id) || losesData) {
-            return "The operator replaces the member " + startsWhen(observed, id);
+            return Explanation.of("The operator replaces the member " + startsWhen(observed, id));
         }
         Integer limitSeconds = observed.spec().heal().replaceAfterSeconds();
         String command = observed.names().kubectl() + "annotate ensemble "
                 + observed.names().ensemble() + " --overwrite quorate.dev/replace=" + id;
-        return limitSeconds == null
-                ? "If the member is permanently lost, replace it: " + command
+        String lead = limitSeconds == null
+                ? "If the member is permanently lost, replace it: "
                 : "The operator replaces the member when it has not served for " + limitSeconds
-                        + " s. To replace it now: " + command;
+                        + " s. To replace it now: ";
+        return Explanation.of(lead).thenCommand(command);
     }
 
     private static String startsWhen(ObservedState observed, int id) {
@@ -45,18 +47,20 @@ final class ReplacementAdvice {
     /** Adds to a member's problem that the member is being replaced, if it is and the message does not say so. */
     static Problem mentionedIn(Problem problem, ObservedState observed, Membership membership, int id) {
         return underWay(observed, membership, id)
-                .filter(sentence -> !problem.message().contains(sentence))
-                .map(sentence -> new Problem(problem.reason(), problem.message() + ". " + sentence))
+                .filter(sentence -> !problem.explanation().announcesReplacement())
+                .map(sentence -> new Problem(
+                        problem.reason(), problem.explanation().then(". ").then(sentence)))
                 .orElse(problem);
     }
 
-    private static Optional<String> underWay(ObservedState observed, Membership membership, int id) {
+    private static Optional<Explanation> underWay(ObservedState observed, Membership membership, int id) {
         if (!Replacements.of(observed, membership).containsKey(id)) {
             return Optional.empty();
         }
         String successor = Replacements.successor(observed, membership, id)
                 .map(observed.names()::pod)
                 .orElse("a new member");
-        return Optional.of("The operator is replacing " + observed.names().pod(id) + " with " + successor);
+        String text = "The operator is replacing " + observed.names().pod(id) + " with " + successor;
+        return Optional.of(new Explanation(text, null, true));
     }
 }

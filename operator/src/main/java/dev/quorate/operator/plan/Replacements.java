@@ -60,9 +60,9 @@ final class Replacements {
     private static boolean isMisplaced(ObservedState observed, Membership membership, int id, Set<Integer> replaced) {
         ObservedPod pod = observed.pods().get(id);
         return pod != null
-                && pod.placement().exclusive()
+                && pod.origin().placement().exclusive()
                 && !membership.changing()
-                && pod.placement().replaces().stream()
+                && pod.origin().placement().replaces().stream()
                         .anyMatch(other -> membership.all().contains(other)
                                 && Diagnosis.serves(observed, other)
                                 && !replaced.contains(other));
@@ -73,15 +73,15 @@ final class Replacements {
         return !membership.changing()
                 && membership.all().stream()
                         .flatMap(member -> Stream.ofNullable(observed.pods().get(member)))
-                        .anyMatch(pod ->
-                                pod.node() != null && pod.placement().replaces().contains(id));
+                        .anyMatch(pod -> pod.node() != null
+                                && pod.origin().placement().replaces().contains(id));
     }
 
     /** Returns a joining member whose Pod was created to replace this member. */
     static Optional<Integer> successor(ObservedState observed, Membership membership, int id) {
         return membership.joining().stream()
                 .flatMap(joining -> Stream.ofNullable(observed.pods().get(joining)))
-                .filter(pod -> pod.placement().replaces().contains(id))
+                .filter(pod -> pod.origin().placement().replaces().contains(id))
                 .map(ObservedPod::id)
                 .findFirst();
     }
@@ -124,7 +124,7 @@ final class Replacements {
     private static boolean comesBack(ObservedState observed, Membership membership, int id, long limitMs) {
         ObservedPod pod = observed.pods().get(id);
         boolean runs = observed.report(id)
-                .filter(report -> report.exclusionReason() == null)
+                .filter(report -> report.election().exclusionReason() == null)
                 .isPresent();
         boolean learns = runs && observed.planningInputs().cutOffMs(id) < limitMs;
         return learns
@@ -172,7 +172,7 @@ final class Replacements {
             return Optional.of("its PVC is being deleted");
         }
         String wanted = observed.spec().storage().className();
-        String present = pvc == null ? null : pvc.className();
+        String present = pvc == null ? null : pvc.volume().className();
         return wanted == null || present == null || present.equals(wanted)
                 ? LogVolumeRules.replacementReason(observed, id)
                 : Optional.of("its PVC has StorageClass " + present + ", but the spec asks for " + wanted);

@@ -1,7 +1,9 @@
 package dev.quorate.operator.plan;
 
+import dev.quorate.operator.desired.BackupJobs;
 import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.Labels;
+import dev.quorate.operator.plan.state.Explanation;
 import dev.quorate.operator.plan.state.ObservedPvc;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem;
@@ -34,7 +36,7 @@ final class RestoreRules {
     /** Without this blocker the member would bootstrap an empty ensemble. */
     static Optional<Problem> unfinished(ObservedState observed) {
         return observed.memberPvcs().stream()
-                .filter(pvc -> pvc.restore() != null)
+                .filter(pvc -> pvc.recorded().restore() != null)
                 .findFirst()
                 .map(pvc -> problem(observed, pvc));
     }
@@ -45,15 +47,25 @@ final class RestoreRules {
         if (observed.spec().backupToRestore().isEmpty()) {
             return new Problem(
                     Reason.RestoreFailed,
-                    "PVC " + pvc.name() + " waits for a restore, but spec.bootstrap.fromBackup is not set. Set it, or"
-                            + " start with an empty ensemble: " + kubectl + "delete --ignore-not-found " + job + " pvc/"
-                            + pvc.name());
+                    Explanation.of("PVC " + pvc.name()
+                                    + " waits for a restore, but spec.bootstrap.fromBackup is not set. Set it, or"
+                                    + " start with an empty ensemble: ")
+                            .thenCommand(kubectl + "delete --ignore-not-found " + job + " pvc/" + pvc.name()));
         }
-        return Labels.RESTORE_PENDING.equals(pvc.restore())
+        return Labels.RESTORE_PENDING.equals(pvc.recorded().restore())
                 ? new Problem(
                         Reason.Restoring,
-                        "Restoring the backup into PVC " + pvc.name() + ". To follow it: " + kubectl + "logs -f " + job
-                                + ". If no such Job appears, see the operator's log")
-                : new Problem(Reason.RestoreFailed, "No member starts until the backup is restored. " + pvc.restore());
+                        Explanation.of("Restoring the backup into PVC " + pvc.name() + ". To follow it: ")
+                                .thenCommand(kubectl + "logs -f " + job)
+                                .then(". If no such Job appears, see the operator's log"))
+                : new Problem(Reason.RestoreFailed, failure(observed, pvc));
+    }
+
+    /** The annotation holds only text. After a failed Job, that ends with the command to try again. */
+    private static Explanation failure(ObservedState observed, ObservedPvc pvc) {
+        String text = "No member starts until the backup is restored. "
+                + pvc.recorded().restore();
+        String retry = BackupJobs.retryRestoreCommand(observed.names());
+        return new Explanation(text, text.endsWith(retry) ? retry : null, false);
     }
 }

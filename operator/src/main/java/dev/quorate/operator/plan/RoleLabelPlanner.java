@@ -41,8 +41,9 @@ public final class RoleLabelPlanner {
             String role = observed.report(pod.id())
                     .flatMap(report -> role(report, pod.id() == leader))
                     .orElse(null);
-            if (pod.ours() && !Objects.equals(role, pod.roleLabel())) {
-                changes.add(new Change(pod.name(), pod.uid(), Labels.LEADER.equals(pod.roleLabel()), role));
+            if (pod.ours() && !Objects.equals(role, pod.labels().role())) {
+                changes.add(new Change(
+                        pod.name(), pod.uid(), Labels.LEADER.equals(pod.labels().role()), role));
             }
         }
         changes.sort(Comparator.comparing(change -> Labels.LEADER.equals(change.role())));
@@ -53,18 +54,18 @@ public final class RoleLabelPlanner {
     private static int leader(ObservedState observed) {
         return observed.pods().keySet().stream()
                 .filter(id -> observed.report(id)
-                        .filter(report -> report.role() == Role.LEADER && report.inSync())
+                        .filter(report -> report.election().role() == Role.LEADER && report.inSync())
                         .isPresent())
-                .max(Comparator.comparingLong(
-                        id -> observed.report(id).map(MemberReport::epoch).orElse(0L)))
+                .max(Comparator.comparingLong(id ->
+                        observed.report(id).map(report -> report.data().epoch()).orElse(0L)))
                 .orElse(0);
     }
 
     private static Optional<String> role(MemberReport report, boolean leads) {
-        return switch (report.role()) {
+        return switch (report.election().role()) {
             case LEADER -> leads ? Optional.of(Labels.LEADER) : Optional.empty();
             case FOLLOWER, OBSERVER ->
-                report.inSync() ? Optional.of(report.role().text()) : Optional.empty();
+                report.inSync() ? Optional.of(report.election().role().text()) : Optional.empty();
             case LOOKING, FOUNDING, STOPPED, UNKNOWN -> Optional.empty();
         };
     }

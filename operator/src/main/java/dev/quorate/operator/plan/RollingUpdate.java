@@ -33,14 +33,17 @@ final class RollingUpdate {
     private static boolean waitsForCapacity(ObservedState observed, Membership membership, int id) {
         ObservedPod pod = observed.pods().get(id);
         return isNewcomer(observed, membership, id)
-                && (pod == null || pod.isRejected() || (pod.trouble() != null && pod.node() == null));
+                && (pod == null || pod.isRejected() || (pod.status().trouble() != null && pod.node() == null));
     }
 
     /** If no member reports the configuration, a member that has never been Ready counts as joining. */
     private static boolean isNewcomer(ObservedState observed, Membership membership, int id) {
         ObservedPvc pvc = observed.pvcs().get(id);
         return membership.joining().contains(id)
-                || (membership.isGuess() && Diagnosis.isBootstrapped(observed) && pvc != null && pvc.inputs() == null);
+                || (membership.isGuess()
+                        && Diagnosis.isBootstrapped(observed)
+                        && pvc != null
+                        && pvc.recorded().inputs() == null);
     }
 
     private static List<ObservedPod> pods(ObservedState observed, Membership membership, boolean updated) {
@@ -78,7 +81,9 @@ final class RollingUpdate {
         long limitMs = observed.spec().readyTimeoutSeconds() * 1000L;
         return updated(observed, membership).stream()
                 .filter(pod -> !Diagnosis.isReady(observed, pod.id())
-                        && (pod.trouble() != null || pod.crashing() || pod.unreadyMs() > limitMs))
+                        && (pod.status().trouble() != null
+                                || pod.crashing()
+                                || pod.status().unreadyMs() > limitMs))
                 .findFirst();
     }
 
@@ -89,6 +94,6 @@ final class RollingUpdate {
 
     /** Whether the Pod cannot start or keeps crashing. */
     static boolean isFailing(ObservedPod pod) {
-        return pod.trouble() != null || pod.crashing();
+        return pod.status().trouble() != null || pod.crashing();
     }
 }

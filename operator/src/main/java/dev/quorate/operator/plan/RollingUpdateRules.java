@@ -61,8 +61,9 @@ final class RollingUpdateRules {
         return Optional.ofNullable(observed.pvcs().get(pod.id()))
                 .map(pvc -> StartupSpecSelector.of(observed.without(pod.id()), desired, membership, pod.id(), true)
                         .pod(pod.id(), pvc.uid(), Diagnosis.isBootstrapped(observed), List.of()))
-                .filter(next ->
-                        !Objects.equals(next.getMetadata().getAnnotations().get(Labels.INPUT_HASH), pod.inputHash()));
+                .filter(next -> !Objects.equals(
+                        next.getMetadata().getAnnotations().get(Labels.INPUT_HASH),
+                        pod.origin().inputHash()));
     }
 
     /** The ensemble does not depend on a joining member, so that one counts as broken even if it is in sync. */
@@ -73,7 +74,7 @@ final class RollingUpdateRules {
     /** Whether the member has never run, so that its volume is empty. */
     private static boolean hasNeverRun(ObservedState observed, ObservedPod pod) {
         return !Diagnosis.isBootstrapped(observed)
-                && pod.exitCode() == null
+                && pod.status().exitCode() == null
                 && observed.report(pod.id()).isEmpty();
     }
 
@@ -87,12 +88,12 @@ final class RollingUpdateRules {
         // Give an election time to finish. If no Pod is Ready after that, a restart risks nothing. Each member follows
         // as soon as the previous one responds, so that they can bootstrap together.
         long limitMs = observed.spec().readyTimeoutSeconds() * 1000L;
-        return pod.unreadyMs() > ELECTION_MS
+        return pod.status().unreadyMs() > ELECTION_MS
                 && observed.pods().values().stream().noneMatch(ObservedPod::ready)
                 && (StartupSpecSelector.wasReadyWithCurrentSpec(observed, pod.id())
                         || RollingUpdate.updated(observed, membership).stream()
-                                .allMatch(other ->
-                                        observed.report(other.id()).isPresent() || other.unreadyMs() > limitMs));
+                                .allMatch(other -> observed.report(other.id()).isPresent()
+                                        || other.status().unreadyMs() > limitMs));
     }
 
     /**

@@ -6,6 +6,7 @@ import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.step.Decision;
 import dev.quorate.operator.plan.step.Step;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 
 /**
@@ -14,22 +15,21 @@ import java.util.function.Function;
  *
  * @param <I> the input that the rule needs
  * @param name the value of the {@code rule} metric label, which must not change
- * @param isDispensable whether all other rules may continue when this rule's step is refused, because they either do
- *     not depend on it or check its effect themselves
- * @param isIndependent whether the rule depends on no other, so that it runs whichever steps were refused
- * @param runsOnInvalidSpec whether the rule runs, with the last valid spec, while the current spec is invalid
- * @param runsWithoutCredentials whether the rule runs while the credentials Secret is missing or incomplete
- * @param runsInHibernation whether the rule runs during hibernation, because it records something before the members
- *     stop or keeps an object current while they are stopped
  */
-record Rule<I>(
-        String name,
-        Function<I, Optional<? extends Step>> function,
-        boolean isDispensable,
-        boolean isIndependent,
-        boolean runsOnInvalidSpec,
-        boolean runsWithoutCredentials,
-        boolean runsInHibernation) {
+record Rule<I>(String name, Function<I, Optional<? extends Step>> function, Set<Property> properties) {
+    enum Property {
+        /** All other rules may continue when its step is refused: they do not depend on it, or check its effect. */
+        DISPENSABLE,
+        /** It depends on no other rule, so it runs whichever steps were refused. */
+        INDEPENDENT,
+        /** It runs, with the last valid spec, while the current spec is invalid. */
+        ALSO_ON_INVALID_SPEC,
+        /** It runs while the credentials Secret is missing or incomplete. */
+        ALSO_WITHOUT_CREDENTIALS,
+        /** It records something before the members stop for hibernation, or keeps an object current meanwhile. */
+        ALSO_IN_HIBERNATION
+    }
+
     /** The input of a rule that needs to know the ensemble's identity. */
     record Input(ObservedState observed, DesiredState desired, Membership membership) {}
 
@@ -40,44 +40,21 @@ record Rule<I>(
     }
 
     /** Creates a rule that needs the ensemble's identity. */
-    static Rule<Input> rule(String name, Evaluator evaluator) {
+    static Rule<Input> rule(String name, Evaluator evaluator, Property... properties) {
         return new Rule<>(
                 name,
                 input -> evaluator.evaluate(input.observed(), input.desired(), input.membership()),
-                false,
-                false,
-                false,
-                false,
-                false);
+                Set.of(properties));
     }
 
     /** Creates a rule that needs neither the desired state nor the membership. */
-    static Rule<ObservedState> podRule(String name, Function<ObservedState, Optional<? extends Step>> function) {
-        return new Rule<>(name, function, false, false, false, false, false);
+    static Rule<ObservedState> podRule(
+            String name, Function<ObservedState, Optional<? extends Step>> function, Property... properties) {
+        return new Rule<>(name, function, Set.of(properties));
     }
 
-    Rule<I> dispensable() {
-        return new Rule<>(
-                name, function, true, isIndependent, runsOnInvalidSpec, runsWithoutCredentials, runsInHibernation);
-    }
-
-    Rule<I> independent() {
-        return new Rule<>(
-                name, function, isDispensable, true, runsOnInvalidSpec, runsWithoutCredentials, runsInHibernation);
-    }
-
-    Rule<I> alsoOnInvalidSpec() {
-        return new Rule<>(
-                name, function, isDispensable, isIndependent, true, runsWithoutCredentials, runsInHibernation);
-    }
-
-    Rule<I> alsoWithoutCredentials() {
-        return new Rule<>(name, function, isDispensable, isIndependent, runsOnInvalidSpec, true, runsInHibernation);
-    }
-
-    Rule<I> alsoInHibernation() {
-        return new Rule<>(
-                name, function, isDispensable, isIndependent, runsOnInvalidSpec, runsWithoutCredentials, true);
+    boolean is(Property property) {
+        return properties.contains(property);
     }
 
     Optional<Decision> decide(I input) {

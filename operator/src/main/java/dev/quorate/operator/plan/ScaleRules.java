@@ -184,9 +184,9 @@ final class ScaleRules {
                         .flatMap(id -> pvc(observed, id).stream())
                         .filter(pvc -> pvc.toDelete()
                                 && !pvc.terminating()
-                                && (pvc.node() == null
-                                        || pvc.nodeState() == NodeState.READY
-                                        || pvc.nodeState() == NodeState.GONE))
+                                && (pvc.host().node() == null
+                                        || pvc.host().state() == NodeState.READY
+                                        || pvc.host().state() == NodeState.GONE))
                         .findFirst()
                 : Optional.empty();
     }

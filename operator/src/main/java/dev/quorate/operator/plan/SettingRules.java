@@ -2,7 +2,6 @@ package dev.quorate.operator.plan;
 
 import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.ServerSettings;
-import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.Membership;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedState;
@@ -34,7 +33,7 @@ final class SettingRules {
 
     private static boolean differs(ObservedState observed, ObservedPod pod, SortedMap<String, String> settings) {
         return observed.report(pod.id())
-                .map(MemberReport::settings)
+                .map(report -> report.loaded().settings())
                 .filter(given -> !given.equals(settings))
                 .isPresent();
     }

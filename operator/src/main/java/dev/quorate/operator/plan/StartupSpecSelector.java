@@ -75,8 +75,10 @@ final class StartupSpecSelector {
         Stream<PodInputs> run = observed.pods().values().stream()
                 .filter(ObservedPod::ours)
                 .sorted(Comparator.comparing(ObservedPod::ready).reversed())
-                .map(ObservedPod::inputs);
-        return Stream.concat(run, observed.memberPvcs().stream().map(ObservedPvc::inputs))
+                .map(pod -> pod.origin().inputs());
+        return Stream.concat(
+                        run,
+                        observed.memberPvcs().stream().map(pvc -> pvc.recorded().inputs()))
                 .filter(Objects::nonNull)
                 .findFirst()
                 .map(inputs -> observed.with(inputs.intoPaused(observed.spec())))
@@ -97,7 +99,7 @@ final class StartupSpecSelector {
                         RollingUpdate.updated(observed, membership).stream())
                 .filter(pod -> !RollingUpdate.isFailing(pod))
                 .sorted(Comparator.comparing(ObservedPod::ready).reversed())
-                .map(ObservedPod::inputs)
+                .map(pod -> pod.origin().inputs())
                 .filter(Objects::nonNull);
         return Stream.of(
                         ranWith(observed, id).stream(),
@@ -108,7 +110,8 @@ final class StartupSpecSelector {
     }
 
     private static Optional<PodInputs> ranWith(ObservedState observed, int id) {
-        return Optional.ofNullable(observed.pvcs().get(id)).map(ObservedPvc::inputs);
+        return Optional.ofNullable(observed.pvcs().get(id))
+                .map(pvc -> pvc.recorded().inputs());
     }
 
     /** Whether the member was last Ready with the current spec, so that returning to it cannot make things worse. */
@@ -124,12 +127,13 @@ final class StartupSpecSelector {
         var notes = new ArrayList<Step.RecordInputs.ReadyWith>();
         for (ObservedPod pod : observed.pods().values()) {
             ObservedPvc pvc = observed.pvcs().get(pod.id());
-            if (pvc == null || !pod.ours() || pod.inputs() == null) {
+            if (pvc == null || !pod.ours() || pod.origin().inputs() == null) {
                 continue;
             }
-            boolean noted = pod.inputs().equals(pvc.inputs());
+            boolean noted = pod.origin().inputs().equals(pvc.recorded().inputs());
             if (!noted && Diagnosis.isReady(observed, pod.id())) {
-                notes.add(new Step.RecordInputs.ReadyWith(pvc.name(), pod.inputs()));
+                notes.add(
+                        new Step.RecordInputs.ReadyWith(pvc.name(), pod.origin().inputs()));
             } else if (noted && needsChange(observed, pod)) {
                 notes.add(new Step.RecordInputs.ReadyWith(pvc.name(), null));
             }
@@ -142,7 +146,7 @@ final class StartupSpecSelector {
      * be transient, so it counts only after the ready timeout. The same applies to a member that is in sync.
      */
     private static boolean needsChange(ObservedState observed, ObservedPod pod) {
-        boolean late = pod.unreadyMs() > observed.spec().readyTimeoutSeconds() * 1000L;
+        boolean late = pod.status().unreadyMs() > observed.spec().readyTimeoutSeconds() * 1000L;
         return !observed.spec().paused()
                 && !pod.ready()
                 && !observed.isCurrent(pod)

@@ -110,7 +110,7 @@ record TargetMembership(List<Integer> voters, List<Integer> observers, List<Inte
 
     private static @Nullable String zone(ObservedState observed, int id) {
         String node = node(observed, id);
-        return node == null ? null : observed.planningInputs().zones().get(node);
+        return node == null ? null : observed.planningInputs().nodes().zones().get(node);
     }
 
     private static @Nullable String node(ObservedState observed, int id) {

@@ -5,7 +5,7 @@ import dev.quorate.crds.TlsStatus;
 import dev.quorate.operator.desired.TlsAnnotations;
 import dev.quorate.operator.desired.TlsModes;
 import dev.quorate.operator.plan.state.CertificateBundle;
-import dev.quorate.operator.plan.state.MemberReport;
+import dev.quorate.operator.plan.state.Explanation;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.ObservedTls;
@@ -142,7 +142,7 @@ public final class TlsProgress {
 
     private static String reloadError(ObservedState observed, ObservedPod pod) {
         return observed.report(pod.id())
-                .map(MemberReport::tls)
+                .map(report -> report.loaded().tls())
                 .map(TlsReport::reloadError)
                 .map(error -> " (" + error + ")")
                 .orElse("");
@@ -179,10 +179,10 @@ public final class TlsProgress {
         }
         return new Problem(
                 Reason.WaitingForClients,
-                "The client port still accepts both TLS and plain text, because clients are connected " + kind
-                        + ". Reconfigure them, or lock them out: "
-                        + observed.names().kubectl() + "annotate ensemble "
-                        + observed.names().ensemble() + " " + TlsAnnotations.DISCONNECT_CLIENTS + "=true");
+                Explanation.of("The client port still accepts both TLS and plain text, because clients are connected "
+                                + kind + ". Reconfigure them, or lock them out: ")
+                        .thenCommand(observed.names().kubectl() + "annotate ensemble "
+                                + observed.names().ensemble() + " " + TlsAnnotations.DISCONNECT_CLIENTS + "=true"));
     }
 
     private static String text(TlsModes modes) {

@@ -90,7 +90,7 @@ final class UpgradeGate {
             return Optional.empty();
         }
         return observed.pods().values().stream()
-                .filter(pod -> Objects.equals(pod.exitCode(), BAD_CONFIGURATION) && observed.isCurrent(pod))
+                .filter(pod -> Objects.equals(pod.status().exitCode(), BAD_CONFIGURATION) && observed.isCurrent(pod))
                 .findFirst()
                 .map(pod -> new Problem(
                         Reason.PodTrouble,
@@ -173,13 +173,13 @@ final class UpgradeGate {
     }
 
     private static boolean lacks(MemberReport report, Requirement requirement) {
-        return report.supportedLevel() < requirement.supportedLevel();
+        return report.release().supportedLevel() < requirement.supportedLevel();
     }
 
     /** Returns the highest active feature level that a bootstrapped member reports, or 0 if none does. */
     private static int activeLevel(ObservedState observed) {
         return observed.freshReports().stream()
-                .filter(report -> report.epoch() > 0)
+                .filter(report -> report.data().epoch() > 0)
                 .mapToInt(report -> report.committed().level())
                 .max()
                 .orElse(0);
@@ -188,15 +188,15 @@ final class UpgradeGate {
     /** Returns the reports of the members that run the spec's image. */
     private static Stream<MemberReport> reportsOfImage(ObservedState observed) {
         return observed.pods().values().stream()
-                .filter(pod -> pod.inputs() != null
-                        && pod.inputs().image().equals(observed.spec().image()))
+                .filter(pod -> pod.origin().inputs() != null
+                        && pod.origin().inputs().image().equals(observed.spec().image()))
                 .flatMap(pod -> observed.report(pod.id()).stream());
     }
 
     /** Returns the inputs with which members were last Ready, lowest id first. */
     private static List<PodInputs> provenInputs(ObservedState observed) {
         return observed.memberPvcs().stream()
-                .flatMap(pvc -> Stream.ofNullable(pvc.inputs()))
+                .flatMap(pvc -> Stream.ofNullable(pvc.recorded().inputs()))
                 .toList();
     }
 

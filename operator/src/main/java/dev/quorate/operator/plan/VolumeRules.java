@@ -2,6 +2,8 @@ package dev.quorate.operator.plan;
 
 import dev.quorate.crds.StorageSpec;
 import dev.quorate.operator.desired.DesiredState;
+import dev.quorate.operator.plan.state.Explanation;
+import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.Membership;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedPvc;
@@ -60,10 +62,10 @@ final class VolumeRules {
     }
 
     private static boolean needsRemount(ObservedState observed, ObservedPvc pvc, ObservedPod pod) {
-        StalledExpansion stalled = pvc.stalledExpansion();
+        StalledExpansion stalled = pvc.volume().stalledExpansion();
         return stalled != null
                 && !stalled.failed()
-                && !pod.createdAt().isAfter(stalled.since())
+                && !pod.origin().createdAt().isAfter(stalled.since())
                 && observed.planningInputs().time().isAfter(stalled.since().plus(ONLINE_RESIZE));
     }
 
@@ -80,7 +82,7 @@ final class VolumeRules {
     /** Returns the member PVCs that request less than the spec. */
     static List<ObservedPvc> undersized(ObservedState observed, Membership membership) {
         return pvcs(observed, membership).stream()
-                .filter(pvc -> isLess(pvc.size(), LogVolumeRules.wantedSize(observed, pvc)))
+                .filter(pvc -> isLess(pvc.volume().size(), LogVolumeRules.wantedSize(observed, pvc)))
                 .toList();
     }
 
@@ -98,7 +100,9 @@ final class VolumeRules {
     }
 
     private static boolean isLowOnSpace(ObservedState observed, int id) {
-        return observed.report(id).filter(report -> report.disk().isLow()).isPresent();
+        return observed.report(id)
+                .filter(report -> report.is(MemberReport.Flag.LOW_ON_DISK))
+                .isPresent();
     }
 
     /**
@@ -113,8 +117,8 @@ final class VolumeRules {
         if (members.isEmpty()) {
             return Optional.empty();
         }
-        boolean refused = observed.freshReports().stream()
-                .anyMatch(report -> report.disk().refusesWrites());
+        boolean refused =
+                observed.freshReports().stream().anyMatch(report -> report.is(MemberReport.Flag.REFUSES_WRITES));
         return Optional.of(new Problem(
                 Reason.DiskShort,
                 "Disk space is low on " + members + (refused ? ", and writes that grow the data are rejected" : "")
@@ -125,7 +129,8 @@ final class VolumeRules {
     /** Returns the member PVCs whose capacity is still below their request. */
     private static List<ObservedPvc> growing(ObservedState observed, Membership membership) {
         return pvcs(observed, membership).stream()
-                .filter(pvc -> pvc.capacity() != null && isLess(pvc.capacity(), pvc.size()))
+                .filter(pvc -> pvc.volume().capacity() != null
+                        && isLess(pvc.volume().capacity(), pvc.volume().size()))
                 .toList();
     }
 
@@ -154,7 +159,7 @@ final class VolumeRules {
             return Optional.empty();
         }
         Optional<Problem> failure = growing.stream()
-                .flatMap(pvc -> Stream.ofNullable(pvc.stalledExpansion())
+                .flatMap(pvc -> Stream.ofNullable(pvc.volume().stalledExpansion())
                         .filter(StalledExpansion::failed)
                         .map(failed -> failure(pvc, failed)))
                 .findFirst();
@@ -162,7 +167,8 @@ final class VolumeRules {
             return failure;
         }
         String now = growing.stream()
-                .map(pvc -> pvc.name() + " from " + pvc.capacity() + " to " + pvc.size() + pendingResize(pvc))
+                .map(pvc -> pvc.name() + " from " + pvc.volume().capacity() + " to "
+                        + pvc.volume().size() + pendingResize(pvc))
                 .collect(Collectors.joining(", "));
         return Optional.of(new Problem(
                 Reason.VolumesGrowing,
@@ -175,13 +181,14 @@ final class VolumeRules {
     private static Problem failure(ObservedPvc pvc, StalledExpansion failed) {
         return new Problem(
                 Reason.VolumeCannotGrow,
-                "The storage provider failed to expand PVC " + pvc.name() + " from " + pvc.capacity() + " to "
-                        + pvc.size() + " (" + failed.message() + "). Remove the cause, or replace member "
+                "The storage provider failed to expand PVC " + pvc.name() + " from "
+                        + pvc.volume().capacity() + " to "
+                        + pvc.volume().size() + " (" + failed.message() + "). Remove the cause, or replace member "
                         + pvc.id() + " to give it a new volume");
     }
 
     private static String pendingResize(ObservedPvc pvc) {
-        return pvc.stalledExpansion() == null
+        return pvc.volume().stalledExpansion() == null
                 ? ""
                 : " (FileSystemResizePending: if that lasts " + ONLINE_RESIZE.toMinutes()
                         + " minutes, the operator restarts the member once)";
@@ -190,22 +197,25 @@ final class VolumeRules {
     /** Reports PVCs that are larger than the spec. */
     static Optional<Problem> oversized(ObservedState observed) {
         List<ObservedPvc> larger = all(observed)
-                .filter(pvc -> isLess(LogVolumeRules.wantedSize(observed, pvc), pvc.size()))
+                .filter(pvc -> isLess(
+                        LogVolumeRules.wantedSize(observed, pvc), pvc.volume().size()))
                 .toList();
         return larger.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Problem(
                         Reason.StorageDiffers,
-                        "spec.storage.size is " + sizes(observed)
-                                + ", but these PVCs are larger: "
-                                + larger.stream()
-                                        .map(pvc -> pvc.name() + " (" + pvc.size() + ")")
-                                        .collect(Collectors.joining(", "))
-                                + ". A PVC cannot shrink. Set the size back, or replace the member with one that has a smaller "
-                                + "PVC: " + observed.names().kubectl() + "annotate ensemble "
-                                + observed.names().ensemble()
-                                + " --overwrite quorate.dev/replace="
-                                + larger.getFirst().id()));
+                        Explanation.of("spec.storage.size is " + sizes(observed)
+                                        + ", but these PVCs are larger: "
+                                        + larger.stream()
+                                                .map(pvc -> pvc.name() + " ("
+                                                        + pvc.volume().size() + ")")
+                                                .collect(Collectors.joining(", "))
+                                        + ". A PVC cannot shrink. Set the size back, or replace the member with one that has a smaller "
+                                        + "PVC: ")
+                                .thenCommand(observed.names().kubectl() + "annotate ensemble "
+                                        + observed.names().ensemble()
+                                        + " --overwrite quorate.dev/replace="
+                                        + larger.getFirst().id())));
     }
 
     private static String names(List<ObservedPvc> pvcs) {

@@ -41,43 +41,50 @@ final class EnsembleMetrics extends Collector implements Collector.Describable {
             new Gauge(
                     "desired_members",
                     "Number of members that the spec requests; 0 during hibernation.",
-                    View::desired),
-            new Gauge("members", "Number of members, including those that are joining.", View::members),
+                    view -> view.counts.desired),
+            new Gauge("members", "Number of members, including those that are joining.", view -> view.counts.members),
             new Gauge(
                     "ready_members",
                     "Number of members that are in sync with a quorum and whose Pod is Ready.",
-                    View::ready),
-            new Gauge("in_sync_members", "Number of members that report being in sync with a quorum.", View::inSync),
-            new Gauge("voters", "Number of voters.", View::voters),
+                    view -> view.counts.ready),
+            new Gauge(
+                    "in_sync_members",
+                    "Number of members that report being in sync with a quorum.",
+                    view -> view.counts.inSync),
+            new Gauge("voters", "Number of voters.", view -> view.counts.voters),
             new Gauge(
                     "updated_members",
                     "Number of members that run the current spec. It is below the number of members during a rolling update.",
-                    View::updated),
-            new Gauge("leader_id", "Id of the leader, or 0 if there is none.", View::leader));
+                    view -> view.counts.updated),
+            new Gauge("leader_id", "Id of the leader, or 0 if there is none.", view -> view.leader.id));
 
     /**
      * The state of an ensemble at its last reconciliation.
      *
-     * @param leader 0 if there is none
-     * @param lastLeader the most recent leader, or 0 if there has been none
      * @param sinceMs when the planner first selected the current rule
-     * @param error the reason of the last problem that prevented a step
+     * @param error the last problem that prevented a step
      */
     private record View(
-            int desired,
-            int members,
-            int ready,
-            int inSync,
-            int voters,
-            int updated,
-            int leader,
-            int lastLeader,
-            long leaderChanges,
+            Counts counts,
+            Leader leader,
             String rule,
             long sinceMs,
             Map<String, Double> conditions,
-            @Nullable String error,
-            double errorAtSeconds) {}
+            @Nullable LastError error) {}
+
+    private record Counts(int desired, int members, int ready, int inSync, int voters, int updated) {}
+
+    /** The current and the most recent leader, each 0 if there is none. */
+    private record Leader(int id, int lastId, long changes) {
+        static final Leader NONE = new Leader(0, 0, 0);
+
+        Leader next(int now) {
+            boolean changed = now != 0 && lastId != 0 && now != lastId;
+            return new Leader(now, now == 0 ? lastId : now, changed ? changes + 1 : changes);
+        }
+    }
+
+    private record LastError(String reason, double atSeconds) {}
 
     private final Map<ResourceNames, View> views = new ConcurrentHashMap<>();
     private final LongSupplier clockMs;
@@ -95,11 +102,8 @@ final class EnsembleMetrics extends Collector implements Collector.Describable {
     void report(
             ObservedState observed, Decision decision, EnsembleStatus status, Optional<Problem> failure, Instant now) {
         views.compute(observed.names(), (names, before) -> {
-            int leader = leader(observed, status);
-            int lastLeader = before == null ? 0 : before.lastLeader();
-            boolean leaderChanged = leader != 0 && lastLeader != 0 && leader != lastLeader;
             boolean sameRule = before != null && before.rule().equals(decision.rule());
-            return new View(
+            var counts = new Counts(
                     Boolean.TRUE.equals(observed.spec().hibernated())
                             ? 0
                             : observed.spec().replicas(),
@@ -109,16 +113,15 @@ final class EnsembleMetrics extends Collector implements Collector.Describable {
                             .filter(MemberReport::inSync)
                             .count(),
                     voters(observed),
-                    updated(observed),
-                    leader,
-                    leader == 0 ? lastLeader : leader,
-                    (before == null ? 0 : before.leaderChanges()) + (leaderChanged ? 1 : 0),
+                    updated(observed));
+            return new View(
+                    counts,
+                    (before == null ? Leader.NONE : before.leader()).next(leader(observed, status)),
                     decision.rule(),
                     before != null && sameRule ? before.sinceMs() : observed.nowMs(),
                     conditions(status),
-                    failure.map(problem -> problem.reason().name()).orElse(before == null ? null : before.error()),
-                    failure.map(problem -> now.toEpochMilli() / MS_PER_SECOND)
-                            .orElse(before == null ? 0.0 : before.errorAtSeconds()));
+                    failure.map(problem -> new LastError(problem.reason().name(), now.toEpochMilli() / MS_PER_SECOND))
+                            .orElse(before == null ? null : before.error()));
         });
     }
 
@@ -199,12 +202,11 @@ final class EnsembleMetrics extends Collector implements Collector.Describable {
                 "Time of the last step that failed or was refused, in seconds since the Unix epoch.",
                 "reason");
         byEnsemble.forEach((names, view) -> {
-            changes.addMetric(labels(names), (double) view.leaderChanges());
+            changes.addMetric(labels(names), (double) view.leader.changes);
             view.conditions().forEach((type, value) -> conditions.addMetric(labels(names, type), value));
             step.addMetric(labels(names, view.rule()), (clockMs.getAsLong() - view.sinceMs()) / MS_PER_SECOND);
-            String reason = view.error();
-            if (reason != null) {
-                error.addMetric(labels(names, reason), view.errorAtSeconds());
+            if (view.error != null) {
+                error.addMetric(labels(names, view.error.reason), view.error.atSeconds);
             }
         });
         families.addAll(List.of(changes, conditions, step, error));

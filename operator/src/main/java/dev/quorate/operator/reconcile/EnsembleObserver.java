@@ -99,15 +99,17 @@ final class EnsembleObserver {
                         .toList());
         var partial = new ObservedState(
                 clockMs.getAsLong(),
-                names,
-                owner,
-                ImagePin.apply(ensemble.getSpec(), dataPvcs(ensemble, names), serverImage),
-                ObservedStateMapper.annotation(ensemble, Labels.FOUNDED),
-                rebootstrapToken,
+                new ObservedState.Resource(
+                        names,
+                        owner,
+                        ImagePin.apply(ensemble.getSpec(), dataPvcs(ensemble, names), serverImage),
+                        ObservedStateMapper.annotation(ensemble, Labels.FOUNDED),
+                        rebootstrapToken),
                 pvcs,
                 pods,
                 poller.latestReports(ResourceID.fromResource(ensemble), pods.values()),
-                configMaps(ensemble, names, pods));
+                configMaps(ensemble, names, pods),
+                PlanningInputs.NONE);
         return identity.map(known -> complete(partial, ensemble, known).with(planningInputs(partial, ensemble, known)))
                 .orElse(partial);
     }
@@ -121,10 +123,10 @@ final class EnsembleObserver {
         return new PlanningInputs(
                 Instant.ofEpochMilli(wallMs.getAsLong()),
                 ObservedStateMapper.membersToReplace(ensemble),
-                timers.steadyMs(ResourceID.fromResource(ensemble), observed, identity),
-                timers.cutOffMs(ResourceID.fromResource(ensemble), observed),
-                zones(observed),
-                nodeTroubles(observed),
+                new ObservedState.Timers(
+                        timers.steadyMs(ResourceID.fromResource(ensemble), observed, identity),
+                        timers.cutOffMs(ResourceID.fromResource(ensemble), observed)),
+                new ObservedState.MemberNodes(zones(observed), nodeTroubles(observed)),
                 Objects.requireNonNullElse(ensemble.getMetadata().getAnnotations(), Map.of()),
                 operatorNamespace,
                 logPvcs(observed, ensemble));
@@ -151,12 +153,12 @@ final class EnsembleObserver {
         for (ObservedPod pod : observed.pods().values()) {
             String node = pod.node();
             Optional<NodeTrouble> trouble = Optional.empty();
-            if (node == null && pod.trouble() != null) {
+            if (node == null && pod.status().trouble() != null) {
                 ResourceNames names = observed.names();
                 trouble = caches.find(PersistentVolumeClaim.class, names.namespace(), names.pvc(pod.id()))
                         .flatMap(nodes::home)
                         .flatMap(nodes::trouble);
-            } else if (node != null && pod.unreadyMs() > NODE_CHECK_AFTER_MS) {
+            } else if (node != null && pod.status().unreadyMs() > NODE_CHECK_AFTER_MS) {
                 trouble = nodes.trouble(node).filter(found -> found.kind() == NodeTrouble.Kind.NOT_READY);
             }
             trouble.ifPresent(found -> troubles.put(pod.id(), found));
@@ -184,7 +186,7 @@ final class EnsembleObserver {
                 || (!membership.known() && Diagnosis.isBootstrapped(observed));
         SortedMap<Integer, ObservedPvc> pvcs =
                 missing || isPvcDeletionPending(observed) ? withNodeStates(observed) : observed.pvcs();
-        return with(observed, pvcs, objects(observed, ensemble, identity));
+        return observed.withPvcs(pvcs).withObjects(objects(observed, ensemble, identity));
     }
 
     private static boolean hasPod(ObservedState observed, int id) {
@@ -198,21 +200,6 @@ final class EnsembleObserver {
     private static boolean isPvcDeletionPending(ObservedState observed) {
         return observed.spec().storage().claimPolicy() == ClaimPolicy.Delete
                 && observed.pvcs().values().stream().anyMatch(ObservedPvc::removed);
-    }
-
-    private static ObservedState with(
-            ObservedState observed, SortedMap<Integer, ObservedPvc> pvcs, List<HasMetadata> objects) {
-        return new ObservedState(
-                observed.nowMs(),
-                observed.names(),
-                observed.owner(),
-                observed.spec(),
-                observed.bootstrappedClusterId(),
-                observed.rebootstrapToken(),
-                pvcs,
-                observed.pods(),
-                observed.reports(),
-                objects);
     }
 
     private SortedMap<Integer, ObservedPvc> pvcs(Ensemble ensemble, ResourceNames names, Owner owner) {
@@ -262,10 +249,10 @@ final class EnsembleObserver {
     private SortedMap<Integer, ObservedPvc> withNodeStates(ObservedState observed) {
         var pvcs = new TreeMap<>(observed.pvcs());
         pvcs.replaceAll((id, pvc) -> {
-            String node = pvc.node();
+            String node = pvc.host().node();
             return node == null || observed.report(id).isPresent()
                     ? pvc
-                    : ObservedStateMapper.withNode(pvc, nodes.state(node, volume(observed.names(), pvc)));
+                    : pvc.with(new ObservedPvc.Host(node, nodes.state(node, volume(observed.names(), pvc))));
         });
         return pvcs;
     }
@@ -286,7 +273,7 @@ final class EnsembleObserver {
                 maps.stream().map(map -> map.getMetadata().getName()).collect(Collectors.toSet());
         pods.values().stream()
                 .filter(pod -> pod.node() != null)
-                .map(ObservedPod::admission)
+                .map(pod -> pod.origin().admission())
                 .filter(admission -> admission != null && !known.contains(admission))
                 .forEach(admission -> caches.find(ConfigMap.class, names.namespace(), admission)
                         .ifPresent(maps::add));

@@ -169,12 +169,14 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
         Histogram.Timer timer = metrics.startReconciliation();
         try {
             var id = ResourceID.fromResource(ensemble);
+            boolean polled = poller.hasInitialReports(id);
             ObservedState observed = optionalObjects.addTo(
                     Objects.requireNonNull(observer, "Event sources are not prepared")
                             .observe(ensemble),
                     ensemble);
             admin.update(observed);
-            if (!poller.hasInitialReports(id, observed.pods().values())) {
+            if (!polled && !observed.pods().isEmpty()) {
+                poller.setPods(id, observed.pods().values());
                 forgetIfDeleted(ensemble, context);
                 return UpdateControl.<Ensemble>noUpdate().rescheduleAfter(CACHE_DELAY);
             }

@@ -111,27 +111,31 @@ final class MemberPoller extends AbstractEventSource<MemberReport, Ensemble> imp
     }
 
     /**
-     * Returns whether this operator has polled all these Pods, or has tried for long enough. Until then, the status and
-     * labels that the previous operator wrote must stay. The result turns true one call late, because the caller may
-     * have read the reports before the last one arrived.
+     * Returns whether this operator has polled all Pods of the ensemble, or has tried for long enough. Until then, the
+     * status and labels that the previous operator wrote must stay. Ask before reading the reports.
      */
-    boolean hasInitialReports(ResourceID ensemble, Collection<ObservedPod> pods) {
+    boolean hasInitialReports(ResourceID ensemble) {
         PolledEnsemble polled = ensembles.get(ensemble);
-        if (polled == null) {
-            track(ensemble, pods, false);
-            return pods.isEmpty();
-        }
-        boolean before = polled.initialized;
-        polled.initialized |= clockMs.getAsLong() - polled.sinceMs >= FIRST_REPORTS_TIMEOUT_MS
-                || pods.stream().allMatch(polled::wasPolled);
-        return before;
+        return polled != null
+                && (polled.reconciled
+                        || clockMs.getAsLong() - polled.sinceMs >= FIRST_REPORTS_TIMEOUT_MS
+                        || polled.pods.stream().allMatch(polled::wasPolled));
     }
 
     /** Sets the Pods to poll for an ensemble, replacing the previous ones. */
+    PolledEnsemble setPods(ResourceID ensemble, Collection<ObservedPod> pods) {
+        return ensembles.compute(ensemble, (id, known) -> {
+            PolledEnsemble polled = known == null ? new PolledEnsemble(clockMs.getAsLong()) : known;
+            polled.pods = List.copyOf(pods);
+            return polled;
+        });
+    }
+
+    /** Like {@link #setPods}, after a complete reconciliation. Pods that appear from now on are not waited for. */
     void track(ResourceID ensemble, Collection<ObservedPod> pods, boolean settled) {
-        PolledEnsemble polled = ensembles.computeIfAbsent(ensemble, unknown -> new PolledEnsemble(clockMs.getAsLong()));
-        polled.pods = List.copyOf(pods);
+        PolledEnsemble polled = setPods(ensemble, pods);
         polled.settled = settled;
+        polled.reconciled = true;
     }
 
     /** Polls all members of an ensemble next time, whether or not they are due. */
@@ -165,7 +169,7 @@ final class MemberPoller extends AbstractEventSource<MemberReport, Ensemble> imp
     }
 
     private void poll(ResourceID id, PolledEnsemble polled, ObservedPod pod) {
-        String ip = pod.ip();
+        String ip = pod.status().ip();
         if (ip == null || !polled.inFlight.add(pod.uid())) {
             return;
         }
@@ -195,7 +199,7 @@ final class MemberPoller extends AbstractEventSource<MemberReport, Ensemble> imp
     }
 
     /** The polling state and the latest reports of one ensemble. */
-    private static final class PolledEnsemble {
+    static final class PolledEnsemble {
         private final Map<Integer, MemberReport> reports = new ConcurrentHashMap<>();
         private final Map<Integer, Integer> failures = new ConcurrentHashMap<>();
         private final Set<String> inFlight = ConcurrentHashMap.newKeySet();
@@ -204,7 +208,7 @@ final class MemberPoller extends AbstractEventSource<MemberReport, Ensemble> imp
         private volatile long polledAtMs = LONG_AGO_MS;
         private volatile long leaderPolledAtMs = LONG_AGO_MS;
         private final long sinceMs;
-        private volatile boolean initialized;
+        private volatile boolean reconciled;
 
         PolledEnsemble(long sinceMs) {
             this.sinceMs = sinceMs;
@@ -212,7 +216,7 @@ final class MemberPoller extends AbstractEventSource<MemberReport, Ensemble> imp
 
         /** Returns whether a Pod has responded, has failed repeatedly, or has no IP address. */
         boolean wasPolled(ObservedPod pod) {
-            return pod.ip() == null
+            return pod.status().ip() == null
                     || reports.containsKey(pod.id())
                     || failures.getOrDefault(pod.id(), 0) >= MAX_FAILURES;
         }
@@ -223,7 +227,7 @@ final class MemberPoller extends AbstractEventSource<MemberReport, Ensemble> imp
                     .filter(pod -> {
                         MemberReport report = reports.get(pod.id());
                         return report != null
-                                && report.role() == Role.LEADER
+                                && report.election().role() == Role.LEADER
                                 && report.podUid().equals(pod.uid());
                     })
                     .findFirst();

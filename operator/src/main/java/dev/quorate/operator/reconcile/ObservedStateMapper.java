@@ -6,6 +6,8 @@ import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.Labels;
 import dev.quorate.operator.desired.Owner;
 import dev.quorate.operator.desired.PodInputs;
+import dev.quorate.operator.plan.state.Explanation;
+import dev.quorate.operator.plan.state.Flags;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedPvc;
 import dev.quorate.operator.plan.state.ObservedPvc.NodeState;
@@ -66,28 +68,34 @@ final class ObservedStateMapper {
     }
 
     static ObservedPvc pvc(int id, PersistentVolumeClaim pvc, Owner owner) {
+        Set<ObservedPvc.Flag> flags = Flags.where(ObservedPvc.Flag.class, flag -> switch (flag) {
+            case REMOVED -> annotation(pvc, Labels.REMOVED) != null;
+            case TO_DELETE -> Labels.TO_DELETE.equals(annotation(pvc, Labels.REMOVED));
+            case TERMINATING -> pvc.isMarkedForDeletion();
+            case SEPARATE_LOG -> annotation(pvc, Labels.SEPARATE_LOG) != null;
+        });
+        PodInputs inputs = owner.uid().equals(annotation(pvc, Labels.INPUTS_OF))
+                ? PodInputs.parse(annotation(pvc, Labels.INPUTS)).orElse(null)
+                : null;
         return new ObservedPvc(
                 id,
                 pvc.getMetadata().getName(),
                 pvc.getMetadata().getUid(),
-                pvc.getMetadata().getResourceVersion(),
-                ClusterIdentity.of(pvc),
-                annotation(pvc, Labels.FOUNDED),
-                annotation(pvc, Labels.REMOVED) != null,
-                Labels.TO_DELETE.equals(annotation(pvc, Labels.REMOVED)),
-                pvc.getMetadata().getDeletionTimestamp() != null,
-                pvcOwner(pvc, owner),
-                Labels.node(pvc),
-                NodeState.NOT_READY,
-                Objects.toString(pvc.getSpec().getResources().getRequests().get("storage"), "0"),
-                capacity(pvc),
-                className(pvc),
-                owner.uid().equals(annotation(pvc, Labels.INPUTS_OF))
-                        ? PodInputs.parse(annotation(pvc, Labels.INPUTS)).orElse(null)
-                        : null,
-                PvcExpansion.stalled(pvc).orElse(null),
-                annotation(pvc, Labels.SEPARATE_LOG) != null,
-                annotation(pvc, Labels.RESTORE));
+                flags,
+                new ObservedPvc.Ownership(
+                        pvcOwner(pvc, owner), pvc.getMetadata().getResourceVersion()),
+                new ObservedPvc.Recorded(
+                        ClusterIdentity.of(pvc),
+                        annotation(pvc, Labels.FOUNDED),
+                        inputs,
+                        annotation(pvc, Labels.RESTORE)),
+                new ObservedPvc.Volume(
+                        Objects.toString(
+                                pvc.getSpec().getResources().getRequests().get("storage"), "0"),
+                        capacity(pvc),
+                        className(pvc),
+                        PvcExpansion.stalled(pvc).orElse(null)),
+                new ObservedPvc.Host(Labels.node(pvc), NodeState.NOT_READY));
     }
 
     private static @Nullable String className(PersistentVolumeClaim pvc) {
@@ -99,29 +107,6 @@ final class ObservedStateMapper {
         return pvc.getStatus() == null || pvc.getStatus().getCapacity() == null
                 ? null
                 : Objects.toString(pvc.getStatus().getCapacity().get("storage"), null);
-    }
-
-    static ObservedPvc withNode(ObservedPvc pvc, NodeState node) {
-        return new ObservedPvc(
-                pvc.id(),
-                pvc.name(),
-                pvc.uid(),
-                pvc.resourceVersion(),
-                pvc.identity(),
-                pvc.bootstrapMark(),
-                pvc.removed(),
-                pvc.toDelete(),
-                pvc.terminating(),
-                pvc.owner(),
-                pvc.node(),
-                node,
-                pvc.size(),
-                pvc.capacity(),
-                pvc.className(),
-                pvc.inputs(),
-                pvc.stalledExpansion(),
-                pvc.separateLog(),
-                pvc.restore());
     }
 
     private static PvcOwner pvcOwner(PersistentVolumeClaim pvc, Owner owner) {
@@ -137,31 +122,39 @@ final class ObservedStateMapper {
         boolean terminating = pod.getMetadata().getDeletionTimestamp() != null;
         PodInputs inputs = PodInputs.parse(annotation(pod, Labels.INPUTS)).orElse(null);
         String createdAt = pod.getMetadata().getCreationTimestamp();
+        Set<ObservedPod.Flag> flags = Flags.where(ObservedPod.Flag.class, flag -> switch (flag) {
+            case OURS -> owner.controls(pod.getMetadata());
+            case READY -> isReady(pod);
+            case STARTED -> ObservedPod.hasStarted(pod);
+            case CRASHING -> isCrashing(pod);
+            case REPELLED ->
+                condition(pod, "PodScheduled", "False")
+                        .filter(scheduled -> SchedulingFailure.blamesAntiAffinity(scheduled.getMessage()))
+                        .isPresent();
+            case TERMINATING -> terminating;
+            case TERMINAL -> terminal;
+            case STOPPED -> (terminal || terminating) && isStopped(pod);
+        });
         return new ObservedPod(
                 id,
                 pod.getMetadata().getName(),
                 pod.getMetadata().getUid(),
-                pod.getStatus().getPodIP(),
                 pod.getSpec().getNodeName(),
-                owner.controls(pod.getMetadata()),
-                terminal,
-                (terminal || terminating) && isStopped(pod),
-                terminating,
-                isReady(pod),
-                annotation(pod, Labels.INPUT_HASH),
-                config(pod),
-                label(pod, Labels.VOTER),
-                label(pod, Labels.ROLE),
-                unreadyMs,
-                isCrashing(pod),
-                exitCode(pod),
-                terminating ? null : (terminal ? rejection(pod) : trouble(pod, unreadyMs)).orElse(null),
-                inputs,
-                DesiredState.pvcUid(pod),
-                DesiredState.admission(pod),
-                ObservedPod.hasStarted(pod),
-                AntiAffinity.placement(pod, inputs),
-                createdAt == null ? Instant.EPOCH : Instant.parse(createdAt));
+                flags,
+                new ObservedPod.Origin(
+                        createdAt == null ? Instant.EPOCH : Instant.parse(createdAt),
+                        annotation(pod, Labels.INPUT_HASH),
+                        inputs,
+                        config(pod),
+                        DesiredState.pvcUid(pod),
+                        DesiredState.admission(pod),
+                        AntiAffinity.placement(pod, inputs)),
+                new ObservedPod.Status(
+                        pod.getStatus().getPodIP(),
+                        unreadyMs,
+                        exitCode(pod),
+                        terminating ? null : (terminal ? rejection(pod) : trouble(pod, unreadyMs)).orElse(null)),
+                new ObservedPod.MemberLabels(label(pod, Labels.VOTER), label(pod, Labels.ROLE)));
     }
 
     static boolean isReady(Pod pod) {
@@ -258,7 +251,7 @@ final class ObservedStateMapper {
     }
 
     /** Returns why the node rejected a Pod. A Pod that has run was not rejected, and is restarted at once. */
-    private static Optional<String> rejection(Pod pod) {
+    private static Optional<Explanation> rejection(Pod pod) {
         boolean ran = pod.getStatus().getContainerStatuses().stream()
                 .map(ContainerStatus::getState)
                 .anyMatch(state -> state != null
@@ -267,42 +260,49 @@ final class ObservedStateMapper {
                                         && state.getTerminated().getStartedAt() != null)));
         return ran || pod.getStatus().getReason() == null
                 ? Optional.empty()
-                : Optional.of("node " + pod.getSpec().getNodeName() + " rejected the Pod ("
-                        + pod.getStatus().getReason() + "): " + pod.getStatus().getMessage());
+                : Optional.of(Explanation.of("node " + pod.getSpec().getNodeName() + " rejected the Pod ("
+                        + pod.getStatus().getReason() + "): " + pod.getStatus().getMessage()));
     }
 
     /** Returns why a Pod cannot run, if Kubernetes reports a cause. */
-    private static Optional<String> trouble(Pod pod, long unreadyMs) {
+    private static Optional<Explanation> trouble(Pod pod, long unreadyMs) {
         return condition(pod, "PodScheduled", "False")
                 .flatMap(scheduled -> SchedulingFailure.describe(scheduled.getMessage(), unreadyMs))
+                .map(Explanation::of)
                 .or(() -> allContainers(pod)
                         .flatMap(container -> waiting(pod, container).stream())
                         .findFirst())
                 .or(() -> unreadyMs > STUCK_MS ? blockingInitContainer(pod) : Optional.empty())
                 .or(() -> isStuck(pod, unreadyMs)
-                        ? Optional.of("node " + pod.getSpec().getNodeName() + " has not started the Pod for "
-                                + STUCK_MS / 60_000 + " minutes, often because a volume is in use elsewhere or cannot"
-                                + " be mounted. For the cause, run kubectl -n "
-                                + pod.getMetadata().getNamespace()
-                                + " describe pod " + pod.getMetadata().getName())
+                        ? Optional.of(
+                                Explanation.of("node " + pod.getSpec().getNodeName() + " has not started the Pod for "
+                                                + STUCK_MS / 60_000
+                                                + " minutes, often because a volume is in use elsewhere or cannot"
+                                                + " be mounted. For the cause, run ")
+                                        .thenCommand(kubectl(pod) + "describe pod "
+                                                + pod.getMetadata().getName()))
                         : Optional.empty());
     }
 
     /** Reports the init container that the server waits for. Once one has run, the volumes are mounted. */
-    private static Optional<String> blockingInitContainer(Pod pod) {
+    private static Optional<Explanation> blockingInitContainer(Pod pod) {
         return pod.getStatus().getInitContainerStatuses().stream()
                 .filter(container -> !ObservedPod.hasStarted(pod)
                         && !Boolean.TRUE.equals(container.getReady())
                         && container.getState() != null
                         && container.getState().getWaiting() == null)
                 .reduce((earlier, later) -> later)
-                .map(container -> "container " + container.getName() + " has kept the server from starting for "
-                        + STUCK_MS / 60_000 + " minutes; " + logCommand(pod, container));
+                .map(container -> Explanation.of("container " + container.getName()
+                                + " has kept the server from starting for " + STUCK_MS / 60_000 + " minutes; see ")
+                        .thenCommand(logCommand(pod, container)));
     }
 
     private static String logCommand(Pod pod, ContainerStatus container) {
-        return "see kubectl -n " + pod.getMetadata().getNamespace() + " logs "
-                + pod.getMetadata().getName() + " -c " + container.getName();
+        return kubectl(pod) + "logs " + pod.getMetadata().getName() + " -c " + container.getName();
+    }
+
+    private static String kubectl(Pod pod) {
+        return "kubectl -n " + pod.getMetadata().getNamespace() + " ";
     }
 
     /** Volumes are mounted before containers start, and only Events report why a mount fails. */
@@ -317,7 +317,7 @@ final class ObservedStateMapper {
                                         container.getState().getWaiting().getReason()));
     }
 
-    private static Optional<String> waiting(Pod pod, ContainerStatus container) {
+    private static Optional<Explanation> waiting(Pod pod, ContainerStatus container) {
         String reason = container.getState() == null || container.getState().getWaiting() == null
                 ? null
                 : container.getState().getWaiting().getReason();
@@ -332,16 +332,19 @@ final class ObservedStateMapper {
                 : container.getLastState().getTerminated();
         if (reason.contains("ImagePull")) {
             // Kubernetes alternates between ErrImagePull and ImagePullBackOff.
-            return Optional.of("the image " + container.getImage() + " cannot be pulled");
+            return Optional.of(Explanation.of("the image " + container.getImage() + " cannot be pulled"));
         }
         // Kubernetes' own message contains the growing back-off, which would keep changing the status.
         if (!isServer(container)) {
-            return Optional.of(reason + ": container " + container.getName()
-                    + (last == null
-                            ? " cannot start"
-                            : " terminated with exit code " + last.getExitCode() + "; " + logCommand(pod, container)));
+            Explanation cause = Explanation.of(reason + ": container " + container.getName());
+            return Optional.of(
+                    last == null
+                            ? cause.then(" cannot start")
+                            : cause.then(" terminated with exit code " + last.getExitCode() + "; see ")
+                                    .thenCommand(logCommand(pod, container)));
         }
-        return Optional.of(last == null ? reason : reason + ": " + describeExitCode(last.getExitCode()));
+        return Optional.of(
+                Explanation.of(last == null ? reason : reason + ": " + describeExitCode(last.getExitCode())));
     }
 
     /** Describes an exit code of the server. */

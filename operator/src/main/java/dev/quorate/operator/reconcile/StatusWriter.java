@@ -106,7 +106,7 @@ final class StatusWriter {
     }
 
     private MemberStatus member(int id) {
-        Role role = observed.report(id).map(MemberReport::role).orElse(Role.UNKNOWN);
+        Role role = observed.report(id).map(report -> report.election().role()).orElse(Role.UNKNOWN);
         return new MemberStatus(id, observed.names().pod(id), role.text(), Diagnosis.isReady(observed, id));
     }
 
@@ -117,7 +117,7 @@ final class StatusWriter {
 
     private @Nullable String version() {
         String versions = observed.freshReports().stream()
-                .map(MemberReport::version)
+                .map(report -> report.release().version())
                 .distinct()
                 .sorted()
                 .collect(Collectors.joining(", "));
@@ -137,7 +137,7 @@ final class StatusWriter {
     private long followers(Membership membership, int leader) {
         return membership.voters().stream()
                 .flatMap(id -> observed.report(id).stream())
-                .filter(report -> report.inSync() && report.leader() == leader)
+                .filter(report -> report.inSync() && report.election().leader() == leader)
                 .count();
     }
 
@@ -275,12 +275,12 @@ final class StatusWriter {
     }
 
     /** What follows a message with a command is a shell comment, so that a copied command does not end in a period. */
-    private String messages(List<Problem> problems) {
+    private static String messages(List<Problem> problems) {
         var text = new StringBuilder();
         String separator = "";
         for (Problem problem : problems) {
             text.append(separator).append(problem.message());
-            separator = problem.message().contains(observed.names().kubectl()) ? " # Also: " : ". ";
+            separator = problem.explanation().command() != null ? " # Also: " : ". ";
         }
         return text.toString();
     }

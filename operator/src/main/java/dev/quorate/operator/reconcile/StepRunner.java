@@ -166,8 +166,9 @@ final class StepRunner {
                 ? problem
                 : new Problem(
                         Problem.Reason.StepFailed,
-                        problem.message()
-                                + ". Until this is resolved, no member is added, removed or restarted for a spec change");
+                        problem.explanation()
+                                .then(
+                                        ". Until this is resolved, no member is added, removed or restarted for a spec change"));
     }
 
     private Outcome failed(String ensemble, Decision decision, KubernetesClientException e) {

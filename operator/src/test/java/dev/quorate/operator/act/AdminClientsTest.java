@@ -15,8 +15,8 @@ import dev.quorate.operator.desired.PodInputs;
 import dev.quorate.operator.desired.ResourceNames;
 import dev.quorate.operator.desired.TlsObjects;
 import dev.quorate.operator.plan.state.CertificateBundle;
-import dev.quorate.operator.plan.state.ObservedPod;
-import dev.quorate.operator.plan.state.ObservedState;
+import dev.quorate.operator.plan.state.TestPod;
+import dev.quorate.operator.plan.state.TestState;
 import dev.quorate.testkit.Credential;
 import dev.quorate.testkit.TestCa;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -27,7 +27,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import javax.net.ssl.SSLException;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
@@ -80,26 +79,11 @@ class AdminClientsTest {
         EnsembleSpec spec = EnsembleSpec.of(1, "i", StorageSpec.defaults()).toBuilder()
                 .tls(tls)
                 .build();
-        var pod = new ObservedPod(
-                1,
-                "zk-1",
-                "pod",
-                IP,
-                "node",
-                true,
-                false,
-                false,
-                false,
-                true,
-                null,
-                null,
-                null,
-                null,
-                0,
-                false,
-                null,
-                null,
-                PodInputs.of(spec));
+        var pod = new TestPod(1)
+                .uid("pod")
+                .ip(IP)
+                .createdFrom(null, PodInputs.of(spec), null)
+                .build();
         List<HasMetadata> secrets = trusted == null
                 ? List.of()
                 : List.of(TlsObjects.secret(
@@ -108,17 +92,7 @@ class AdminClientsTest {
                         NAMES.memberCertificates(),
                         Map.of(TlsObjects.CA, CertificateBundle.secretData(List.of(trusted.certificate()))),
                         Map.of()));
-        clients.update(new ObservedState(
-                0,
-                NAMES,
-                OWNER,
-                spec,
-                null,
-                null,
-                new TreeMap<>(),
-                new TreeMap<>(Map.of(1, pod)),
-                new TreeMap<>(),
-                secrets));
+        clients.update(new TestState(spec).pods(Map.of(1, pod)).objects(secrets).build());
     }
 
     /** Fetches the status from a stub member that presents this certificate. */

@@ -7,7 +7,7 @@ import com.sun.net.httpserver.HttpExchange;
 import dev.quorate.operator.act.StubApiServer.Reply;
 import dev.quorate.operator.desired.ResourceNames;
 import dev.quorate.operator.plan.UnreachableMembers.Suspects;
-import dev.quorate.operator.plan.state.ObservedPod;
+import dev.quorate.operator.plan.state.TestPod;
 import dev.quorate.operator.plan.step.Step;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -66,9 +66,7 @@ class LostNodeTest {
     }
 
     private void withdraw(Function<Step.Contact, Set<Integer>> learnersOf) throws IOException {
-        var pod = new ObservedPod(
-                2, "zk-2", "u", null, "n", true, false, false, false, true, null, null, null, null, 0, false, null,
-                null, null);
+        var pod = new TestPod(2).uid("u").build();
         var suspects = new Suspects(List.of(pod), new Step.Contact(1, "leader", "127.0.0.1"));
         try (var api = new StubApiServer(this::respond)) {
             new PodReadiness(api.client(), learnersOf).withdraw(suspects, new ResourceNames("ns", "zk"), Instant.EPOCH);

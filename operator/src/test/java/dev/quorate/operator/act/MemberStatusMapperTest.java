@@ -6,11 +6,12 @@ import dev.quorate.admin.AdminJson;
 import dev.quorate.admin.MemberStatus;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.MemberReport.Committed;
-import dev.quorate.operator.plan.state.MemberReport.Disk;
+import dev.quorate.operator.plan.state.MemberReport.Flag;
 import dev.quorate.operator.plan.state.MemberReport.QuarantinedData;
 import dev.quorate.operator.plan.state.MemberReport.Role;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -29,23 +30,12 @@ class MemberStatusMapperTest {
                 .isEqualTo(new MemberReport(
                         7,
                         "uid",
-                        "v1",
-                        "0.1.0",
-                        "c",
-                        Role.FOLLOWER,
-                        1,
-                        2,
-                        0x200000007L,
-                        new Committed(0x200000001L, 1, 5, List.of(1, 2, 3), List.of(4), true, List.of(1, 5)),
-                        true,
-                        true,
-                        null,
-                        2,
-                        new TreeMap<>(Map.of("snapCount", "500")),
-                        null,
-                        new Disk(true, false),
-                        false,
-                        true));
+                        Set.of(Flag.BOOTSTRAPPED, Flag.IN_SYNC, Flag.LOW_ON_DISK, Flag.TREE_FULL),
+                        new MemberReport.Release("v1", "0.1.0", 2),
+                        new MemberReport.Election(Role.FOLLOWER, 1, null),
+                        new MemberReport.Data("c", 2, 0x200000007L, null),
+                        new Committed(0x200000001L, 1, 5, List.of(1, 2, 3), List.of(4), true, List.of(1, 5), List.of()),
+                        new MemberReport.Loaded(new TreeMap<>(Map.of("snapCount", "500")), null, null)));
     }
 
     @Test
@@ -59,19 +49,20 @@ class MemberStatusMapperTest {
     @Test
     void quarantinedDataIsReported() {
         assertThat(report("""
-                {"setAside":{"reason":"copy","epoch":2,"lastZxid":"0x3","damage":"gap"}}""").quarantined()).isEqualTo(new QuarantinedData(2, 3, true));
+                {"setAside":{"reason":"copy","epoch":2,"lastZxid":"0x3","damage":"gap"}}""").data().quarantined()).isEqualTo(new QuarantinedData(2, 3, true));
     }
 
     @Test
     void everyRoleKeepsItsName() {
         for (Role role : Role.values()) {
-            assertThat(report("{\"role\":\"" + role.text() + "\"}").role()).isEqualTo(role);
+            assertThat(report("{\"role\":\"" + role.text() + "\"}").election().role())
+                    .isEqualTo(role);
         }
     }
 
     @Test
     void roleOfALaterReleaseIsUnknown() {
-        assertThat(report("{\"role\":\"witness\"}").role()).isEqualTo(Role.UNKNOWN);
+        assertThat(report("{\"role\":\"witness\"}").election().role()).isEqualTo(Role.UNKNOWN);
     }
 
     private static MemberReport report(String fields) {

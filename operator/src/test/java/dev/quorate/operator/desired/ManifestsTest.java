@@ -153,7 +153,7 @@ class ManifestsTest {
 
     private static DesiredState desired(EnsembleSpec spec) {
         ClusterIdentity identity = ClusterIdentity.ofNew("cluster", spec.voters(), Set.of());
-        return new DesiredState(NAMES, OWNER, spec, identity, identity.initialMembers());
+        return new DesiredState(NAMES, OWNER, spec, identity, identity.initialMembers(), List.of());
     }
 
     private static EnsembleSpec spec(

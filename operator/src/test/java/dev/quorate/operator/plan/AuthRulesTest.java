@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.crds.AuthSpec;
 import dev.quorate.operator.desired.Credentials;
 import dev.quorate.operator.desired.Owner;
-import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.state.Problem.Reason;
 import dev.quorate.operator.plan.step.Step;
@@ -99,7 +98,7 @@ class AuthRulesTest {
             run();
             assertProblem(Reason.RotatingCredentials, "Not yet loaded by zk-2");
             List<List<String>> keys = cluster.observe().freshReports().stream()
-                    .map(MemberReport::peerKeyIds)
+                    .map(report -> report.loaded().peerKeyIds())
                     .map(Objects::requireNonNull)
                     .toList();
             assertThat(keys).allMatch(accepted -> keys.stream().allMatch(other -> accepted.contains(other.getFirst())));

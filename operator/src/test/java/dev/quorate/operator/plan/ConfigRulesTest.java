@@ -49,7 +49,7 @@ class ConfigRulesTest {
     @Test
     void mountedConfigMapsAreRecreated() {
         List<String> named = cluster.observe().pods().values().stream()
-                .map(pod -> "ConfigMap/" + pod.config())
+                .map(pod -> "ConfigMap/" + pod.origin().config())
                 .distinct()
                 .toList();
         cluster.objects.keySet().removeAll(named);

@@ -295,7 +295,7 @@ class LifeCycleRulesTest {
     }
 
     private @Nullable String config(int id) {
-        return Objects.requireNonNull(cluster.observe().pods().get(id)).config();
+        return Objects.requireNonNull(cluster.observe().pods().get(id)).origin().config();
     }
 
     private static EnsembleSpec withConfig(Map<String, String> config) {

@@ -9,9 +9,13 @@ import dev.quorate.operator.plan.state.IdentityResolver;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.Membership;
 import dev.quorate.operator.plan.state.ObservedPod;
+import dev.quorate.operator.plan.state.ObservedPod.Flag;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.state.Problem.Reason;
+import dev.quorate.operator.plan.state.TestPod;
+import dev.quorate.operator.plan.state.TestReport;
+import dev.quorate.operator.plan.state.TestState;
 import dev.quorate.operator.plan.step.Step;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -157,17 +161,8 @@ class LostMemberRulesTest {
         assertThat(run()).noneMatch(step -> step instanceof Step.CreateCredentials);
         assertThat(waitsFor()).isEqualTo(Reason.CredentialsIncomplete);
         var observed = cluster.observe();
-        var unanswered = new ObservedState(
-                observed.nowMs(),
-                observed.names(),
-                observed.owner(),
-                observed.spec(),
-                observed.bootstrappedClusterId(),
-                observed.rebootstrapToken(),
-                observed.pvcs(),
-                observed.pods(),
-                new TreeMap<>(),
-                observed.objects());
+        var unanswered =
+                new TestState(observed).reports(Map.of()).withoutHistory().build();
         assertThat(Planner.plan(unanswered).step())
                 .as("planned by an operator that has just started")
                 .isInstanceOf(Step.Wait.class);
@@ -220,18 +215,10 @@ class LostMemberRulesTest {
         run();
         cluster.settle();
         ObservedState observed = cluster.observe();
-        var later = new ObservedState(
-                observed.nowMs(),
-                observed.names(),
-                new Owner("zk", "later"),
-                observed.spec(),
-                null,
-                null,
-                observed.pvcs(),
-                new TreeMap<>(
-                        Map.of(1, foreign(Objects.requireNonNull(observed.pods().get(1))))),
-                observed.reports(),
-                observed.objects());
+        var later = new TestState(observed)
+                .recreated("later")
+                .pods(Map.of(1, foreign(Objects.requireNonNull(observed.pods().get(1)))))
+                .build();
         assertThat(later.report(1)).isEmpty();
         assertThat(later.report(2)).isPresent();
     }
@@ -303,35 +290,8 @@ class LostMemberRulesTest {
         assertThat(Diagnosis.isCutOff(observed, other)).isTrue();
         MemberReport reported = observed.report(other).orElseThrow();
         var reports = new TreeMap<>(observed.reports());
-        reports.put(
-                other,
-                new MemberReport(
-                        reported.atMs(),
-                        reported.podUid(),
-                        reported.apiVersion(),
-                        reported.version(),
-                        reported.clusterId(),
-                        reported.role(),
-                        0,
-                        0,
-                        0,
-                        reported.committed(),
-                        reported.bootstrapped(),
-                        false,
-                        null,
-                        reported.supportedLevel(),
-                        reported.settings()));
-        var loading = new ObservedState(
-                observed.nowMs(),
-                observed.names(),
-                observed.owner(),
-                observed.spec(),
-                observed.bootstrappedClusterId(),
-                observed.rebootstrapToken(),
-                observed.pvcs(),
-                observed.pods(),
-                reports,
-                observed.objects());
+        reports.put(other, new TestReport(reported).history(0, 0).build());
+        var loading = new TestState(observed).reports(reports).build();
         assertThat(Diagnosis.isCutOff(loading, other)).isFalse();
     }
 
@@ -379,26 +339,10 @@ class LostMemberRulesTest {
     }
 
     private static ObservedPod foreign(ObservedPod pod) {
-        return new ObservedPod(
-                pod.id(),
-                pod.name(),
-                pod.uid(),
-                pod.ip(),
-                pod.node(),
-                false,
-                false,
-                false,
-                true,
-                true,
-                null,
-                null,
-                null,
-                null,
-                0,
-                false,
-                null,
-                null,
-                null);
+        return new TestPod(pod)
+                .flag(Flag.OURS, false)
+                .flag(Flag.TERMINATING, true)
+                .build();
     }
 
     @Test

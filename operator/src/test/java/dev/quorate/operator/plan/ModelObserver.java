@@ -4,6 +4,8 @@ import dev.quorate.operator.desired.AntiAffinity;
 import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.Labels;
 import dev.quorate.operator.desired.PodInputs;
+import dev.quorate.operator.plan.state.Explanation;
+import dev.quorate.operator.plan.state.Flags;
 import dev.quorate.operator.plan.state.IdentityResolver;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.MemberReport.Committed;
@@ -19,6 +21,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 /** Builds the operator's observed state from a {@link ClusterModel}. */
 final class ModelObserver {
     private static final int BUILD_TOO_OLD = 13;
+    private static final String REPELLED = "cannot be scheduled: 3 node(s) didn't match pod anti-affinity rules";
 
     /** Since when a member has been serving on one Pod, or not serving if {@code podUid} is null. */
     private record ServingPeriod(@Nullable String podUid, long sinceMs) {}
@@ -53,49 +57,41 @@ final class ModelObserver {
         });
         var observed = new ObservedState(
                 cluster.nowMs,
-                ClusterModel.NAMES,
-                cluster.owner,
-                cluster.spec,
-                cluster.bootstrapped,
-                null,
+                new ObservedState.Resource(ClusterModel.NAMES, cluster.owner, cluster.spec, cluster.bootstrapped, null),
                 pvcs,
                 pods,
                 reports,
-                List.copyOf(cluster.objects.values()));
+                List.copyOf(cluster.objects.values()),
+                ObservedState.PlanningInputs.NONE);
         return observed.with(new ObservedState.PlanningInputs(
                 Instant.EPOCH.plusMillis(cluster.nowMs),
                 cluster.replace,
-                steadyMs(observed),
-                cutOffMs(observed),
-                cluster.zones,
-                nodeTroubles(),
+                new ObservedState.Timers(steadyMs(observed), cutOffMs(observed)),
+                new ObservedState.MemberNodes(cluster.zones, nodeTroubles()),
                 cluster.annotations,
                 "operators",
                 logPvcs));
     }
 
     private ObservedPvc pvc(int id, String name, ModelPvc pvc) {
+        Set<ObservedPvc.Flag> flags = Flags.where(ObservedPvc.Flag.class, flag -> switch (flag) {
+            case REMOVED -> pvc.removed;
+            case TO_DELETE -> pvc.toDelete;
+            case TERMINATING -> pvc.terminating;
+            case SEPARATE_LOG -> pvc.separateLog;
+        });
+        PodInputs inputs = PodInputs.parse(cluster.inputs.get(cluster.owner.uid() + pvc.uid))
+                .orElse(null);
         return new ObservedPvc(
                 id,
                 name,
                 pvc.uid,
-                Integer.toString(pvc.version),
-                pvc.identity,
-                pvc.bootstrapMark,
-                pvc.removed,
-                pvc.toDelete,
-                pvc.terminating,
-                pvc.owned ? PvcOwner.THIS_ENSEMBLE : PvcOwner.NONE,
-                pvc.node,
-                cluster.nodeState(pvc.node),
-                pvc.size,
-                pvc.capacity,
-                pvc.className,
-                PodInputs.parse(cluster.inputs.get(cluster.owner.uid() + pvc.uid))
-                        .orElse(null),
-                pvc.stalledExpansion,
-                pvc.separateLog,
-                pvc.restore);
+                flags,
+                new ObservedPvc.Ownership(
+                        pvc.owned ? PvcOwner.THIS_ENSEMBLE : PvcOwner.NONE, Integer.toString(pvc.version)),
+                new ObservedPvc.Recorded(pvc.identity, pvc.bootstrapMark, inputs, pvc.restore),
+                new ObservedPvc.Volume(pvc.size, pvc.capacity, pvc.className, pvc.stalledExpansion),
+                new ObservedPvc.Host(pvc.node, cluster.nodeState(pvc.node)));
     }
 
     private SortedMap<Integer, NodeTrouble> nodeTroubles() {
@@ -119,31 +115,32 @@ final class ModelObserver {
         PodInputs inputs = PodInputs.parse(
                         member.pod.getMetadata().getAnnotations().get(Labels.INPUTS))
                 .orElse(null);
-        return new ObservedPod(
-                id,
-                ClusterModel.NAMES.pod(id),
-                member.uid,
-                member.started ? "127.0.0.1" : null,
-                member.node,
-                cluster.owner.controls(member.pod.getMetadata()),
-                member.terminal,
-                (member.terminal || member.terminating) && !hasProcess,
-                member.terminating,
-                ready,
+        String trouble = trouble(id, member, pvc);
+        Set<ObservedPod.Flag> flags = Flags.where(ObservedPod.Flag.class, flag -> switch (flag) {
+            case OURS -> cluster.owner.controls(member.pod.getMetadata());
+            case READY -> ready;
+            case STARTED -> member.started;
+            case CRASHING -> cluster.isBad(member);
+            case REPELLED -> REPELLED.equals(trouble);
+            case TERMINATING -> member.terminating;
+            case TERMINAL -> member.terminal;
+            case STOPPED -> (member.terminal || member.terminating) && !hasProcess;
+        });
+        var origin = new ObservedPod.Origin(
+                Instant.ofEpochMilli(member.createdAtMs),
                 member.pod.getMetadata().getAnnotations().get(Labels.INPUT_HASH),
-                member.pod.getSpec().getVolumes().get(1).getConfigMap().getName(),
-                member.voterLabel,
-                null,
-                ready ? 0 : cluster.nowMs - member.unreadySinceMs,
-                cluster.isBad(member),
-                cluster.isTooOld(ClusterModel.image(member)) ? BUILD_TOO_OLD : null,
-                trouble(id, member, pvc),
                 inputs,
+                member.pod.getSpec().getVolumes().get(1).getConfigMap().getName(),
                 DesiredState.pvcUid(member.pod),
                 DesiredState.admission(member.pod),
-                member.started,
-                AntiAffinity.placement(member.pod, inputs),
-                Instant.ofEpochMilli(member.createdAtMs));
+                AntiAffinity.placement(member.pod, inputs));
+        var status = new ObservedPod.Status(
+                member.started ? "127.0.0.1" : null,
+                ready ? 0 : cluster.nowMs - member.unreadySinceMs,
+                cluster.isTooOld(ClusterModel.image(member)) ? BUILD_TOO_OLD : null,
+                trouble == null ? null : Explanation.of(trouble));
+        var labels = new ObservedPod.MemberLabels(member.voterLabel, null);
+        return new ObservedPod(id, ClusterModel.NAMES.pod(id), member.uid, member.node, flags, origin, status, labels);
     }
 
     private @Nullable String trouble(int id, ClusterModel.Member member, @Nullable ModelPvc pvc) {
@@ -160,7 +157,7 @@ final class ModelObserver {
             return "cannot be scheduled: 1 node(s) were unschedulable";
         }
         if (member.node == null && member.repelled) {
-            return "cannot be scheduled: 3 node(s) didn't match pod anti-affinity rules";
+            return REPELLED;
         }
         return pvc == null ? "cannot be scheduled: its PVC does not exist" : null;
     }
@@ -211,28 +208,23 @@ final class ModelObserver {
                         List.copyOf(cluster.unadvertised))
                 : Committed.NONE;
         String exclusion = pvc.diskOf == null && !cluster.voters.isEmpty() ? "its disk is empty" : null;
+        Set<MemberReport.Flag> flags = Flags.where(MemberReport.Flag.class, flag -> switch (flag) {
+            case BOOTSTRAPPED -> pvc.diskOf != null;
+            case IN_SYNC -> inSync;
+            case AWAITS_READMISSION, CLOSED_TO_CLIENTS -> false;
+            case TREE_FULL -> cluster.treeFull;
+            case LOW_ON_DISK -> cluster.full.contains(id);
+            case REFUSES_WRITES -> cluster.full.size() > cluster.voters.size() / 2;
+        });
+        int level = ClusterModel.supportedLevel(ClusterModel.image(member));
         return new MemberReport(
                 cluster.nowMs,
                 member.uid,
-                cluster.newer.contains(id) ? "v2" : "v1",
-                "0.1.0",
-                pvc.identity.clusterId(),
-                role,
-                inSync ? cluster.leader : 0,
-                1,
-                pvc.logged,
+                flags,
+                new MemberReport.Release(cluster.newer.contains(id) ? "v2" : "v1", "0.1.0", level),
+                new MemberReport.Election(role, inSync ? cluster.leader : 0, exclusion),
+                new MemberReport.Data(pvc.identity.clusterId(), 1, pvc.logged, null),
                 committed,
-                pvc.diskOf != null,
-                inSync,
-                exclusion,
-                ClusterModel.supportedLevel(ClusterModel.image(member)),
-                member.settings,
-                null,
-                new MemberReport.Disk(cluster.full.contains(id), cluster.full.size() > cluster.voters.size() / 2),
-                false,
-                cluster.treeFull,
-                cluster.tls.report(member),
-                cluster.keys.keyIds(id, member),
-                false);
+                new MemberReport.Loaded(member.settings, cluster.tls.report(member), cluster.keys.keyIds(id, member)));
     }
 }

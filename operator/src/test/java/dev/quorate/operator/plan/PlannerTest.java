@@ -11,19 +11,20 @@ import dev.quorate.operator.desired.Labels;
 import dev.quorate.operator.desired.Owner;
 import dev.quorate.operator.plan.state.IdentityResolver;
 import dev.quorate.operator.plan.state.ObservedPod;
+import dev.quorate.operator.plan.state.ObservedPod.Flag;
 import dev.quorate.operator.plan.state.ObservedPvc;
 import dev.quorate.operator.plan.state.ObservedPvc.NodeState;
-import dev.quorate.operator.plan.state.ObservedPvc.PvcOwner;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.state.Problem.Reason;
+import dev.quorate.operator.plan.state.TestPod;
+import dev.quorate.operator.plan.state.TestPvc;
+import dev.quorate.operator.plan.state.TestState;
 import dev.quorate.operator.plan.step.Step;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceBuilder;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -162,17 +163,7 @@ class PlannerTest {
                 HealSpec.defaults(),
                 null,
                 null);
-        var observed = new ObservedState(
-                0,
-                ClusterModel.NAMES,
-                OWNER,
-                spec,
-                null,
-                null,
-                new TreeMap<>(),
-                new TreeMap<>(),
-                new TreeMap<>(),
-                List.of());
+        var observed = new TestState(spec).build();
         assertThat(reason(observed)).isEqualTo(Reason.InvalidSpec);
     }
 
@@ -183,26 +174,16 @@ class PlannerTest {
                 .withName("zk-client")
                 .endMetadata()
                 .build();
-        var observed = new ObservedState(
-                0,
-                ClusterModel.NAMES,
-                OWNER,
-                SPEC,
-                null,
-                null,
-                new TreeMap<>(),
-                new TreeMap<>(),
-                new TreeMap<>(),
-                List.of(foreign));
+        var observed = new TestState(SPEC).objects(List.of(foreign)).build();
         assertThat(reason(observed)).isEqualTo(Reason.ForeignObject);
     }
 
     @Test
     void changedSelectorIsDriftButAddedLabelIsNot() {
-        Service desired = (Service)
-                new DesiredState(ClusterModel.NAMES, OWNER, SPEC, new ClusterIdentity("cr", List.of(1)), List.of(1))
-                        .supportingObjects(1)
-                        .getFirst();
+        Service desired = (Service) new DesiredState(
+                        ClusterModel.NAMES, OWNER, SPEC, new ClusterIdentity("cr", List.of(1)), List.of(1), List.of())
+                .supportingObjects(1)
+                .getFirst();
         Service labeled = new ServiceBuilder(desired)
                 .editMetadata()
                 .addToLabels("a", "b")
@@ -234,41 +215,20 @@ class PlannerTest {
     }
 
     private static ObservedState withPod(ObservedState observed, ObservedPod pod) {
-        return new ObservedState(
-                0,
-                ClusterModel.NAMES,
-                OWNER,
-                SPEC,
-                "cr",
-                null,
-                observed.pvcs(),
-                new TreeMap<>(Map.of(pod.id(), pod)),
-                observed.reports(),
-                observed.objects());
+        return new TestState(observed)
+                .bootstrapped("cr", null)
+                .pods(Map.of(pod.id(), pod))
+                .build();
     }
 
     /** Returns a Pod in a terminal phase. */
     private static ObservedPod pod(int id, @Nullable String node, boolean stopped) {
-        return new ObservedPod(
-                id,
-                ClusterModel.NAMES.pod(id),
-                "p" + id,
-                null,
-                node,
-                true,
-                true,
-                stopped,
-                false,
-                false,
-                null,
-                null,
-                "true",
-                null,
-                0,
-                false,
-                null,
-                null,
-                null);
+        return new TestPod(id)
+                .node(node)
+                .unreadyFor(0)
+                .flag(Flag.TERMINAL, true)
+                .flag(Flag.STOPPED, stopped)
+                .build();
     }
 
     private static Map<Integer, ObservedPvc> bootstrapped(NodeState node) {
@@ -283,17 +243,7 @@ class PlannerTest {
         Step step = Planner.plan(bare).step();
         while (step instanceof Step.ApplyObjects || step instanceof Step.CreateCredentials) {
             new ModelActuator(cluster).perform(step);
-            bare = new ObservedState(
-                    0,
-                    ClusterModel.NAMES,
-                    OWNER,
-                    SPEC,
-                    "cr",
-                    null,
-                    bare.pvcs(),
-                    bare.pods(),
-                    bare.reports(),
-                    cluster.observe().objects());
+            bare = new TestState(bare).objects(cluster.observe().objects()).build();
             step = Planner.plan(bare).step();
         }
         return bare;
@@ -307,37 +257,19 @@ class PlannerTest {
 
     private static ObservedState observed(
             @Nullable String bootstrapped, @Nullable String rebootstrapToken, Map<Integer, ObservedPvc> pvcs) {
-        SortedMap<Integer, ObservedPvc> sorted = new TreeMap<>(pvcs);
-        return new ObservedState(
-                0,
-                ClusterModel.NAMES,
-                OWNER,
-                SPEC,
-                bootstrapped,
-                rebootstrapToken,
-                sorted,
-                new TreeMap<>(),
-                new TreeMap<>(),
-                List.of());
+
+        return new TestState(SPEC)
+                .bootstrapped(bootstrapped, rebootstrapToken)
+                .pvcs(pvcs)
+                .build();
     }
 
     private static ObservedPvc pvc(
             int id, String clusterId, @Nullable String mark, @Nullable String node, NodeState nodeState) {
-        return new ObservedPvc(
-                id,
-                ClusterModel.NAMES.pvc(id),
-                "u" + id,
-                "1",
-                new ClusterIdentity(clusterId, List.of(1, 2, 3)),
-                mark,
-                false,
-                false,
-                false,
-                PvcOwner.NONE,
-                node,
-                nodeState,
-                "1Gi",
-                "1Gi",
-                null);
+        return new TestPvc(id)
+                .cluster(clusterId, mark)
+                .host(node, nodeState)
+                .size("1Gi")
+                .build();
     }
 }

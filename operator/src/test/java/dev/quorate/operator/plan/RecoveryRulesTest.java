@@ -1,16 +1,19 @@
 package dev.quorate.operator.plan;
 
+import static dev.quorate.operator.plan.state.TestReport.committed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.operator.desired.Owner;
+import dev.quorate.operator.plan.state.Explanation;
 import dev.quorate.operator.plan.state.IdentityResolver;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.MemberReport.Committed;
 import dev.quorate.operator.plan.state.Membership;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem.Reason;
+import dev.quorate.operator.plan.state.TestReport;
+import dev.quorate.operator.plan.state.TestState;
 import dev.quorate.operator.plan.step.Step;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -197,7 +200,8 @@ class RecoveryRulesTest {
         assertThat(QuorumLoss.lost(silent, membership(silent))).containsOnlyKeys(1, 2);
         cluster.nowMs += 601_000;
         silent = withReports(cluster.observe(), report -> report);
-        assertThat(QuorumLoss.lost(silent, membership(silent))).containsEntry(3, "its Pod is not becoming Ready");
+        assertThat(QuorumLoss.lost(silent, membership(silent)))
+                .containsEntry(3, Explanation.of("its Pod is not becoming Ready"));
     }
 
     @Test
@@ -231,22 +235,10 @@ class RecoveryRulesTest {
         assertThat(Planner.plan(cluster.observe()).step()).isInstanceOf(Step.RecoverQuorum.class);
         ObservedState empty = withReports(
                 cluster.observe(),
-                report -> new MemberReport(
-                        report.atMs(),
-                        report.podUid(),
-                        report.apiVersion(),
-                        report.version(),
-                        report.clusterId(),
-                        report.role(),
-                        0,
-                        0,
-                        0,
-                        Committed.NONE,
-                        true,
-                        false,
-                        null,
-                        1,
-                        null),
+                report -> new TestReport(report)
+                        .history(0, 0)
+                        .knowing(Committed.NONE)
+                        .build(),
                 3);
         assertThat(message(empty)).contains("No member is left");
         assertThat(Planner.plan(empty).step()).isNotInstanceOf(Step.RecoverQuorum.class);
@@ -275,29 +267,15 @@ class RecoveryRulesTest {
         run();
         lose(1, 2, 3);
         cluster.settle();
-        var initialMembers = new Committed(1, 1, 3, List.of(1, 2, 3), List.of(), false, List.of());
+        var initialMembers = committed(1, 3, List.of(1, 2, 3), List.of());
         ObservedState observed = withReports(
                 cluster.observe(),
-                report -> new MemberReport(
-                        report.atMs(),
-                        report.podUid(),
-                        report.apiVersion(),
-                        report.version(),
-                        report.clusterId(),
-                        MemberReport.Role.LOOKING,
-                        0,
-                        0,
-                        2,
-                        initialMembers,
-                        true,
-                        false,
-                        "a copy",
-                        1,
-                        null,
-                        new MemberReport.QuarantinedData(1, 9, false),
-                        MemberReport.Disk.SUFFICIENT,
-                        false,
-                        false),
+                report -> new TestReport(report)
+                        .history(0, 2)
+                        .knowing(initialMembers)
+                        .excluded("a copy")
+                        .quarantined(9)
+                        .build(),
                 4);
         assertThat(message(observed))
                 .contains("the newest volume, that of zk-4")
@@ -352,22 +330,10 @@ class RecoveryRulesTest {
     private ObservedState thirdObservesSecond() {
         return withReports(
                 cluster.observe(),
-                report -> new MemberReport(
-                        report.atMs(),
-                        report.podUid(),
-                        report.apiVersion(),
-                        report.version(),
-                        report.clusterId(),
-                        MemberReport.Role.LOOKING,
-                        0,
-                        1,
-                        1,
-                        new Committed(1, 1, 3, List.of(2), List.of(3), false, List.of()),
-                        true,
-                        false,
-                        null,
-                        1,
-                        null),
+                report -> new TestReport(report)
+                        .history(1, 1)
+                        .knowing(committed(1, 3, List.of(2), List.of(3)))
+                        .build(),
                 3);
     }
 
@@ -378,48 +344,21 @@ class RecoveryRulesTest {
                 observed,
                 report -> {
                     boolean second = report.equals(observed.report(2).orElseThrow());
-                    return new MemberReport(
-                            report.atMs(),
-                            report.podUid(),
-                            report.apiVersion(),
-                            report.version(),
-                            report.clusterId(),
-                            MemberReport.Role.LOOKING,
-                            0,
-                            1,
-                            second ? zxid : 8,
-                            report.committed(),
-                            true,
-                            false,
-                            second ? "another disk" : null,
-                            1,
-                            null,
-                            null,
-                            MemberReport.Disk.SUFFICIENT,
-                            second,
-                            false);
+                    return new TestReport(report)
+                            .history(1, second ? zxid : 8)
+                            .excluded(second ? "another disk" : null)
+                            .flag(MemberReport.Flag.AWAITS_READMISSION, second)
+                            .build();
                 },
                 ids);
     }
 
     private static ObservedState thirdHasItsOwn(ObservedState observed, long zxid) {
         MemberReport third = observed.report(3).orElseThrow();
-        MemberReport own = new MemberReport(
-                third.atMs(),
-                third.podUid(),
-                third.apiVersion(),
-                third.version(),
-                third.clusterId(),
-                MemberReport.Role.LOOKING,
-                0,
-                1,
-                zxid,
-                new Committed(1, 1, 3, List.of(1, 2, 3), List.of(), false, List.of()),
-                true,
-                false,
-                null,
-                1,
-                null);
+        MemberReport own = new TestReport(third)
+                .history(1, zxid)
+                .knowing(committed(1, 3, List.of(1, 2, 3), List.of()))
+                .build();
         return withReports(observed, report -> report.equals(third) ? own : report, 1, 2, 3);
     }
 
@@ -437,26 +376,14 @@ class RecoveryRulesTest {
                             .orElseThrow()
                             .getKey();
                     long own = id == adopted ? zxids[id - 1] : 0;
-                    return new MemberReport(
-                            report.atMs(),
-                            report.podUid(),
-                            report.apiVersion(),
-                            report.version(),
-                            report.clusterId(),
-                            MemberReport.Role.FOUNDING,
-                            0,
-                            own == 0 ? 0 : 1,
-                            own,
-                            new Committed(0, 0, 3, List.of(1, 2, 3), List.of(), false, List.of()),
-                            false,
-                            false,
-                            "a copy",
-                            1,
-                            null,
-                            new MemberReport.QuarantinedData(1, zxids[id - 1], false),
-                            MemberReport.Disk.SUFFICIENT,
-                            false,
-                            false);
+                    return new TestReport(report)
+                            .role(MemberReport.Role.FOUNDING, 0)
+                            .history(own == 0 ? 0 : 1, own)
+                            .knowing(new Committed(0, 0, 3, List.of(1, 2, 3), List.of(), false, List.of(), List.of()))
+                            .flag(MemberReport.Flag.BOOTSTRAPPED, false)
+                            .excluded("a copy")
+                            .quarantined(zxids[id - 1])
+                            .build();
                 },
                 1,
                 2,
@@ -474,22 +401,10 @@ class RecoveryRulesTest {
         cluster.settle();
         ObservedState observed = withReports(
                 cluster.observe(),
-                report -> new MemberReport(
-                        report.atMs(),
-                        report.podUid(),
-                        report.apiVersion(),
-                        report.version(),
-                        report.clusterId(),
-                        report.role(),
-                        0,
-                        1,
-                        1,
-                        new Committed(1, 1, 4, List.of(1, 2, 3), List.of(), true, List.of(1, 2, 4)),
-                        true,
-                        false,
-                        null,
-                        1,
-                        null),
+                report -> new TestReport(report)
+                        .history(1, 1)
+                        .knowing(new Committed(1, 1, 4, List.of(1, 2, 3), List.of(), true, List.of(1, 2, 4), List.of()))
+                        .build(),
                 3);
         assertThat(membership(observed).running()).containsExactly(1, 2, 3, 4);
         assertThat(suggestedLostMembers(observed)).contains(List.of(1, 2, 4));
@@ -506,17 +421,7 @@ class RecoveryRulesTest {
         for (int id : new TreeSet<>(List.of(ids))) {
             reports.put(id, change.apply(observed.report(id).orElseThrow()));
         }
-        return new ObservedState(
-                observed.nowMs(),
-                observed.names(),
-                observed.owner(),
-                observed.spec(),
-                observed.bootstrappedClusterId(),
-                observed.rebootstrapToken(),
-                observed.pvcs(),
-                observed.pods(),
-                reports,
-                new ArrayList<>(observed.objects()));
+        return new TestState(observed).reports(reports).withoutHistory().build();
     }
 
     private static Membership membership(ObservedState observed) {

@@ -5,8 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.crds.StorageSpec;
 import dev.quorate.crds.StorageSpec.ClaimPolicy;
 import dev.quorate.operator.desired.Owner;
-import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedState;
+import dev.quorate.operator.plan.state.TestPod;
+import dev.quorate.operator.plan.state.TestState;
 import dev.quorate.operator.plan.step.Step;
 import java.util.List;
 import java.util.Map;
@@ -31,46 +32,10 @@ class RestartRulesTest {
         var reports = new TreeMap<>(observed.reports());
         for (int id : ids) {
             pods.computeIfPresent(
-                    id,
-                    (same, pod) -> new ObservedPod(
-                            pod.id(),
-                            pod.name(),
-                            pod.uid(),
-                            pod.ip(),
-                            pod.node(),
-                            true,
-                            false,
-                            false,
-                            pod.terminating(),
-                            false,
-                            pod.inputHash(),
-                            pod.config(),
-                            pod.voterLabel(),
-                            pod.roleLabel(),
-                            3_000_000,
-                            false,
-                            null,
-                            null,
-                            pod.inputs(),
-                            pod.pvcUid(),
-                            pod.admission(),
-                            pod.started(),
-                            pod.placement(),
-                            pod.createdAt()));
+                    id, (same, pod) -> new TestPod(pod).unreadyFor(3_000_000).build());
             reports.remove(id);
         }
-        return new ObservedState(
-                observed.nowMs(),
-                observed.names(),
-                observed.owner(),
-                observed.spec(),
-                observed.bootstrappedClusterId(),
-                observed.rebootstrapToken(),
-                observed.pvcs(),
-                pods,
-                reports,
-                observed.objects(),
-                observed.planningInputs());
+        return new TestState(observed).pods(pods).reports(reports).build();
     }
 
     /** Returns the first restart planned while the given members are unresponsive, or else the final Wait or Done. */

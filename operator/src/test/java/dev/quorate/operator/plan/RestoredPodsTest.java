@@ -2,19 +2,15 @@ package dev.quorate.operator.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.operator.desired.AntiAffinity.Placement;
-import dev.quorate.operator.desired.Owner;
-import dev.quorate.operator.desired.ResourceNames;
 import dev.quorate.operator.desired.SpecYaml;
-import dev.quorate.operator.plan.state.ObservedPod;
-import dev.quorate.operator.plan.state.ObservedState;
+import dev.quorate.operator.plan.state.ObservedPod.Flag;
+import dev.quorate.operator.plan.state.TestPod;
+import dev.quorate.operator.plan.state.TestState;
 import dev.quorate.operator.plan.step.Step;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.utils.Serialization;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** Tests that Velero can back up member Pods, and that the restored Pods do not block their ensemble. */
@@ -60,42 +56,17 @@ class RestoredPodsTest {
                 spec: {initContainers: [%s]}
                 status: {initContainerStatuses: [%s]}
                 """.formatted(metadata, initContainers, statuses), Pod.class);
-        var pod = new ObservedPod(
-                1,
-                "zk-1",
-                "u",
-                null,
-                "n",
-                false,
-                false,
-                false,
-                false,
-                false,
-                null,
-                null,
-                null,
-                null,
-                0,
-                false,
-                null,
-                null,
-                null,
-                "pvc",
-                "admission",
-                started,
-                Placement.ANYWHERE,
-                Instant.EPOCH);
-        var observed = new ObservedState(
-                0,
-                new ResourceNames("ns", "zk"),
-                new Owner("zk", "cr"),
-                SpecYaml.spec(""),
-                null,
-                null,
-                new TreeMap<>(),
-                new TreeMap<>(Map.of(1, pod)),
-                new TreeMap<>(),
-                List.of(live));
+        var pod = new TestPod(1)
+                .uid("u")
+                .unreadyFor(0)
+                .gated("pvc", "admission")
+                .flag(Flag.OURS, false)
+                .flag(Flag.STARTED, started)
+                .build();
+        var observed = new TestState(SpecYaml.spec(""))
+                .pods(Map.of(1, pod))
+                .objects(List.of(live))
+                .build();
         return Planner.plan(observed).step() instanceof Step.DeleteObject delete
                 && delete.uid().equals("u");
     }

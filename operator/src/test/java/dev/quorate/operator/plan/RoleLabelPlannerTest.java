@@ -4,14 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.crds.EnsembleSpec;
 import dev.quorate.crds.StorageSpec;
-import dev.quorate.operator.desired.Owner;
-import dev.quorate.operator.desired.ResourceNames;
 import dev.quorate.operator.plan.RoleLabelPlanner.Change;
 import dev.quorate.operator.plan.state.MemberReport;
-import dev.quorate.operator.plan.state.MemberReport.Committed;
 import dev.quorate.operator.plan.state.MemberReport.Role;
 import dev.quorate.operator.plan.state.ObservedPod;
+import dev.quorate.operator.plan.state.ObservedPod.Flag;
 import dev.quorate.operator.plan.state.ObservedState;
+import dev.quorate.operator.plan.state.TestPod;
+import dev.quorate.operator.plan.state.TestReport;
+import dev.quorate.operator.plan.state.TestState;
 import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -73,59 +74,28 @@ class RoleLabelPlannerTest {
     }
 
     private List<Change> changes() {
-        return RoleLabelPlanner.changes(new ObservedState(
-                nowMs,
-                new ResourceNames("ns", "zk"),
-                new Owner("zk", "cr"),
-                EnsembleSpec.of(3, "i", StorageSpec.defaults()),
-                "cr",
-                null,
-                new TreeMap<>(),
-                pods,
-                reports,
-                List.of()));
+        return RoleLabelPlanner.changes(new TestState(EnsembleSpec.of(3, "i", StorageSpec.defaults()))
+                .at(nowMs)
+                .bootstrapped("cr", null)
+                .pods(pods)
+                .reports(reports)
+                .build());
     }
 
     private void member(int id, @Nullable String label, boolean ours, Role role, long epoch, boolean inSync) {
         pods.put(
                 id,
-                new ObservedPod(
-                        id,
-                        "zk-" + id,
-                        "uid" + id,
-                        "127.0.0.1",
-                        "n",
-                        ours,
-                        false,
-                        false,
-                        false,
-                        true,
-                        "h",
-                        "config",
-                        "true",
-                        label,
-                        0,
-                        false,
-                        null,
-                        null,
-                        null));
+                new TestPod(id)
+                        .uid("uid" + id)
+                        .labels("true", label)
+                        .flag(Flag.OURS, ours)
+                        .build());
         reports.put(
                 id,
-                new MemberReport(
-                        0,
-                        "uid" + id,
-                        "v1",
-                        "0.1.0",
-                        "cr",
-                        role,
-                        inSync ? 1 : 0,
-                        epoch,
-                        0,
-                        Committed.NONE,
-                        true,
-                        inSync,
-                        null,
-                        1,
-                        null));
+                new TestReport(id)
+                        .role(role, inSync ? 1 : 0)
+                        .history(epoch, 0)
+                        .flag(MemberReport.Flag.IN_SYNC, inSync)
+                        .build());
     }
 }

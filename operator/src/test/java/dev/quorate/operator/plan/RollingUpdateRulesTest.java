@@ -5,9 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.operator.desired.Owner;
 import dev.quorate.operator.plan.state.IdentityResolver;
 import dev.quorate.operator.plan.state.Membership;
-import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem.Reason;
+import dev.quorate.operator.plan.state.TestPod;
+import dev.quorate.operator.plan.state.TestState;
 import dev.quorate.operator.plan.step.Step;
 import java.util.List;
 import java.util.Map;
@@ -71,44 +72,11 @@ class RollingUpdateRulesTest {
     private Set<Integer> replacedWhileUnready(int id) {
         ObservedState observed = cluster.observe();
         var pods = new TreeMap<>(observed.pods());
-        pods.computeIfPresent(id, (same, pod) -> unready(pod));
-        var now = new ObservedState(
-                observed.nowMs(),
-                observed.names(),
-                observed.owner(),
-                observed.spec(),
-                observed.bootstrappedClusterId(),
-                observed.rebootstrapToken(),
-                observed.pvcs(),
-                pods,
-                observed.reports(),
-                observed.objects(),
-                observed.planningInputs());
+        pods.computeIfPresent(
+                id, (same, pod) -> new TestPod(pod).unreadyFor(60_000).build());
+        var now = new TestState(observed).pods(pods).build();
         return Replacements.of(now, Membership.of(now, IdentityResolver.of(now).orElseThrow()))
                 .keySet();
-    }
-
-    private static ObservedPod unready(ObservedPod pod) {
-        return new ObservedPod(
-                pod.id(),
-                pod.name(),
-                pod.uid(),
-                pod.ip(),
-                pod.node(),
-                true,
-                false,
-                false,
-                false,
-                false,
-                pod.inputHash(),
-                pod.config(),
-                pod.voterLabel(),
-                pod.roleLabel(),
-                60_000,
-                false,
-                null,
-                null,
-                pod.inputs());
     }
 
     /** Reconciles until the planner is idle and returns the steps. */

@@ -56,9 +56,10 @@ final class SpecOptions {
         } else {
             assertThat(step).isNotInstanceOf(Step.StopMembers.class);
         }
-        boolean oldMember = observed.freshReports().stream().anyMatch(report -> report.supportedLevel() < 2);
+        boolean oldMember = observed.freshReports().stream()
+                .anyMatch(report -> report.release().supportedLevel() < 2);
         List<PodInputs> proven = observed.memberPvcs().stream()
-                .flatMap(pvc -> Stream.ofNullable(pvc.inputs()))
+                .flatMap(pvc -> Stream.ofNullable(pvc.recorded().inputs()))
                 .toList();
         if (step instanceof Step.EvictMember evict
                 && oldMember

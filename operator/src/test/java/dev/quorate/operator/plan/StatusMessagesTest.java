@@ -8,6 +8,7 @@ import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.state.Problem.Reason;
 import dev.quorate.operator.plan.state.Problem.Severity;
+import dev.quorate.operator.plan.state.TestState;
 import dev.quorate.operator.plan.step.Step;
 import java.util.List;
 import java.util.TreeMap;
@@ -126,18 +127,7 @@ class StatusMessagesTest {
         ObservedState all = cluster.observe();
         var reports = new TreeMap<>(all.reports());
         reports.keySet().retainAll(List.of(ids));
-        return new ObservedState(
-                all.nowMs(),
-                all.names(),
-                all.owner(),
-                all.spec(),
-                all.bootstrappedClusterId(),
-                null,
-                all.pvcs(),
-                all.pods(),
-                reports,
-                all.objects(),
-                all.planningInputs());
+        return new TestState(all).reports(reports).build();
     }
 
     private Problem first() {

@@ -5,20 +5,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.crds.EnsembleSpec;
 import dev.quorate.crds.EnsembleStatus;
 import dev.quorate.crds.StorageSpec;
-import dev.quorate.operator.desired.ClusterIdentity;
 import dev.quorate.operator.desired.Credentials;
 import dev.quorate.operator.desired.InputHash;
 import dev.quorate.operator.desired.Owner;
 import dev.quorate.operator.desired.ResourceNames;
 import dev.quorate.operator.plan.state.MemberReport;
-import dev.quorate.operator.plan.state.MemberReport.Committed;
 import dev.quorate.operator.plan.state.MemberReport.Role;
 import dev.quorate.operator.plan.state.ObservedPod;
+import dev.quorate.operator.plan.state.ObservedPod.Flag;
 import dev.quorate.operator.plan.state.ObservedPvc;
-import dev.quorate.operator.plan.state.ObservedPvc.NodeState;
-import dev.quorate.operator.plan.state.ObservedPvc.PvcOwner;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem;
+import dev.quorate.operator.plan.state.TestPod;
+import dev.quorate.operator.plan.state.TestPvc;
+import dev.quorate.operator.plan.state.TestReport;
+import dev.quorate.operator.plan.state.TestState;
 import dev.quorate.operator.plan.step.Decision;
 import dev.quorate.operator.plan.step.Step;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
@@ -110,99 +111,37 @@ class EnsembleMetricsTest {
         var pods = new TreeMap<Integer, ObservedPod>();
         var reports = new TreeMap<Integer, MemberReport>();
         for (int id = 1; id <= 3; id++) {
-            pvcs.put(
-                    id,
-                    new ObservedPvc(
-                            id,
-                            NAMES.pvc(id),
-                            "c" + id,
-                            "1",
-                            new ClusterIdentity("cr", List.of(1, 2, 3)),
-                            "cr",
-                            false,
-                            false,
-                            false,
-                            PvcOwner.NONE,
-                            null,
-                            NodeState.READY,
-                            "10Gi",
-                            "10Gi",
-                            null));
+            pvcs.put(id, new TestPvc(id).build());
             pods.put(
                     id,
-                    new ObservedPod(
-                            id,
-                            NAMES.pod(id),
-                            "p" + id,
-                            "10.0.0." + id,
-                            "n",
-                            true,
-                            false,
-                            false,
-                            false,
-                            true,
-                            id == 3 ? "old" : InputHash.of(SPEC),
-                            "config",
-                            "true",
-                            null,
-                            0,
-                            false,
-                            null,
-                            null,
-                            null));
+                    new TestPod(id)
+                            .createdFrom(id == 3 ? "old" : InputHash.of(SPEC), null, "config")
+                            .build());
             reports.put(
                     id,
-                    new MemberReport(
-                            nowMs,
-                            "p" + id,
-                            "v1",
-                            "0.1.0",
-                            "cr",
-                            id == leader ? Role.LEADER : Role.FOLLOWER,
-                            leader,
-                            1,
-                            0,
-                            new Committed(1, 1, 3, List.of(1, 2, 3), List.of(), false, List.of()),
-                            true,
-                            true,
-                            null,
-                            1,
-                            null));
+                    new TestReport(id)
+                            .at(nowMs)
+                            .role(id == leader ? Role.LEADER : Role.FOLLOWER, leader)
+                            .build());
         }
         pods.put(
                 4,
-                new ObservedPod(
-                        4,
-                        NAMES.pod(4),
-                        "p4",
-                        null,
-                        "lost",
-                        false,
-                        false,
-                        false,
-                        true,
-                        false,
-                        InputHash.of(SPEC),
-                        "config",
-                        "true",
-                        null,
-                        0,
-                        false,
-                        null,
-                        null,
-                        null));
-        return new ObservedState(
-                nowMs,
-                NAMES,
-                new Owner("zk", "cr"),
-                SPEC,
-                "cr",
-                null,
-                pvcs,
-                pods,
-                reports,
-                List.of(new SecretBuilder(Credentials.secret(NAMES, new Owner("zk", "cr"), "k", "t"))
+                new TestPod(4)
+                        .node("lost")
+                        .createdFrom(InputHash.of(SPEC), null, "config")
+                        .unreadyFor(0)
+                        .flag(Flag.OURS, false)
+                        .flag(Flag.TERMINATING, true)
+                        .build());
+        return new TestState(SPEC)
+                .at(nowMs)
+                .bootstrapped("cr", null)
+                .pvcs(pvcs)
+                .pods(pods)
+                .reports(reports)
+                .objects(List.of(new SecretBuilder(Credentials.secret(NAMES, new Owner("zk", "cr"), "k", "t"))
                         .withData(Map.of(Credentials.PEER_KEY, "", Credentials.ADMIN_TOKEN, ""))
-                        .build()));
+                        .build()))
+                .build();
     }
 }

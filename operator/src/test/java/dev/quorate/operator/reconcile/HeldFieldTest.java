@@ -19,9 +19,11 @@ import dev.quorate.operator.desired.ResourceNames;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedPvc;
 import dev.quorate.operator.plan.state.ObservedPvc.NodeState;
-import dev.quorate.operator.plan.state.ObservedPvc.PvcOwner;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem.Reason;
+import dev.quorate.operator.plan.state.TestPod;
+import dev.quorate.operator.plan.state.TestPvc;
+import dev.quorate.operator.plan.state.TestState;
 import dev.quorate.operator.reconcile.StepRunner.Outcome;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.IntOrString;
@@ -52,7 +54,7 @@ class HeldFieldTest {
     private static final ClusterIdentity IDENTITY = new ClusterIdentity("cr", List.of(1, 2, 3));
     private static final EnsembleSpec SPEC = EnsembleSpec.of(3, "i", StorageSpec.defaults());
     private static final DesiredState DESIRED =
-            new DesiredState(NAMES, OWNER, SPEC, IDENTITY, IDENTITY.initialMembers());
+            new DesiredState(NAMES, OWNER, SPEC, IDENTITY, IDENTITY.initialMembers(), List.of());
 
     private final List<String> patched = new CopyOnWriteArrayList<>();
 
@@ -133,44 +135,21 @@ class HeldFieldTest {
         for (int id : IDENTITY.initialMembers()) {
             pvcs.put(
                     id,
-                    new ObservedPvc(
-                            id,
-                            NAMES.pvc(id),
-                            "c" + id,
-                            "1",
-                            IDENTITY,
-                            null,
-                            false,
-                            false,
-                            false,
-                            PvcOwner.NONE,
-                            "n",
-                            NodeState.READY,
-                            "10Gi",
-                            "10Gi",
-                            null));
+                    new TestPvc(id)
+                            .cluster("cr", null)
+                            .host("n", NodeState.READY)
+                            .build());
             pods.put(
                     id,
-                    new ObservedPod(
-                            id,
-                            NAMES.pod(id),
-                            "p" + id,
-                            "10.0.0." + id,
-                            "n",
-                            true,
-                            false,
-                            false,
-                            false,
-                            false,
-                            InputHash.of(SPEC),
-                            DESIRED.config().getMetadata().getName(),
-                            null,
-                            null,
-                            0,
-                            false,
-                            null,
-                            null,
-                            null));
+                    new TestPod(id)
+                            .ip("10.0.0." + id)
+                            .unreadyFor(0)
+                            .labels(null, null)
+                            .createdFrom(
+                                    InputHash.of(SPEC),
+                                    null,
+                                    DESIRED.config().getMetadata().getName())
+                            .build());
         }
         var objects = new ArrayList<HasMetadata>(DESIRED.prerequisites());
         objects.addAll(DESIRED.supportingObjects(3));
@@ -181,6 +160,6 @@ class HeldFieldTest {
                 new SecretBuilder(Credentials.secret(NAMES, OWNER, "k", "t"))
                         .withData(Map.of(Credentials.PEER_KEY, "", Credentials.ADMIN_TOKEN, ""))
                         .build()));
-        return new ObservedState(0, NAMES, OWNER, SPEC, null, null, pvcs, pods, new TreeMap<>(), objects);
+        return new TestState(SPEC).pvcs(pvcs).pods(pods).objects(objects).build();
     }
 }

@@ -23,6 +23,15 @@ class KubernetesReportsTest {
     }
 
     @Test
+    void antiAffinityCountsOnlyAsTheCause() {
+        String repelled = "3 node(s) didn't match pod anti-affinity rules";
+        assertThat(SchedulingFailure.blamesAntiAffinity(repelled + ". preemption: no victims"))
+                .isTrue();
+        assertThat(SchedulingFailure.blamesAntiAffinity("3 Insufficient cpu. preemption: " + repelled))
+                .isFalse();
+    }
+
+    @Test
     void waitingForANewVolumeIsTroubleOnlyIfItLasts() {
         String message = "0/3 nodes are available: pod has unbound immediate PersistentVolumeClaims";
         assertThat(SchedulingFailure.describe(message, 5_000)).isEmpty();

@@ -10,6 +10,7 @@ import dev.quorate.operator.act.MemberStatuses;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.MemberReport.Role;
 import dev.quorate.operator.plan.state.ObservedPod;
+import dev.quorate.operator.plan.state.TestPod;
 import io.javaoperatorsdk.operator.processing.event.ResourceID;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -51,26 +52,7 @@ class MemberPollerTest {
 
         Member(int id) {
             role = id == 1 ? Role.LEADER : Role.FOLLOWER;
-            pod = new ObservedPod(
-                    id,
-                    "zk-" + id,
-                    "uid" + id,
-                    NETWORK + id,
-                    "n",
-                    true,
-                    false,
-                    false,
-                    false,
-                    true,
-                    "h",
-                    "config",
-                    "true",
-                    null,
-                    0,
-                    false,
-                    null,
-                    null,
-                    null);
+            pod = new TestPod(id).ip(NETWORK + id).build();
             try {
                 server = HttpServer.create(new InetSocketAddress(NETWORK + id, 8080), 0);
             } catch (IOException e) {
@@ -116,15 +98,21 @@ class MemberPollerTest {
     @Test
     void newOperatorWaitsForTheFirstReportsOfAllMembers() {
         var other = new ResourceID("other", "ns");
-        assertThat(poller.hasInitialReports(new ResourceID("new", "ns"), List.of()))
-                .as("no Pod to poll")
-                .isTrue();
-        assertThat(poller.hasInitialReports(other, pods())).isFalse();
+        assertThat(poller.hasInitialReports(other)).isFalse();
+        poller.setPods(other, pods());
         await().atMost(LIMIT).until(() -> poller.latestReports(other, pods()).size() == 3);
-        assertThat(poller.hasInitialReports(other, pods()))
-                .as("the caller read the reports before they arrived")
-                .isFalse();
-        assertThat(poller.hasInitialReports(other, pods())).isTrue();
+        assertThat(poller.hasInitialReports(other)).isTrue();
+
+        poller.stop();
+        var unpolled = new ResourceID("new", "ns");
+        poller.setPods(unpolled, List.of());
+        assertThat(poller.hasInitialReports(unpolled)).as("no Pod to poll").isTrue();
+        poller.setPods(unpolled, pods());
+        assertThat(poller.hasInitialReports(unpolled)).isFalse();
+        poller.track(unpolled, pods(), false);
+        assertThat(poller.hasInitialReports(unpolled))
+                .as("Pods that appear later")
+                .isTrue();
     }
 
     @Test
@@ -172,7 +160,7 @@ class MemberPollerTest {
 
     private Role role(int id) {
         MemberReport report = poller.latestReports(ENSEMBLE, pods()).get(id);
-        return report == null ? Role.UNKNOWN : report.role();
+        return report == null ? Role.UNKNOWN : report.election().role();
     }
 
     private Member member(int id) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.operator.desired.Labels;
 import dev.quorate.operator.desired.Owner;
+import dev.quorate.operator.plan.state.Explanation;
 import dev.quorate.operator.plan.state.ObservedPod;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
@@ -48,9 +49,12 @@ class ObservedStateMapperTest {
 
     @Test
     void podThatDoesNotStartIsReportedAfterFiveMinutes() {
-        assertThat(observed(creating(), 300_000).trouble()).isNull();
-        assertThat(observed(creating(), 300_001).trouble()).contains("node n", "kubectl -n ", " describe pod zk-2");
-        assertThat(observed(running(creating()), 300_001).trouble()).isNull();
+        assertThat(observed(creating(), 300_000).status().trouble()).isNull();
+        assertThat(observed(creating(), 300_001).status().trouble())
+                .extracting(Explanation::text)
+                .asString()
+                .contains("node n", "kubectl -n ", " describe pod zk-2");
+        assertThat(observed(running(creating()), 300_001).status().trouble()).isNull();
     }
 
     @Test
@@ -60,7 +64,10 @@ class ObservedStateMapperTest {
                 .withReason("OutOfcpu")
                 .withMessage("not enough cpu")
                 .endStatus();
-        assertThat(observed(rejected).trouble()).contains("node n", "OutOfcpu", "not enough cpu");
+        assertThat(observed(rejected).status().trouble())
+                .extracting(Explanation::text)
+                .asString()
+                .contains("node n", "OutOfcpu", "not enough cpu");
         var evicted = rejected.editStatus()
                 .addNewContainerStatus()
                 .withNewState()
@@ -70,7 +77,7 @@ class ObservedStateMapperTest {
                 .endState()
                 .endContainerStatus()
                 .endStatus();
-        assertThat(observed(evicted).trouble()).isNull();
+        assertThat(observed(evicted).status().trouble()).isNull();
     }
 
     @Test
@@ -93,8 +100,8 @@ class ObservedStateMapperTest {
                 .endEnv()
                 .endContainer()
                 .endSpec();
-        assertThat(observed(pod).pvcUid()).isEqualTo("c");
-        assertThat(observed(pod).admission()).isEqualTo("zk-admission-1");
+        assertThat(observed(pod).origin().pvcUid()).isEqualTo("c");
+        assertThat(observed(pod).origin().admission()).isEqualTo("zk-admission-1");
     }
 
     @Test
@@ -111,10 +118,14 @@ class ObservedStateMapperTest {
                 .endContainer()
                 .endSpec();
         assertThat(observed(withConfigError(pod, "configmap \"zk-admission-1\" not found"))
+                        .status()
                         .trouble())
                 .isNull();
         assertThat(observed(withConfigError(pod, "container has runAsNonRoot and image will run as root"))
+                        .status()
                         .trouble())
+                .extracting(Explanation::text)
+                .asString()
                 .isEqualTo("CreateContainerConfigError");
     }
 
@@ -160,7 +171,7 @@ class ObservedStateMapperTest {
                 .endConfigMap()
                 .endVolume()
                 .endSpec();
-        assertThat(observed(pod).config()).isEqualTo("zk-config");
+        assertThat(observed(pod).origin().config()).isEqualTo("zk-config");
     }
 
     @Test
@@ -190,9 +201,13 @@ class ObservedStateMapperTest {
                 .addToAnnotations(Labels.INPUTS_OF, "cr")
                 .endMetadata()
                 .build();
-        assertThat(ObservedStateMapper.pvc(1, pvc, new Owner("zk", "cr")).inputs())
+        assertThat(ObservedStateMapper.pvc(1, pvc, new Owner("zk", "cr"))
+                        .recorded()
+                        .inputs())
                 .isNotNull();
-        assertThat(ObservedStateMapper.pvc(1, pvc, new Owner("zk", "later")).inputs())
+        assertThat(ObservedStateMapper.pvc(1, pvc, new Owner("zk", "later"))
+                        .recorded()
+                        .inputs())
                 .isNull();
     }
 
@@ -207,7 +222,7 @@ class ObservedStateMapperTest {
         if (requested != null) {
             pvc.getMetadata().getAnnotations().put(Labels.STORAGE_CLASS, requested);
         }
-        return ObservedStateMapper.pvc(1, pvc, new Owner("zk", "cr")).className();
+        return ObservedStateMapper.pvc(1, pvc, new Owner("zk", "cr")).volume().className();
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.quorate.operator.reconcile;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.operator.desired.Owner;
+import dev.quorate.operator.plan.state.Explanation;
 import dev.quorate.operator.plan.state.ObservedPod;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.utils.Serialization;
@@ -32,18 +33,25 @@ class OtherContainersTest {
     }
 
     private static void assertProxyIsBlamed(ObservedPod pod) {
-        assertThat(pod.trouble())
+        assertThat(pod.status().trouble())
+                .extracting(Explanation::text)
+                .asString()
                 .contains("container proxy terminated with exit code 2", "kubectl -n ns logs zk-1 -c proxy")
                 .doesNotContain("the server");
+        assertThat(pod.status().trouble())
+                .extracting(Explanation::command)
+                .isEqualTo("kubectl -n ns logs zk-1 -c proxy");
         assertThat(pod.crashing()).isTrue();
-        assertThat(pod.exitCode()).as("the server's exit code").isNull();
+        assertThat(pod.status().exitCode()).as("the server's exit code").isNull();
     }
 
     @Test
     void initContainerThatNeverEndsIsNotTakenForAVolumeProblem() {
         String running = "{name: vault, ready: false, state: {running: {}}}";
-        assertThat(observe(running, WAITING, 300_000).trouble()).isNull();
-        assertThat(observe(running, WAITING, 300_001).trouble())
+        assertThat(observe(running, WAITING, 300_000).status().trouble()).isNull();
+        assertThat(observe(running, WAITING, 300_001).status().trouble())
+                .extracting(Explanation::text)
+                .asString()
                 .contains("container vault")
                 .doesNotContain("volume");
     }

@@ -15,22 +15,24 @@ import dev.quorate.crds.RecoverySpec;
 import dev.quorate.crds.StorageSpec;
 import dev.quorate.operator.act.MemberStatusMapper;
 import dev.quorate.operator.act.MemberStatuses;
-import dev.quorate.operator.desired.ClusterIdentity;
 import dev.quorate.operator.desired.Credentials;
 import dev.quorate.operator.desired.InputHash;
 import dev.quorate.operator.desired.Owner;
 import dev.quorate.operator.desired.ResourceNames;
 import dev.quorate.operator.plan.Diagnosis;
 import dev.quorate.operator.plan.Planner;
+import dev.quorate.operator.plan.state.Explanation;
 import dev.quorate.operator.plan.state.MemberReport;
-import dev.quorate.operator.plan.state.MemberReport.Committed;
 import dev.quorate.operator.plan.state.MemberReport.Role;
 import dev.quorate.operator.plan.state.ObservedPod;
+import dev.quorate.operator.plan.state.ObservedPod.Flag;
 import dev.quorate.operator.plan.state.ObservedPvc;
-import dev.quorate.operator.plan.state.ObservedPvc.NodeState;
-import dev.quorate.operator.plan.state.ObservedPvc.PvcOwner;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem;
+import dev.quorate.operator.plan.state.TestPod;
+import dev.quorate.operator.plan.state.TestPvc;
+import dev.quorate.operator.plan.state.TestReport;
+import dev.quorate.operator.plan.state.TestState;
 import dev.quorate.operator.plan.step.Decision;
 import dev.quorate.operator.plan.step.Step;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
@@ -126,39 +128,18 @@ class StatusWriterTest {
     private static ObservedState thirdIsRemovedBy(long version) {
         return withReport(
                 3,
-                new MemberReport(
-                        0,
-                        "p3",
-                        "v1",
-                        "0.1.0",
-                        "cr",
-                        Role.LOOKING,
-                        0,
-                        1,
-                        0,
-                        new Committed(version, 1, 4, List.of(1, 2, 4), List.of(), false, List.of()),
-                        true,
-                        false,
-                        "removed",
-                        1,
-                        null));
+                new TestReport(3)
+                        .role(Role.LOOKING, 0)
+                        .excluded("removed")
+                        .knowing(TestReport.committed(version, 4, List.of(1, 2, 4), List.of()))
+                        .build());
     }
 
     private static ObservedState withReport(int id, MemberReport report) {
         ObservedState observed = observed(SPEC, Set.of(1, 2, 3), 0);
         var reports = new TreeMap<>(observed.reports());
         reports.put(id, report);
-        return new ObservedState(
-                observed.nowMs(),
-                observed.names(),
-                observed.owner(),
-                observed.spec(),
-                observed.bootstrappedClusterId(),
-                null,
-                observed.pvcs(),
-                observed.pods(),
-                reports,
-                observed.objects());
+        return new TestState(observed).reports(reports).build();
     }
 
     @Test
@@ -173,7 +154,7 @@ class StatusWriterTest {
         ObservedState observed = observed(SPEC, Set.of(1), 0);
         Problem other = Diagnosis.of(observed).getFirst();
         String command = NAMES.kubectl() + "delete pod zk-1";
-        var problem = new Problem(other.reason(), "Run " + command);
+        var problem = new Problem(other.reason(), Explanation.of("Run ").thenCommand(command));
 
         EnsembleStatus status = StatusWriter.status(observed, DONE, Optional.of(problem), null, 1, NOON);
 
@@ -192,37 +173,9 @@ class StatusWriterTest {
 
     private static ObservedState with(ObservedState observed, Set<Integer> ready) {
         var pods = new TreeMap<>(observed.pods());
-        pods.replaceAll((id, pod) -> new ObservedPod(
-                id,
-                pod.name(),
-                pod.uid(),
-                pod.ip(),
-                pod.node(),
-                true,
-                false,
-                false,
-                false,
-                ready.contains(id),
-                pod.inputHash(),
-                pod.config(),
-                pod.voterLabel(),
-                null,
-                0,
-                false,
-                null,
-                null,
-                null));
-        return new ObservedState(
-                observed.nowMs(),
-                observed.names(),
-                observed.owner(),
-                observed.spec(),
-                observed.bootstrappedClusterId(),
-                null,
-                observed.pvcs(),
-                pods,
-                observed.reports(),
-                observed.objects());
+        pods.replaceAll((id, pod) ->
+                new TestPod(pod).flag(Flag.READY, ready.contains(id)).build());
+        return new TestState(observed).pods(pods).build();
     }
 
     @Test
@@ -338,79 +291,31 @@ class StatusWriterTest {
         var reports = new TreeMap<Integer, MemberReport>();
         for (int id = 1; id <= 3; id++) {
             boolean in = inSync.contains(id);
-            pvcs.put(
-                    id,
-                    new ObservedPvc(
-                            id,
-                            NAMES.pvc(id),
-                            "c" + id,
-                            "1",
-                            new ClusterIdentity("cr", List.of(1, 2, 3)),
-                            "cr",
-                            false,
-                            false,
-                            false,
-                            PvcOwner.NONE,
-                            null,
-                            NodeState.READY,
-                            "10Gi",
-                            "10Gi",
-                            null));
+            pvcs.put(id, new TestPvc(id).build());
             pods.put(
                     id,
-                    new ObservedPod(
-                            id,
-                            NAMES.pod(id),
-                            "p" + id,
-                            "10.0.0." + id,
-                            "n",
-                            true,
-                            false,
-                            false,
-                            false,
-                            in,
-                            InputHash.of(SPEC),
-                            "config",
-                            "true",
-                            null,
-                            0,
-                            false,
-                            null,
-                            null,
-                            null));
+                    new TestPod(id)
+                            .ip("10.0.0." + id)
+                            .createdFrom(InputHash.of(SPEC), null, "config")
+                            .flag(Flag.READY, in)
+                            .build());
             if (in) {
                 reports.put(
                         id,
-                        new MemberReport(
-                                0,
-                                "p" + id,
-                                "v1",
-                                "0.1.0",
-                                "cr",
-                                id == 1 ? Role.LEADER : Role.FOLLOWER,
-                                1,
-                                1,
-                                0,
-                                new Committed(1, 1, 3, List.of(1, 2, 3), List.of(), false, List.of()),
-                                true,
-                                true,
-                                null,
-                                1,
-                                null));
+                        new TestReport(id)
+                                .role(id == 1 ? Role.LEADER : Role.FOLLOWER, 1)
+                                .build());
             }
         }
-        return new ObservedState(
-                ageMs,
-                NAMES,
-                new Owner("zk", "cr"),
-                spec,
-                "cr",
-                null,
-                pvcs,
-                pods,
-                reports,
-                List.of(new SecretBuilder(Credentials.secret(NAMES, new Owner("zk", "cr"), "k", "t"))
+        return new TestState(spec)
+                .at(ageMs)
+                .bootstrapped("cr", null)
+                .pvcs(pvcs)
+                .pods(pods)
+                .reports(reports)
+                .objects(List.of(new SecretBuilder(Credentials.secret(NAMES, new Owner("zk", "cr"), "k", "t"))
                         .withData(Map.of(Credentials.PEER_KEY, "", Credentials.ADMIN_TOKEN, ""))
-                        .build()));
+                        .build()))
+                .build();
     }
 }

@@ -9,14 +9,11 @@ import dev.quorate.crds.EnsembleSpec;
 import dev.quorate.crds.StorageSpec;
 import dev.quorate.operator.act.Actuator;
 import dev.quorate.operator.act.AdminClients;
-import dev.quorate.operator.desired.ClusterIdentity;
-import dev.quorate.operator.desired.Owner;
-import dev.quorate.operator.desired.ResourceNames;
 import dev.quorate.operator.plan.state.ObservedPvc;
-import dev.quorate.operator.plan.state.ObservedPvc.NodeState;
-import dev.quorate.operator.plan.state.ObservedPvc.PvcOwner;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem;
+import dev.quorate.operator.plan.state.TestPvc;
+import dev.quorate.operator.plan.state.TestState;
 import dev.quorate.operator.reconcile.StepRunner.Outcome;
 import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
@@ -32,7 +29,6 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that a step that the API server refuses, for example because of a quota, blocks only dependent steps. */
 class StepRunnerTest {
-    private static final ResourceNames NAMES = new ResourceNames("ns", "zk");
     private static final String REFUSAL = "{\"kind\":\"Status\",\"apiVersion\":\"v1\",\"status\":\"Failure\","
             + "\"message\":\"exceeded quota\",\"code\":403}";
 
@@ -99,35 +95,11 @@ class StepRunnerTest {
     private static ObservedState observed() {
         var pvcs = new TreeMap<Integer, ObservedPvc>();
         for (int id = 1; id <= 3; id++) {
-            pvcs.put(
-                    id,
-                    new ObservedPvc(
-                            id,
-                            NAMES.pvc(id),
-                            "c" + id,
-                            "1",
-                            new ClusterIdentity("cr", List.of(1, 2, 3)),
-                            "cr",
-                            false,
-                            false,
-                            false,
-                            PvcOwner.NONE,
-                            null,
-                            NodeState.READY,
-                            "10Gi",
-                            "10Gi",
-                            null));
+            pvcs.put(id, new TestPvc(id).build());
         }
-        return new ObservedState(
-                0,
-                NAMES,
-                new Owner("zk", "cr"),
-                EnsembleSpec.of(3, "i", StorageSpec.defaults()),
-                "cr",
-                null,
-                pvcs,
-                new TreeMap<>(),
-                new TreeMap<>(),
-                List.of());
+        return new TestState(EnsembleSpec.of(3, "i", StorageSpec.defaults()))
+                .bootstrapped("cr", null)
+                .pvcs(pvcs)
+                .build();
     }
 }

@@ -37,11 +37,11 @@ public final class IdentityResolver {
                             .collect(Collectors.toSet())));
         }
         List<ClusterIdentity> distinct = memberPvcs.stream()
-                .map(ObservedPvc::identity)
+                .map(pvc -> pvc.recorded().identity())
                 .filter(Objects::nonNull)
                 .distinct()
                 .toList();
-        boolean readable = memberPvcs.stream().allMatch(pvc -> pvc.identity() != null);
+        boolean readable = memberPvcs.stream().allMatch(pvc -> pvc.recorded().identity() != null);
         return readable && distinct.size() == 1 ? Optional.of(distinct.getFirst()) : Optional.empty();
     }
 
@@ -50,7 +50,7 @@ public final class IdentityResolver {
         return of(
                 observed.spec(),
                 observed.owner(),
-                observed.rebootstrapToken(),
+                observed.ensemble().rebootstrapToken(),
                 observed.pvcs().values());
     }
 

@@ -52,9 +52,9 @@ public record Membership(
      */
     private static Optional<Committed> newest(ObservedState observed, ClusterIdentity identity, boolean inSync) {
         return observed.freshReports().stream()
-                .filter(report -> report.epoch() > 0)
+                .filter(report -> report.data().epoch() > 0)
                 .filter(report -> (report.inSync() || !inSync)
-                        && report.clusterId().equals(identity.clusterId())
+                        && report.data().clusterId().equals(identity.clusterId())
                         && !report.committed().voters().isEmpty())
                 .map(MemberReport::committed)
                 .max(Comparator.comparingLong(Committed::version));

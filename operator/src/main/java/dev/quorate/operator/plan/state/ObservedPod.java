@@ -13,94 +13,102 @@ import org.jspecify.annotations.Nullable;
 /**
  * The observed state of a member's Pod.
  *
- * @param ours whether this Ensemble is its controller
- * @param terminal whether its phase is Failed or Succeeded, so that Kubernetes never restarts it; this does not prove
- *     that its processes have exited
- * @param stopped whether its node reported that none of its containers is running
- * @param ready its Ready condition
- * @param voterLabel the value of the label that the PodDisruptionBudget selects
- * @param unreadyMs how long it has not been Ready, or 0
- * @param crashing whether its container has exited several times in a row and is not ready
- * @param exitCode the container's last exit code if it has not been ready since, or null
- * @param trouble the reason from Kubernetes why it is not running, or null
- * @param inputs the spec fields from which it was created, or null if not recorded
- * @param pvcUid the uid of the PVC for which it was created, or null if not recorded
- * @param admission the name of the ConfigMap that it needs in order to start, or null
- * @param started whether its container has ever run
- * @param placement the members next to which it may run
- * @param createdAt its creation time, on the API server's clock
+ * @param node null until the Pod is scheduled
  */
 public record ObservedPod(
         int id,
         String name,
         String uid,
-        @Nullable String ip,
         @Nullable String node,
-        boolean ours,
-        boolean terminal,
-        boolean stopped,
-        boolean terminating,
-        boolean ready,
-        @Nullable String inputHash,
-        @Nullable String config,
-        @Nullable String voterLabel,
-        @Nullable String roleLabel,
-        long unreadyMs,
-        boolean crashing,
-        @Nullable Integer exitCode,
-        @Nullable String trouble,
-        @Nullable PodInputs inputs,
-        @Nullable String pvcUid,
-        @Nullable String admission,
-        boolean started,
-        Placement placement,
-        Instant createdAt) {
-    /** Creates a Pod with no recorded PVC uid and no start gate. */
-    public ObservedPod(
-            int id,
-            String name,
-            String uid,
-            @Nullable String ip,
-            @Nullable String node,
-            boolean ours,
-            boolean terminal,
-            boolean stopped,
-            boolean terminating,
-            boolean ready,
+        Set<Flag> flags,
+        Origin origin,
+        Status status,
+        MemberLabels labels) {
+    /** What may be true of a Pod. */
+    public enum Flag {
+        /** This Ensemble is its controller. */
+        OURS,
+        /** Its Ready condition is true. */
+        READY,
+        /** Its container has run at some time. */
+        STARTED,
+        /** Its container has exited several times in a row and is not ready. */
+        CRASHING,
+        /** The scheduler names anti-affinity as a cause of why it has no node. */
+        REPELLED,
+        TERMINATING,
+        /** Its phase is Failed or Succeeded, so it never restarts. This does not prove that its processes have exited. */
+        TERMINAL,
+        /** Its node reported that none of its containers is running. */
+        STOPPED
+    }
+
+    /**
+     * What was fixed when the Pod was created.
+     *
+     * @param createdAt on the API server's clock
+     * @param inputs the spec fields from which it was created, or null if not recorded
+     * @param config the name of its ConfigMap with zoo.cfg
+     * @param pvcUid the uid of the PVC for which it was created, or null if not recorded
+     * @param admission the name of the ConfigMap that it needs in order to start, or null
+     * @param placement the members next to which it may run
+     */
+    public record Origin(
+            Instant createdAt,
             @Nullable String inputHash,
+            @Nullable PodInputs inputs,
             @Nullable String config,
-            @Nullable String voterLabel,
-            @Nullable String roleLabel,
+            @Nullable String pvcUid,
+            @Nullable String admission,
+            Placement placement) {}
+
+    /**
+     * What Kubernetes reports about the Pod.
+     *
+     * @param unreadyMs how long it has not been Ready, or 0
+     * @param exitCode the container's last exit code if it has not been ready since, or null
+     * @param trouble why it is not running, or null if Kubernetes gives no reason
+     */
+    public record Status(
+            @Nullable String ip,
             long unreadyMs,
-            boolean crashing,
             @Nullable Integer exitCode,
-            @Nullable String trouble,
-            @Nullable PodInputs inputs) {
-        this(
-                id,
-                name,
-                uid,
-                ip,
-                node,
-                ours,
-                terminal,
-                stopped,
-                terminating,
-                ready,
-                inputHash,
-                config,
-                voterLabel,
-                roleLabel,
-                unreadyMs,
-                crashing,
-                exitCode,
-                trouble,
-                inputs,
-                null,
-                null,
-                false,
-                Placement.ANYWHERE,
-                Instant.EPOCH);
+            @Nullable Explanation trouble) {}
+
+    /** The values of the voter label, which the PodDisruptionBudget selects, and of the role label. */
+    public record MemberLabels(
+            @Nullable String voter, @Nullable String role) {}
+
+    public ObservedPod {
+        flags = Set.copyOf(flags);
+    }
+
+    public boolean ours() {
+        return flags.contains(Flag.OURS);
+    }
+
+    public boolean ready() {
+        return flags.contains(Flag.READY);
+    }
+
+    public boolean started() {
+        return flags.contains(Flag.STARTED);
+    }
+
+    public boolean crashing() {
+        return flags.contains(Flag.CRASHING);
+    }
+
+    public boolean terminating() {
+        return flags.contains(Flag.TERMINATING);
+    }
+
+    public boolean terminal() {
+        return flags.contains(Flag.TERMINAL);
+    }
+
+    public boolean stopped() {
+        return flags.contains(Flag.STOPPED);
     }
 
     /** Whether the Pod is in a terminal phase, so that Kubernetes never restarts it. */
@@ -117,18 +125,18 @@ public record ObservedPod(
                 .anyMatch(state -> state != null && (state.getRunning() != null || state.getTerminated() != null));
     }
 
-    /** Whether the node rejected the Pod, which then failed without running. {@link #trouble} gives the reason. */
+    /** Whether the node rejected the Pod, which then failed without running. Its trouble gives the reason. */
     public boolean isRejected() {
-        return terminal && !terminating && trouble != null;
+        return terminal() && !terminating() && status.trouble != null;
     }
 
     /** Whether the PVC for which the Pod was created is gone, given the PVC that has its name now (null for none). */
     public boolean hasLost(@Nullable ObservedPvc pvc) {
-        return pvc == null || (pvcUid != null && !pvcUid.equals(pvc.uid()));
+        return pvc == null || (origin.pvcUid != null && !origin.pvcUid.equals(pvc.uid()));
     }
 
     /** Whether the PodDisruptionBudget counts the Pod as a voter. */
     public boolean isLabeledVoter() {
-        return "true".equals(voterLabel);
+        return "true".equals(labels.voter);
     }
 }

@@ -3,84 +3,92 @@ package dev.quorate.operator.plan.state;
 import dev.quorate.operator.desired.ClusterIdentity;
 import dev.quorate.operator.desired.PodInputs;
 import java.time.Instant;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The observed state of a member's PVC.
- *
- * @param identity the cluster identity in its annotations, or null if they cannot be parsed
- * @param bootstrapMark the cluster id in its {@code quorate.dev/founded} annotation
- * @param removed whether its member was permanently removed
- * @param toDelete whether the policy was to delete it when its member was removed
- * @param owner the object whose deletion also deletes the PVC
- * @param node the node on which the member's process may be running, or null if the last process has exited
- * @param nodeState the state of that node
- * @param size the requested size
- * @param capacity the provisioned size, or null if no volume is bound yet
- * @param className the StorageClass that the spec asked for, or else the PVC's own, or null
- * @param inputs the spec fields with which its member was last Ready; null if it never was, or can no longer run with
- *     them
- * @param stalledExpansion why the volume has not reached the requested size, or null if Kubernetes reports no cause
- * @param separateLog whether its member keeps the transaction log on a second PVC
- * @param restore the value of {@code quorate.dev/restore}, or null if the PVC does not wait for a restore
- */
+/** The observed state of a member's PVC. */
 public record ObservedPvc(
         int id,
         String name,
         String uid,
-        String resourceVersion,
-        @Nullable ClusterIdentity identity,
-        @Nullable String bootstrapMark,
-        boolean removed,
-        boolean toDelete,
-        boolean terminating,
-        PvcOwner owner,
-        @Nullable String node,
-        NodeState nodeState,
-        String size,
-        @Nullable String capacity,
-        @Nullable String className,
-        @Nullable PodInputs inputs,
-        @Nullable StalledExpansion stalledExpansion,
-        boolean separateLog,
-        @Nullable String restore) {
-    /** Creates a PVC whose member has never been Ready. */
-    public ObservedPvc(
-            int id,
-            String name,
-            String uid,
-            String resourceVersion,
+        Set<Flag> flags,
+        Ownership ownership,
+        Recorded recorded,
+        Volume volume,
+        Host host) {
+    /** What may be true of a PVC. */
+    public enum Flag {
+        /** Its member was permanently removed. */
+        REMOVED,
+        /** The policy was to delete it when its member was removed. */
+        TO_DELETE,
+        TERMINATING,
+        /** Its member keeps the transaction log on a second PVC. */
+        SEPARATE_LOG
+    }
+
+    /** The object whose deletion also deletes the PVC, and the resource version that a change of owner must name. */
+    public record Ownership(PvcOwner owner, String resourceVersion) {}
+
+    /**
+     * What the operator has recorded in the PVC's annotations.
+     *
+     * @param identity null if the annotations cannot be parsed
+     * @param bootstrapMark the cluster id in {@code quorate.dev/founded}
+     * @param inputs the spec fields with which its member was last Ready; null if it never was, or can no longer run
+     *     with them
+     * @param restore the value of {@code quorate.dev/restore}, or null if the PVC does not wait for a restore
+     */
+    public record Recorded(
             @Nullable ClusterIdentity identity,
             @Nullable String bootstrapMark,
-            boolean removed,
-            boolean toDelete,
-            boolean terminating,
-            PvcOwner owner,
-            @Nullable String node,
-            NodeState nodeState,
+            @Nullable PodInputs inputs,
+            @Nullable String restore) {}
+
+    /**
+     * The storage behind the PVC.
+     *
+     * @param size the requested size
+     * @param capacity the provisioned size, or null if no volume is bound yet
+     * @param className the StorageClass that the spec asked for, or else the PVC's own, or null
+     * @param stalledExpansion why the volume has not reached the requested size, or null if Kubernetes reports no cause
+     */
+    public record Volume(
             String size,
             @Nullable String capacity,
-            @Nullable String className) {
-        this(
-                id,
-                name,
-                uid,
-                resourceVersion,
-                identity,
-                bootstrapMark,
-                removed,
-                toDelete,
-                terminating,
-                owner,
-                node,
-                nodeState,
-                size,
-                capacity,
-                className,
-                null,
-                null,
-                false,
-                null);
+            @Nullable String className,
+            @Nullable StalledExpansion stalledExpansion) {}
+
+    /** The node on which the member's process may be running, or null if the last process has exited, and its state. */
+    public record Host(@Nullable String node, NodeState state) {
+        /** Whether the process of a Pod that is gone may still be running. */
+        public boolean mayRunOldProcess() {
+            return node != null && state != NodeState.READY;
+        }
+    }
+
+    public ObservedPvc {
+        flags = Set.copyOf(flags);
+    }
+
+    public ObservedPvc with(Host other) {
+        return new ObservedPvc(id, name, uid, flags, ownership, recorded, volume, other);
+    }
+
+    public boolean removed() {
+        return flags.contains(Flag.REMOVED);
+    }
+
+    public boolean toDelete() {
+        return flags.contains(Flag.TO_DELETE);
+    }
+
+    public boolean terminating() {
+        return flags.contains(Flag.TERMINATING);
+    }
+
+    public boolean separateLog() {
+        return flags.contains(Flag.SEPARATE_LOG);
     }
 
     /**

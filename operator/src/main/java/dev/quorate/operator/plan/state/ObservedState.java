@@ -24,8 +24,6 @@ import org.jspecify.annotations.Nullable;
  * input.
  *
  * @param nowMs the time of the snapshot, on the same clock as {@link MemberReport#atMs}
- * @param bootstrappedClusterId the cluster id in the Ensemble's {@code quorate.dev/founded} annotation
- * @param rebootstrapToken the value of the Ensemble's {@code quorate.dev/found-again} annotation
  * @param pvcs by member id
  * @param pods by member id
  * @param reports by member id, from the current Pods only
@@ -35,11 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record ObservedState(
         long nowMs,
-        ResourceNames names,
-        Owner owner,
-        EnsembleSpec spec,
-        @Nullable String bootstrappedClusterId,
-        @Nullable String rebootstrapToken,
+        Resource ensemble,
         SortedMap<Integer, ObservedPvc> pvcs,
         SortedMap<Integer, ObservedPod> pods,
         SortedMap<Integer, MemberReport> reports,
@@ -53,14 +47,44 @@ public record ObservedState(
     private static final long MAX_BACKOFF_MS = 60_000;
 
     /**
-     * Additional inputs that only some rules use. Durations cover only what this operator process has observed.
+     * The Ensemble resource.
+     *
+     * @param bootstrappedClusterId the cluster id in its {@code quorate.dev/founded} annotation
+     * @param rebootstrapToken the value of its {@code quorate.dev/found-again} annotation
+     */
+    public record Resource(
+            ResourceNames names,
+            Owner owner,
+            EnsembleSpec spec,
+            @Nullable String bootstrappedClusterId,
+            @Nullable String rebootstrapToken) {}
+
+    /**
+     * Durations by member id. They cover only what this operator process has observed.
+     *
+     * @param steadyMs how long each member has been continuously serving, or continuously not serving
+     * @param cutOffMs how long each member has been searching for a leader while one exists
+     */
+    public record Timers(Map<Integer, Long> steadyMs, Map<Integer, Long> cutOffMs) {
+        public Timers {
+            steadyMs = Map.copyOf(steadyMs);
+            cutOffMs = Map.copyOf(cutOffMs);
+        }
+    }
+
+    /**
+     * The nodes of the members.
+     *
+     * @param zones the zone of each node that runs a member, by node name; nodes without a zone are absent
+     * @param troubles what is wrong with the node of a member that is not Ready, by member id
+     */
+    public record MemberNodes(Map<String, String> zones, Map<Integer, NodeTrouble> troubles) {}
+
+    /**
+     * Additional inputs that only some rules use.
      *
      * @param time the wall-clock time
      * @param replace the member ids in the replace annotation
-     * @param steadyMs how long each member has been continuously serving, or continuously not serving, by member id
-     * @param cutOffMs how long each member has been searching for a leader while one exists, by member id
-     * @param zones the zone of each node that runs a member, by node name; nodes without a zone are absent
-     * @param nodeTroubles what is wrong with the node of a member that is not Ready, by member id
      * @param annotations the annotations of the Ensemble
      * @param operatorNamespace the namespace in which the operator runs
      * @param logPvcs the PVCs for transaction logs, by member id
@@ -68,10 +92,8 @@ public record ObservedState(
     public record PlanningInputs(
             Instant time,
             SortedSet<Integer> replace,
-            SortedMap<Integer, Long> steadyMs,
-            SortedMap<Integer, Long> cutOffMs,
-            SortedMap<String, String> zones,
-            SortedMap<Integer, NodeTrouble> nodeTroubles,
+            Timers timers,
+            MemberNodes nodes,
             Map<String, String> annotations,
             String operatorNamespace,
             SortedMap<Integer, ObservedPvc> logPvcs) {
@@ -79,62 +101,32 @@ public record ObservedState(
         public static final PlanningInputs NONE = new PlanningInputs(
                 Instant.EPOCH,
                 new TreeSet<>(),
-                new TreeMap<>(),
-                new TreeMap<>(),
-                new TreeMap<>(),
-                new TreeMap<>(),
+                new Timers(Map.of(), Map.of()),
+                new MemberNodes(Map.of(), Map.of()),
                 Map.of(),
                 "default",
                 new TreeMap<>());
 
         public PlanningInputs {
             replace = Collections.unmodifiableSortedSet(new TreeSet<>(replace));
-            steadyMs = Collections.unmodifiableSortedMap(new TreeMap<>(steadyMs));
-            cutOffMs = Collections.unmodifiableSortedMap(new TreeMap<>(cutOffMs));
             annotations = Map.copyOf(annotations);
         }
 
         /** Returns how long the member has been continuously serving, or continuously not serving. */
         public long steadyMs(int id) {
-            return steadyMs.getOrDefault(id, 0L);
+            return timers.steadyMs.getOrDefault(id, 0L);
         }
 
         /** Whether the member's node is known not to be Ready. */
         public boolean isNodeNotReady(int id) {
-            NodeTrouble trouble = nodeTroubles.get(id);
+            NodeTrouble trouble = nodes.troubles.get(id);
             return trouble != null && trouble.kind() == NodeTrouble.Kind.NOT_READY;
         }
 
         /** Returns how long the member has been cut off from the others, or 0. */
         public long cutOffMs(int id) {
-            return cutOffMs.getOrDefault(id, 0L);
+            return timers.cutOffMs.getOrDefault(id, 0L);
         }
-    }
-
-    /** Creates a snapshot without additional planning inputs. */
-    public ObservedState(
-            long nowMs,
-            ResourceNames names,
-            Owner owner,
-            EnsembleSpec spec,
-            @Nullable String bootstrappedClusterId,
-            @Nullable String rebootstrapToken,
-            SortedMap<Integer, ObservedPvc> pvcs,
-            SortedMap<Integer, ObservedPod> pods,
-            SortedMap<Integer, MemberReport> reports,
-            List<HasMetadata> objects) {
-        this(
-                nowMs,
-                names,
-                owner,
-                spec,
-                bootstrappedClusterId,
-                rebootstrapToken,
-                pvcs,
-                pods,
-                reports,
-                objects,
-                PlanningInputs.NONE);
     }
 
     public ObservedState {
@@ -152,75 +144,49 @@ public record ObservedState(
         return ofMembers;
     }
 
+    public ResourceNames names() {
+        return ensemble.names;
+    }
+
+    public Owner owner() {
+        return ensemble.owner;
+    }
+
+    public EnsembleSpec spec() {
+        return ensemble.spec;
+    }
+
+    /** Returns a copy with other PVCs. */
+    public ObservedState withPvcs(SortedMap<Integer, ObservedPvc> others) {
+        return new ObservedState(nowMs, ensemble, others, pods, reports, objects, planningInputs);
+    }
+
     /** Returns a copy with other planning inputs. */
     public ObservedState with(PlanningInputs others) {
-        return new ObservedState(
-                nowMs,
-                names,
-                owner,
-                spec,
-                bootstrappedClusterId,
-                rebootstrapToken,
-                pvcs,
-                pods,
-                reports,
-                objects,
-                others);
+        return new ObservedState(nowMs, ensemble, pvcs, pods, reports, objects, others);
     }
 
     /** Returns a copy with another spec. */
     public ObservedState with(EnsembleSpec other) {
-        return new ObservedState(
-                nowMs,
-                names,
-                owner,
-                other,
-                bootstrappedClusterId,
-                rebootstrapToken,
-                pvcs,
-                pods,
-                reports,
-                objects,
-                planningInputs);
+        var changed = new Resource(names(), owner(), other, ensemble.bootstrappedClusterId, ensemble.rebootstrapToken);
+        return new ObservedState(nowMs, changed, pvcs, pods, reports, objects, planningInputs);
     }
 
     /** Returns a copy with other objects. */
     public ObservedState withObjects(List<HasMetadata> others) {
-        return new ObservedState(
-                nowMs,
-                names,
-                owner,
-                spec,
-                bootstrappedClusterId,
-                rebootstrapToken,
-                pvcs,
-                pods,
-                reports,
-                others,
-                planningInputs);
+        return new ObservedState(nowMs, ensemble, pvcs, pods, reports, others, planningInputs);
     }
 
     /** Returns a copy without the Pod of the given member. */
     public ObservedState without(int id) {
         var others = new TreeMap<>(pods);
         others.remove(id);
-        return new ObservedState(
-                nowMs,
-                names,
-                owner,
-                spec,
-                bootstrappedClusterId,
-                rebootstrapToken,
-                pvcs,
-                others,
-                reports,
-                objects,
-                planningInputs);
+        return new ObservedState(nowMs, ensemble, pvcs, others, reports, objects, planningInputs);
     }
 
     /** Returns the member's report if it is fresh and uses the supported admin API version. */
     public Optional<MemberReport> report(int id) {
-        return freshReport(id).filter(report -> report.apiVersion().equals(MemberReport.API_VERSION));
+        return freshReport(id).filter(report -> report.release().apiVersion().equals(MemberReport.API_VERSION));
     }
 
     /**
@@ -246,8 +212,8 @@ public record ObservedState(
      * delay equals the time for which the member was already down, so it roughly doubles with each attempt.
      */
     public boolean isBackingOff(ObservedPod pod) {
-        long missingMs = planningInputs.steadyMs(pod.id()) - pod.unreadyMs();
-        return pod.isRejected() && pod.unreadyMs() < Math.min(missingMs, MAX_BACKOFF_MS);
+        long missingMs = planningInputs.steadyMs(pod.id()) - pod.status().unreadyMs();
+        return pod.isRejected() && pod.status().unreadyMs() < Math.min(missingMs, MAX_BACKOFF_MS);
     }
 
     /**
@@ -255,13 +221,14 @@ public record ObservedState(
      * because an earlier operator may have built it differently, and restarting it costs nothing.
      */
     public boolean isCurrent(ObservedPod pod) {
-        return InputHash.of(spec).equals(pod.inputHash())
-                || (pod.inputs() != null && !pod.crashing() && PodEquivalence.holds(names, pod.inputs(), spec));
+        PodInputs inputs = pod.origin().inputs();
+        return InputHash.of(spec()).equals(pod.origin().inputHash())
+                || (inputs != null && !pod.crashing() && isCurrent(inputs));
     }
 
     /** Whether the inputs define the same Pod as the current spec. */
     public boolean isCurrent(PodInputs inputs) {
-        return PodEquivalence.holds(names, inputs, spec);
+        return PodEquivalence.holds(names(), inputs, spec());
     }
 
     /** Returns all reports that are fresh and use the supported admin API version. */

@@ -26,10 +26,10 @@ public final class ObservedTls {
     public static List<TlsModes> modes(ObservedState observed) {
         return observed.memberPvcs().stream()
                 .flatMap(pvc -> Stream.concat(
-                        Stream.ofNullable(pvc.inputs()).map(TlsModes::startedWith),
+                        Stream.ofNullable(pvc.recorded().inputs()).map(TlsModes::startedWith),
                         Stream.ofNullable(observed.pods().get(pvc.id()))
                                 .filter(ObservedPod::ours)
-                                .map(pod -> TlsModes.startedWith(pod.inputs()))))
+                                .map(pod -> TlsModes.startedWith(pod.origin().inputs()))))
                 .distinct()
                 .toList();
     }

@@ -10,9 +10,18 @@ import static dev.quorate.operator.plan.state.Problem.Severity.TRANSIENT;
  * A reason why the ensemble is not in its desired state, as shown in conditions and events.
  *
  * @param reason the machine-readable reason
- * @param message the cause and, if there is one, the action to take
+ * @param explanation the cause and, if there is one, the action to take
  */
-public record Problem(Reason reason, String message) {
+public record Problem(Reason reason, Explanation explanation) {
+    /** Creates a problem whose message quotes no command. */
+    public Problem(Reason reason, String message) {
+        this(reason, Explanation.of(message));
+    }
+
+    public String message() {
+        return explanation.text();
+    }
+
     /** How serious a problem is, most severe first. */
     public enum Severity {
         /** Something is broken, or the operator cannot tell whether it is safe to continue. */

@@ -8,6 +8,7 @@ import dev.quorate.operator.desired.ClusterIdentity;
 import dev.quorate.operator.desired.InputHash;
 import dev.quorate.operator.desired.Labels;
 import dev.quorate.operator.desired.Owner;
+import dev.quorate.operator.reconcile.SchedulingFailure;
 import io.fabric8.kubernetes.api.model.DeletionPropagation;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
@@ -107,13 +108,13 @@ record RestoreJob(KubernetesClient client, Owner owner, BackupJobs jobs, Consume
             mark(
                     pvc,
                     progress.failure() + ". Correct spec.bootstrap, or remove the cause and try again: "
-                            + jobs.names().kubectl() + "delete job " + name);
+                            + BackupJobs.retryRestoreCommand(jobs.names()));
         } else {
             // The scheduler reports a PVC that is still being provisioned as an obstacle too.
             mark(
                     pvc,
                     progress.obstacle()
-                            .filter(obstacle -> !obstacle.contains("unbound immediate PersistentVolumeClaims"))
+                            .filter(obstacle -> !SchedulingFailure.isProvisioning(obstacle))
                             .map(obstacle -> "The Pod of Job " + name + " cannot start: " + obstacle)
                             .orElse(Labels.RESTORE_PENDING));
         }

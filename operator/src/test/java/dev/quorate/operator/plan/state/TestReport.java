@@ -1,0 +1,87 @@
+package dev.quorate.operator.plan.state;
+
+import dev.quorate.operator.plan.state.MemberReport.Committed;
+import dev.quorate.operator.plan.state.MemberReport.Data;
+import dev.quorate.operator.plan.state.MemberReport.Election;
+import dev.quorate.operator.plan.state.MemberReport.Flag;
+import dev.quorate.operator.plan.state.MemberReport.Loaded;
+import dev.quorate.operator.plan.state.MemberReport.QuarantinedData;
+import dev.quorate.operator.plan.state.MemberReport.Release;
+import dev.quorate.operator.plan.state.MemberReport.Role;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Builds a {@link MemberReport}. By default the member is in sync in cluster "cr", whose voters are 1 to 3. */
+public final class TestReport {
+    private final String podUid;
+    private final Set<Flag> flags = EnumSet.of(Flag.BOOTSTRAPPED, Flag.IN_SYNC);
+    private long atMs;
+    private Election election = new Election(Role.FOLLOWER, 1, null);
+    private Data data = new Data("cr", 1, 0, null);
+    private Committed committed = committed(1, 3, List.of(1, 2, 3), List.of());
+
+    public TestReport(int id) {
+        podUid = "p" + id;
+    }
+
+    /** Starts from the same poll, history and configuration, for a member that has lost its leader. */
+    public TestReport(MemberReport report) {
+        podUid = report.podUid();
+        atMs = report.atMs();
+        data = report.data();
+        committed = report.committed();
+        flags.remove(Flag.IN_SYNC);
+        election = new Election(Role.LOOKING, 0, null);
+    }
+
+    /** Returns a configuration at feature level 1 with no change in progress. */
+    public static Committed committed(long version, int highestId, List<Integer> voters, List<Integer> observers) {
+        return new Committed(version, 1, highestId, voters, observers, false, List.of(), List.of());
+    }
+
+    public TestReport flag(Flag flag, boolean set) {
+        flags.remove(flag);
+        if (set) {
+            flags.add(flag);
+        }
+        return this;
+    }
+
+    public TestReport at(long atMs) {
+        this.atMs = atMs;
+        return this;
+    }
+
+    public TestReport role(Role role, int leader) {
+        election = new Election(role, leader, election.exclusionReason());
+        return this;
+    }
+
+    public TestReport excluded(@Nullable String reason) {
+        flags.remove(Flag.IN_SYNC);
+        election = new Election(election.role(), 0, reason);
+        return this;
+    }
+
+    public TestReport history(long epoch, long lastZxid) {
+        data = new Data(data.clusterId(), epoch, lastZxid, data.quarantined());
+        return this;
+    }
+
+    public TestReport quarantined(long lastZxid) {
+        data = new Data(data.clusterId(), data.epoch(), data.lastLoggedZxid(), new QuarantinedData(1, lastZxid, false));
+        return this;
+    }
+
+    public TestReport knowing(Committed committed) {
+        this.committed = committed;
+        return this;
+    }
+
+    public MemberReport build() {
+        var release = new Release("v1", "0.1.0", 1);
+        return new MemberReport(atMs, podUid, flags, release, election, data, committed, new Loaded(null, null, null));
+    }
+}
