@@ -8,7 +8,7 @@ import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleStatus;
 import dev.quorate.e2e.process.DataFolders;
 import dev.quorate.localcluster.LocalCluster;
-import dev.quorate.operator.desired.Labels;
+import dev.quorate.operator.desired.meta.Labels;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
 import io.fabric8.kubernetes.client.dsl.Resource;

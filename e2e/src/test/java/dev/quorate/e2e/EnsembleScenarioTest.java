@@ -8,7 +8,7 @@ import static org.awaitility.Awaitility.await;
 import dev.quorate.crds.Condition;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.localcluster.Cluster;
-import dev.quorate.operator.desired.DesiredState;
+import dev.quorate.operator.desired.pod.PodStartGate;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResourceBuilder;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -256,7 +256,7 @@ class EnsembleScenarioTest {
                 .endSpec()
                 .withStatus(null)
                 .build();
-        return client.resource(DesiredState.withStartGate(next, "zk-admission-" + UUID.randomUUID()))
+        return client.resource(PodStartGate.addTo(next, "zk-admission-" + UUID.randomUUID()))
                 .create();
     }
 

@@ -24,7 +24,7 @@ import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleBackup;
 import dev.quorate.ensemble.member.ExclusionReason;
 import dev.quorate.ensemble.settings.Settings;
-import dev.quorate.operator.desired.Labels;
+import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.step.StepReason;
 import java.io.IOException;

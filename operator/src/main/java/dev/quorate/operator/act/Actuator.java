@@ -3,13 +3,14 @@ package dev.quorate.operator.act;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.quorate.crds.Ensemble;
-import dev.quorate.operator.desired.ClusterIdentity;
-import dev.quorate.operator.desired.Credentials;
 import dev.quorate.operator.desired.DesiredState;
-import dev.quorate.operator.desired.Labels;
-import dev.quorate.operator.desired.Owner;
-import dev.quorate.operator.desired.ResourceNames;
-import dev.quorate.operator.plan.Drift;
+import dev.quorate.operator.desired.config.Credentials;
+import dev.quorate.operator.desired.meta.ClusterIdentity;
+import dev.quorate.operator.desired.meta.Labels;
+import dev.quorate.operator.desired.meta.Owner;
+import dev.quorate.operator.desired.meta.ResourceNames;
+import dev.quorate.operator.desired.pod.PodStartGate;
+import dev.quorate.operator.plan.objects.Drift;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedPvc.NodeState;
 import dev.quorate.operator.plan.state.Problem.Reason;
@@ -191,12 +192,12 @@ public final class Actuator {
 
     private boolean start(Start start, String admission) {
         try {
-            return OpenShiftFallback.send(DesiredState.withStartGate(start.pod(), admission), api::create);
+            return OpenShiftFallback.send(PodStartGate.addTo(start.pod(), admission), api::create);
         } catch (KubernetesClientException e) {
             if (start.former() == null || !ApiCalls.isRefusal(e)) {
                 throw e;
             }
-            return OpenShiftFallback.send(DesiredState.withStartGate(start.former(), admission), api::create);
+            return OpenShiftFallback.send(PodStartGate.addTo(start.former(), admission), api::create);
         }
     }
 

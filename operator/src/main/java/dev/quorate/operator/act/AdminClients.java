@@ -2,11 +2,11 @@ package dev.quorate.operator.act;
 
 import dev.quorate.admin.AdminClient;
 import dev.quorate.admin.tls.AdminTls;
+import dev.quorate.crds.EnsembleNames;
 import dev.quorate.crds.TlsSpec.AdminMode;
-import dev.quorate.operator.desired.DesiredState;
-import dev.quorate.operator.desired.ResourceNames;
-import dev.quorate.operator.desired.TlsModes;
-import dev.quorate.operator.desired.TlsObjects;
+import dev.quorate.operator.desired.config.PodInputs;
+import dev.quorate.operator.desired.meta.ResourceNames;
+import dev.quorate.operator.desired.tls.TlsObjects;
 import dev.quorate.operator.plan.state.CertificateBundle;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedState;
@@ -48,15 +48,15 @@ public final class AdminClients implements AutoCloseable {
     public Endpoint of(String podUid, String ip) {
         Https https = byPodUid.get(podUid);
         return https == null
-                ? new Endpoint(plain, AdminClient.address(ip, DesiredState.adminPort()))
-                : new Endpoint(https.client(), AdminClient.httpsAddress(ip, DesiredState.adminPort()));
+                ? new Endpoint(plain, AdminClient.address(ip, EnsembleNames.ADMIN_PORT))
+                : new Endpoint(https.client(), AdminClient.httpsAddress(ip, EnsembleNames.ADMIN_PORT));
     }
 
     /** Takes note of an ensemble's Pods and CAs. It must precede every call to those Pods. */
     public void update(ObservedState observed) {
         ResourceNames names = observed.names();
         List<String> podUids = observed.pods().values().stream()
-                .filter(pod -> TlsModes.startedWith(pod.origin().inputs()).admin() == AdminMode.Required)
+                .filter(pod -> PodInputs.tlsModes(pod.origin().inputs()).admin() == AdminMode.Required)
                 .map(ObservedPod::uid)
                 .toList();
         if (podUids.isEmpty()) {

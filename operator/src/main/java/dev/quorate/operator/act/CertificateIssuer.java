@@ -1,6 +1,6 @@
 package dev.quorate.operator.act;
 
-import dev.quorate.operator.desired.TlsObjects;
+import dev.quorate.operator.desired.tls.TlsObjects;
 import dev.quorate.operator.plan.state.CertificateBundle;
 import dev.quorate.operator.plan.step.Step;
 import io.fabric8.kubernetes.api.model.Secret;

@@ -1,12 +1,12 @@
 package dev.quorate.operator.act;
 
 import dev.quorate.crds.EnsembleSpec;
-import dev.quorate.operator.desired.ClusterIdentity;
-import dev.quorate.operator.desired.CommonMetadata;
-import dev.quorate.operator.desired.DesiredState;
-import dev.quorate.operator.desired.Labels;
-import dev.quorate.operator.desired.Owner;
-import dev.quorate.operator.desired.ResourceNames;
+import dev.quorate.operator.desired.meta.ClusterIdentity;
+import dev.quorate.operator.desired.meta.CommonMetadata;
+import dev.quorate.operator.desired.meta.Labels;
+import dev.quorate.operator.desired.meta.Owner;
+import dev.quorate.operator.desired.meta.ResourceNames;
+import dev.quorate.operator.desired.pod.PodStartGate;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.NodeTrouble;
 import dev.quorate.operator.plan.state.Problem;
@@ -260,7 +260,7 @@ final class MemberSteps {
      */
     private void validateReplacement(Pod next, Pod current, ResourceNames names) {
         validate(next, current);
-        ConfigMap admission = DesiredState.admission(
+        ConfigMap admission = PodStartGate.configMap(
                 names, names.admission("next"), next.getMetadata().getName(), "next");
         admission.setMetadata(CommonMetadata.givenTo(next.getMetadata()).addTo(admission.getMetadata()));
         validate(admission, current);

@@ -2,7 +2,7 @@ package dev.quorate.operator.act;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.quorate.operator.desired.ResourceNames;
+import dev.quorate.operator.desired.meta.ResourceNames;
 import dev.quorate.operator.plan.state.Problem.Reason;
 import dev.quorate.operator.plan.step.Step;
 import io.fabric8.kubernetes.api.model.ConfigMap;

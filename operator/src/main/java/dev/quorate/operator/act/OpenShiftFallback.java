@@ -1,8 +1,8 @@
 package dev.quorate.operator.act;
 
 import dev.quorate.crds.PodTemplate;
-import dev.quorate.operator.desired.Labels;
-import dev.quorate.operator.desired.PodInputs;
+import dev.quorate.operator.desired.config.PodInputs;
+import dev.quorate.operator.desired.meta.Labels;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;

@@ -2,8 +2,8 @@ package dev.quorate.operator.act;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.quorate.operator.desired.ResourceNames;
-import dev.quorate.operator.plan.UnreachableMembers.Suspects;
+import dev.quorate.operator.desired.meta.ResourceNames;
+import dev.quorate.operator.plan.pods.UnreachableMembers.Suspects;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.step.Step.Contact;
 import io.fabric8.kubernetes.api.model.Pod;

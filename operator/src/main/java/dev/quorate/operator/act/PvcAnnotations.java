@@ -1,11 +1,11 @@
 package dev.quorate.operator.act;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.quorate.operator.desired.DesiredState;
-import dev.quorate.operator.desired.Labels;
-import dev.quorate.operator.desired.Owner;
-import dev.quorate.operator.desired.PodInputs;
-import dev.quorate.operator.desired.ResourceNames;
+import dev.quorate.operator.desired.config.PodInputs;
+import dev.quorate.operator.desired.meta.Labels;
+import dev.quorate.operator.desired.meta.Owner;
+import dev.quorate.operator.desired.meta.ResourceNames;
+import dev.quorate.operator.desired.pod.PodStartGate;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.step.Step;
 import io.fabric8.kubernetes.api.model.ConfigMap;
@@ -72,7 +72,7 @@ final class PvcAnnotations {
     }
 
     private void admit(Step.RecordNodes.Waiting pod, ResourceNames names, Owner owner) {
-        ConfigMap admission = DesiredState.admission(names, pod.admission(), pod.pod(), pod.podUid());
+        ConfigMap admission = PodStartGate.configMap(names, pod.admission(), pod.pod(), pod.podUid());
         admission.setMetadata(owner.common().addTo(admission.getMetadata()));
         api.create(admission);
         // A kubelet that missed the ConfigMap retries after 10 seconds, or as soon as the Pod changes.

@@ -2,8 +2,8 @@ package dev.quorate.operator.act;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.quorate.operator.desired.Labels;
-import dev.quorate.operator.desired.ResourceNames;
+import dev.quorate.operator.desired.meta.Labels;
+import dev.quorate.operator.desired.meta.ResourceNames;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;

@@ -2,9 +2,9 @@ package dev.quorate.operator.act;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.quorate.operator.desired.Labels;
-import dev.quorate.operator.desired.ResourceNames;
-import dev.quorate.operator.plan.RoleLabelPlanner;
+import dev.quorate.operator.desired.meta.Labels;
+import dev.quorate.operator.desired.meta.ResourceNames;
+import dev.quorate.operator.plan.pods.RoleLabelPlanner;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;

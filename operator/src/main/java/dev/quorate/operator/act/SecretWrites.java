@@ -1,7 +1,7 @@
 package dev.quorate.operator.act;
 
-import dev.quorate.operator.desired.Labels;
-import dev.quorate.operator.desired.ResourceNames;
+import dev.quorate.operator.desired.meta.Labels;
+import dev.quorate.operator.desired.meta.ResourceNames;
 import dev.quorate.operator.plan.state.Problem;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Secret;

@@ -1,5 +1,9 @@
 package dev.quorate.operator.desired;
 
+import dev.quorate.operator.desired.config.InputHash;
+import dev.quorate.operator.desired.config.ServerConfig;
+import dev.quorate.operator.desired.meta.ResourceNames;
+import dev.quorate.operator.desired.storage.LogVolumes;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import java.util.Map;
@@ -23,7 +27,7 @@ final class ConfigMaps {
         }
         String name = names.config(InputHash.ofText(String.join("", data.values())));
         return new ConfigMapBuilder()
-                .withMetadata(Services.metadata(names, desired.owner(), name))
+                .withMetadata(desired.owner().metadata(names, name))
                 .withImmutable(true)
                 .withData(data)
                 .build();

@@ -2,6 +2,19 @@ package dev.quorate.operator.desired;
 
 import dev.quorate.crds.EnsembleSpec;
 import dev.quorate.crds.LogVolumeSpec;
+import dev.quorate.operator.desired.config.PodInputs;
+import dev.quorate.operator.desired.config.ServerConfig;
+import dev.quorate.operator.desired.meta.ClusterIdentity;
+import dev.quorate.operator.desired.meta.CommonMetadata;
+import dev.quorate.operator.desired.meta.Labels;
+import dev.quorate.operator.desired.meta.Owner;
+import dev.quorate.operator.desired.meta.ResourceNames;
+import dev.quorate.operator.desired.network.BindingSecret;
+import dev.quorate.operator.desired.network.ServiceTemplates;
+import dev.quorate.operator.desired.network.Services;
+import dev.quorate.operator.desired.pod.PodStartGate;
+import dev.quorate.operator.desired.storage.LogVolumes;
+import dev.quorate.operator.desired.storage.Pvcs;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
@@ -26,8 +39,6 @@ public record DesiredState(
         ClusterIdentity identity,
         List<Integer> seeds,
         List<Integer> separateLogs) {
-    /** The name of the member's container. Admission webhooks may add other containers. */
-    public static final String CONTAINER = Pods.CONTAINER;
 
     public DesiredState {
         seeds = List.copyOf(seeds);
@@ -117,23 +128,9 @@ public record DesiredState(
         return Pods.pvcUid(pod);
     }
 
-    /**
-     * Returns a copy of the Pod that cannot start until it is {@link #admission admitted}.
-     *
-     * @param admission a ConfigMap name that has never been used
-     */
-    public static Pod withStartGate(Pod pod, String admission) {
-        return PodStartGate.addTo(pod, admission);
-    }
-
     /** Returns the name of the ConfigMap that the Pod needs in order to start, or null if it needs none. */
     public static @Nullable String admission(Pod pod) {
         return PodStartGate.configMap(pod).orElse(null);
-    }
-
-    /** Returns the ConfigMap that lets a Pod start. The Pod owns it. */
-    public static ConfigMap admission(ResourceNames names, String name, String pod, String podUid) {
-        return PodStartGate.configMap(names, name, pod, podUid);
     }
 
     /** Returns the member's {@code server.N} line for a reconfiguration. */
@@ -144,10 +141,5 @@ public record DesiredState(
     /** Returns the address at which clients reach a member. */
     public static String clientEndpoint(ResourceNames names, int id) {
         return names.host(id) + ":" + ServerConfig.CLIENT_PORT;
-    }
-
-    /** Returns the port of the members' admin API. */
-    public static int adminPort() {
-        return ServerConfig.ADMIN_PORT;
     }
 }

@@ -1,5 +1,8 @@
 package dev.quorate.operator.desired;
 
+import dev.quorate.operator.desired.meta.Labels;
+import dev.quorate.operator.desired.meta.Owner;
+import dev.quorate.operator.desired.meta.ResourceNames;
 import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetBuilder;
@@ -21,7 +24,7 @@ final class DisruptionBudgets {
         Map<String, String> selector = new TreeMap<>(Labels.selector(names));
         selector.put(Labels.VOTER, "true");
         return new PodDisruptionBudgetBuilder()
-                .withMetadata(Services.metadata(names, owner, names.disruptionBudget()))
+                .withMetadata(owner.metadata(names, names.disruptionBudget()))
                 .withNewSpec()
                 .withMinAvailable(new IntOrString(voters - 1))
                 .withUnhealthyPodEvictionPolicy(voters == 1 ? "AlwaysAllow" : "IfHealthyBudget")

@@ -1,6 +1,8 @@
 package dev.quorate.operator.desired;
 
 import dev.quorate.crds.EnsembleSpec;
+import dev.quorate.operator.desired.config.PodInputs;
+import dev.quorate.operator.desired.meta.Labels;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import java.util.List;
 import java.util.Map;

@@ -1,12 +1,18 @@
 package dev.quorate.operator.desired;
 
 import dev.quorate.crds.EnsembleSpec;
+import dev.quorate.operator.desired.config.PodInputs;
+import dev.quorate.operator.desired.config.ServerSettings;
+import dev.quorate.operator.desired.meta.ClusterIdentity;
+import dev.quorate.operator.desired.meta.Labels;
+import dev.quorate.operator.desired.meta.Owner;
+import dev.quorate.operator.desired.meta.ResourceNames;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.List;
 
 /**
  * Decides whether the spec with which a member was started and the current spec define the same Pod, so that the member
- * needs no restart. Comparing their {@link InputHash hashes} is not enough: those also differ if, for example, one spec
+ * needs no restart. Comparing their hashes is not enough: those also differ if, for example, one spec
  * spells out a default.
  */
 public final class PodEquivalence {

@@ -1,6 +1,10 @@
 package dev.quorate.operator.desired;
 
 import dev.quorate.crds.PodTemplate;
+import dev.quorate.operator.desired.config.JvmOptions;
+import dev.quorate.operator.desired.config.PodParts;
+import dev.quorate.operator.desired.pod.PodApi;
+import dev.quorate.operator.desired.storage.LogVolumes;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.EnvFromSource;
 import io.fabric8.kubernetes.api.model.EnvVar;

@@ -4,6 +4,16 @@ import dev.quorate.crds.EnsembleNames;
 import dev.quorate.crds.EnsembleSpec;
 import dev.quorate.crds.PodTemplate;
 import dev.quorate.crds.ResourceSpec;
+import dev.quorate.operator.desired.config.InputHash;
+import dev.quorate.operator.desired.config.PodInputs;
+import dev.quorate.operator.desired.config.PodParts;
+import dev.quorate.operator.desired.config.ServerConfig;
+import dev.quorate.operator.desired.meta.CommonMetadata;
+import dev.quorate.operator.desired.meta.Labels;
+import dev.quorate.operator.desired.meta.ResourceNames;
+import dev.quorate.operator.desired.pod.PodApi;
+import dev.quorate.operator.desired.pod.SecurityContexts;
+import dev.quorate.operator.desired.storage.LogVolumes;
 import io.fabric8.kubernetes.api.model.Affinity;
 import io.fabric8.kubernetes.api.model.AffinityBuilder;
 import io.fabric8.kubernetes.api.model.Container;
@@ -40,7 +50,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Builds the Pod of one member. */
-final class Pods {
+public final class Pods {
     /** Incremented when the operator's part of the template changes. A member gets it when its Pod is next created. */
     static final int TEMPLATE_REVISION = 9;
 
@@ -254,7 +264,7 @@ final class Pods {
                 .build();
     }
 
-    static ResourceRequirements resources(@Nullable ResourceSpec spec) {
+    public static ResourceRequirements resources(@Nullable ResourceSpec spec) {
         Map<String, Quantity> limits = quantities(spec == null ? null : spec.limits());
         Map<String, Quantity> requests = quantities(spec == null ? null : spec.requests());
         DEFAULT_REQUESTS.forEach((resource, quantity) -> {

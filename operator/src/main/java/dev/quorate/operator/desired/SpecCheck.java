@@ -3,7 +3,14 @@ package dev.quorate.operator.desired;
 import dev.quorate.crds.EnsembleSpec;
 import dev.quorate.crds.MaintenanceSpec;
 import dev.quorate.crds.PodTemplate;
-import io.fabric8.kubernetes.api.model.Quantity;
+import dev.quorate.operator.desired.config.PodFeatures;
+import dev.quorate.operator.desired.config.PodParts;
+import dev.quorate.operator.desired.config.ServerSettings;
+import dev.quorate.operator.desired.meta.CommonMetadata;
+import dev.quorate.operator.desired.meta.Labels;
+import dev.quorate.operator.desired.meta.ResourceNames;
+import dev.quorate.operator.desired.network.ServiceTemplates;
+import dev.quorate.operator.desired.pod.PodApi;
 import java.time.DateTimeException;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -15,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Validates the parts of a spec that the CRD's schema cannot check. Each error message says how to fix it. */
 public final class SpecCheck {
-    private static final int MAX_QUANTITY_DIGITS = 64;
 
     /** The names of volumes, variables and settings do not depend on the ensemble's name. */
     private static final ResourceNames ANY_NAMES = new ResourceNames("namespace", "ensemble");
@@ -70,23 +76,11 @@ public final class SpecCheck {
             return;
         }
         new TreeMap<>(quantities).forEach((resource, quantity) -> {
-            if (!isQuantity(quantity)) {
+            if (!PodApi.isQuantity(quantity)) {
                 problems.add(path + "." + resource + ": '" + quantity
                         + "' is not a valid quantity: use a value such as 500m, 2 or 1Gi");
             }
         });
-    }
-
-    /** Arithmetic on a number such as 1e999999999 would exhaust the heap, which all ensembles share. */
-    static boolean isQuantity(String text) {
-        try {
-            return text.length() <= MAX_QUANTITY_DIGITS
-                    && Math.abs((long) Quantity.getAmountInBytes(Quantity.parse(text))
-                                    .scale())
-                            <= MAX_QUANTITY_DIGITS;
-        } catch (IllegalArgumentException | ArithmeticException e) {
-            return false;
-        }
     }
 
     private static void template(PodTemplate template, List<String> problems) {
@@ -103,5 +97,17 @@ public final class SpecCheck {
                         .filter(key -> key.startsWith("quorate.dev/") || Labels.RESERVED.contains(key))
                         .forEach(key -> problems.add(
                                 path + ": '" + key + "' is reserved for the operator: choose another " + "key"));
+    }
+
+    /** Describes the labels and annotations that are left out, including those of {@code spec.services}. */
+    public static List<String> ignoredMetadata(EnsembleSpec spec) {
+        var problems = new ArrayList<String>();
+        CommonMetadata.describe("spec.commonLabels", spec.commonLabels(), true, problems);
+        CommonMetadata.describe("spec.commonAnnotations", spec.commonAnnotations(), false, problems);
+        ServiceTemplates.of(spec).forEach((name, template) -> {
+            CommonMetadata.describe("spec.services." + name + ".labels", template.labels(), true, problems);
+            CommonMetadata.describe("spec.services." + name + ".annotations", template.annotations(), false, problems);
+        });
+        return problems;
     }
 }

@@ -1,10 +1,10 @@
 package dev.quorate.operator.plan;
 
-import dev.quorate.operator.desired.ClusterIdentity;
-import dev.quorate.operator.desired.Credentials;
 import dev.quorate.operator.desired.DesiredState;
-import dev.quorate.operator.desired.Labels;
 import dev.quorate.operator.desired.SpecCheck;
+import dev.quorate.operator.desired.config.Credentials;
+import dev.quorate.operator.desired.meta.ClusterIdentity;
+import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.plan.state.Explanation;
 import dev.quorate.operator.plan.state.IdentityResolver;
 import dev.quorate.operator.plan.state.ObservedPvc;

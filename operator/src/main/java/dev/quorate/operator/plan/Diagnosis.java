@@ -1,7 +1,20 @@
 package dev.quorate.operator.plan;
 
-import dev.quorate.operator.desired.ClusterIdentity;
+import dev.quorate.crds.TlsStatus;
 import dev.quorate.operator.desired.DesiredState;
+import dev.quorate.operator.desired.meta.ClusterIdentity;
+import dev.quorate.operator.plan.membership.AddressRules;
+import dev.quorate.operator.plan.membership.ReplacementAdvice;
+import dev.quorate.operator.plan.membership.Replacements;
+import dev.quorate.operator.plan.objects.CredentialRotation;
+import dev.quorate.operator.plan.objects.MetadataRules;
+import dev.quorate.operator.plan.objects.OptionalObjects;
+import dev.quorate.operator.plan.pods.PodCauses;
+import dev.quorate.operator.plan.recovery.QuorumLoss;
+import dev.quorate.operator.plan.rollout.AuthSecretGate;
+import dev.quorate.operator.plan.rollout.RollingUpdate;
+import dev.quorate.operator.plan.rollout.TreeSizeRules;
+import dev.quorate.operator.plan.rollout.UpgradeGate;
 import dev.quorate.operator.plan.state.Explanation;
 import dev.quorate.operator.plan.state.IdentityResolver;
 import dev.quorate.operator.plan.state.MemberReport;
@@ -9,8 +22,15 @@ import dev.quorate.operator.plan.state.Membership;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedPvc;
 import dev.quorate.operator.plan.state.ObservedState;
+import dev.quorate.operator.plan.state.ObservedTls;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.state.Problem.Reason;
+import dev.quorate.operator.plan.step.MemberContacts;
+import dev.quorate.operator.plan.storage.BootstrapRules;
+import dev.quorate.operator.plan.storage.LogVolumeRules;
+import dev.quorate.operator.plan.storage.RestoreRules;
+import dev.quorate.operator.plan.storage.VolumeRules;
+import dev.quorate.operator.plan.tls.TlsProgress;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -19,7 +39,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/** Lists the problems of an ensemble, most severe first, and assesses the health of single members. */
+/** Lists the problems of an ensemble, most severe first. */
 public final class Diagnosis {
     /** How long a member may search for the leader before it is reported. A healthy start takes less. */
     static final long CUT_OFF_MS = 30_000;
@@ -29,6 +49,13 @@ public final class Diagnosis {
     /** Returns everything that is wrong or unfinished. The list is empty for a healthy, settled ensemble. */
     public static List<Problem> of(ObservedState observed) {
         return problems(observed, true);
+    }
+
+    /** Returns {@code status.tls}, or null if the ensemble has nothing to do with TLS. */
+    public static @Nullable TlsStatus tls(ObservedState observed) {
+        return ObservedTls.needsCertificate(observed)
+                ? TlsProgress.status(observed, Planner.applicable(observed))
+                : null;
     }
 
     /** Returns the problem for which the operator waits. It does not wait for a member that it is replacing. */
@@ -62,7 +89,7 @@ public final class Diagnosis {
             OptionalObjects.foreign(requested).ifPresent(problems::add);
             AuthSecretGate.problem(requested).ifPresent(problems::add);
             CredentialRotation.problem(observed).ifPresent(problems::add);
-            problems.addAll(TlsProgress.problems(requested));
+            problems.addAll(TlsProgress.problems(requested, observed));
             problems.addAll(PendingChanges.of(observed, membership));
             AddressRules.problem(observed, membership).ifPresent(problems::add);
             Set<Integer> replaced = Replacements.of(observed, membership).keySet();
@@ -77,7 +104,7 @@ public final class Diagnosis {
                 }
                 // If the membership is only a guess, a member without a PVC may have been removed long ago. A lost
                 // quorum is reported above.
-                if (!membership.isGuess() || observed.pvcs().containsKey(id) || !isBootstrapped(observed)) {
+                if (!membership.isGuess() || observed.pvcs().containsKey(id) || !observed.isBootstrapped()) {
                     justRemoved(observed, identity.get(), membership, id)
                             .or(() -> member(observed, identity.get(), id))
                             .filter(problem -> !isCoveredByQuorumLoss(problem, lost, membership, id))
@@ -147,7 +174,7 @@ public final class Diagnosis {
         ObservedPvc pvc = observed.pvcs().get(id);
         ObservedPod pod = observed.pods().get(id);
         if (pvc == null) {
-            return isBootstrapped(observed)
+            return observed.isBootstrapped()
                     ? Optional.of(pvcLost(observed, id))
                     : Optional.of(notReady(observed, id, Explanation.of("is being created")));
         }
@@ -247,7 +274,7 @@ public final class Diagnosis {
                                     + "the other members can reach each other's peer ports. ")
                             .then(ReplacementAdvice.of(observed, pod.id()))));
         }
-        return isReady(observed, pod.id())
+        return observed.isReady(pod.id())
                 ? Optional.empty()
                 : Optional.of(notReady(observed, pod.id(), PodCauses.notReady(observed, pod)));
     }
@@ -256,37 +283,6 @@ public final class Diagnosis {
         return new Problem(
                 Reason.MemberNotReady,
                 Explanation.of(observed.names().pod(id) + " ").then(why));
-    }
-
-    /** Whether the member reports that it is in sync and its Pod is Ready. */
-    public static boolean isReady(ObservedState observed, int id) {
-        ObservedPod pod = observed.pods().get(id);
-        return pod != null
-                && pod.ready()
-                && !pod.terminating()
-                && observed.report(id).filter(MemberReport::inSync).isPresent();
-    }
-
-    /** Whether the member reports that it is in sync, regardless of its Pod's readiness. */
-    static boolean isInSync(ObservedState observed, int id) {
-        return observed.report(id).filter(MemberReport::inSync).isPresent();
-    }
-
-    /** Whether all members are Ready. For member {@code exempt} (0 for none) it is enough to be in sync. */
-    static boolean areReady(ObservedState observed, Membership membership, int exempt) {
-        return membership.all().stream()
-                .allMatch(id -> isReady(observed, id) || (id == exempt && isInSync(observed, id)));
-    }
-
-    /**
-     * Whether the member's Pod is Ready or the member reports that it is in sync. Either is enough, because the kubelet
-     * and the operator's connection to the member can each fail on their own.
-     */
-    public static boolean serves(ObservedState observed, int id) {
-        ObservedPod pod = observed.pods().get(id);
-        return pod != null
-                && ((pod.ready() && !pod.terminating())
-                        || observed.report(id).filter(MemberReport::inSync).isPresent());
     }
 
     /**
@@ -303,27 +299,6 @@ public final class Diagnosis {
                         .isPresent();
     }
 
-    /** Whether the ensemble is known to have bootstrapped. */
-    public static boolean isBootstrapped(ObservedState observed) {
-        String clusterId =
-                IdentityResolver.of(observed).map(ClusterIdentity::clusterId).orElse(null);
-        return clusterId != null
-                && (clusterId.equals(observed.ensemble().bootstrappedClusterId())
-                        || observed.memberPvcs().stream()
-                                .anyMatch(pvc -> clusterId.equals(pvc.recorded().bootstrapMark()))
-                        || isBootstrapReported(observed, clusterId)
-                        || observed.freshReports().stream()
-                                .anyMatch(report -> report.data().quarantined() != null));
-    }
-
-    /** Whether a member that is in sync currently reports that the ensemble has bootstrapped. */
-    static boolean isBootstrapReported(ObservedState observed, @Nullable String clusterId) {
-        return observed.freshReports().stream()
-                .anyMatch(report -> report.bootstrapped()
-                        && report.inSync()
-                        && report.data().clusterId().equals(clusterId));
-    }
-
     /** Returns the desired state, or empty if the ensemble's identity cannot be determined. */
     static Optional<DesiredState> desired(ObservedState observed) {
         return IdentityResolver.of(observed)
@@ -337,7 +312,7 @@ public final class Diagnosis {
                 observed.owner(),
                 observed.spec(),
                 identity,
-                isBootstrapped(observed) ? membership.all() : identity.initialMembers(),
+                observed.isBootstrapped() ? membership.all() : identity.initialMembers(),
                 LogVolumeRules.members(observed));
     }
 }

@@ -1,5 +1,6 @@
 package dev.quorate.operator.plan;
 
+import dev.quorate.operator.plan.rollout.StartupSpecSelector;
 import dev.quorate.operator.plan.state.Membership;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedPvc;
@@ -36,7 +37,7 @@ final class ExpectedDowntime {
                 && pod.status().unreadyMs() < EXCLUDED_MS;
         if (pvc == null
                 || !(unready || starting)
-                || !Diagnosis.isBootstrapped(observed)
+                || !observed.isBootstrapped()
                 || observed.planningInputs().isNodeNotReady(id)) {
             return problem;
         }
@@ -55,8 +56,7 @@ final class ExpectedDowntime {
         if (StartupSpecSelector.wasReadyWithCurrentSpec(observed, id)) {
             return false;
         }
-        long downMs =
-                Diagnosis.serves(observed, id) ? 0 : observed.planningInputs().steadyMs(id);
+        long downMs = observed.serves(id) ? 0 : observed.planningInputs().steadyMs(id);
         long limitMs = observed.spec().readyTimeoutSeconds() * 1000L;
         if (pod == null || pod.terminating()) {
             return pvc.recorded().inputs() != null && downMs < STOP_MS;

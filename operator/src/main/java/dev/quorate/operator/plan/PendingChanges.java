@@ -1,12 +1,19 @@
 package dev.quorate.operator.plan;
 
+import dev.quorate.operator.plan.membership.Replacements;
+import dev.quorate.operator.plan.membership.TargetMembership;
+import dev.quorate.operator.plan.pods.PodCauses;
+import dev.quorate.operator.plan.rollout.FeatureLevelRules;
+import dev.quorate.operator.plan.rollout.RollingUpdate;
 import dev.quorate.operator.plan.state.Explanation;
+import dev.quorate.operator.plan.state.MaintenanceWindows;
 import dev.quorate.operator.plan.state.Membership;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedPvc;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.state.Problem.Reason;
+import dev.quorate.operator.plan.storage.VolumeRules;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -82,7 +89,7 @@ final class PendingChanges {
         } else if (!replacementCandidates.isEmpty() && MaintenanceWindows.isOpen(observed)) {
             problems.add(new Problem(
                     Reason.Replacing,
-                    podNames(observed, replacementCandidates)
+                    observed.names().pods(replacementCandidates)
                             + " will be replaced, one at a time, as soon as all members are serving"));
         }
     }
@@ -108,7 +115,7 @@ final class PendingChanges {
         }
         if (!replacementCandidates(observed, membership).isEmpty()
                 && Replacements.of(observed, membership).isEmpty()) {
-            left.add("the replacement of " + podNames(observed, replacementCandidates(observed, membership)));
+            left.add("the replacement of " + observed.names().pods(replacementCandidates(observed, membership)));
         }
         var small = new ArrayList<>(VolumeRules.undersized(observed, membership));
         small.removeAll(VolumeRules.due(observed, membership));
@@ -125,10 +132,6 @@ final class PendingChanges {
         }
     }
 
-    private static String podNames(ObservedState observed, List<Integer> ids) {
-        return ids.stream().map(observed.names()::pod).collect(Collectors.joining(", "));
-    }
-
     private static String scaling(ObservedState observed, Membership membership, TargetMembership target) {
         if (membership.changing()) {
             return "A reconfiguration is in progress";
@@ -141,7 +144,7 @@ final class PendingChanges {
 
     private static String waits(ObservedState observed, Membership membership, TargetMembership target) {
         String waits = target.needingSync(membership).stream()
-                .filter(id -> !Diagnosis.isReady(observed, id))
+                .filter(id -> !observed.isReady(id))
                 .map(observed.names()::pod)
                 .collect(Collectors.joining(", "));
         return waits.isEmpty() ? "" : ". Waiting for these members to be in sync: " + waits;

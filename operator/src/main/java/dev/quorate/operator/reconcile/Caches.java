@@ -1,7 +1,7 @@
 package dev.quorate.operator.reconcile;
 
 import dev.quorate.crds.Ensemble;
-import dev.quorate.operator.desired.Labels;
+import dev.quorate.operator.desired.meta.Labels;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;

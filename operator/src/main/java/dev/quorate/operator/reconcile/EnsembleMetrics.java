@@ -2,7 +2,7 @@ package dev.quorate.operator.reconcile;
 
 import dev.quorate.crds.Condition;
 import dev.quorate.crds.EnsembleStatus;
-import dev.quorate.operator.desired.ResourceNames;
+import dev.quorate.operator.desired.meta.ResourceNames;
 import dev.quorate.operator.plan.state.IdentityResolver;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.Membership;

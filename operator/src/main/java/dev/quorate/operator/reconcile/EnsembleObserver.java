@@ -3,13 +3,13 @@ package dev.quorate.operator.reconcile;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.StorageSpec.ClaimPolicy;
 import dev.quorate.operator.act.Nodes;
-import dev.quorate.operator.desired.ClusterIdentity;
-import dev.quorate.operator.desired.CommonMetadata;
 import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.ImagePin;
-import dev.quorate.operator.desired.Labels;
-import dev.quorate.operator.desired.Owner;
-import dev.quorate.operator.desired.ResourceNames;
+import dev.quorate.operator.desired.meta.ClusterIdentity;
+import dev.quorate.operator.desired.meta.CommonMetadata;
+import dev.quorate.operator.desired.meta.Labels;
+import dev.quorate.operator.desired.meta.Owner;
+import dev.quorate.operator.desired.meta.ResourceNames;
 import dev.quorate.operator.plan.Diagnosis;
 import dev.quorate.operator.plan.state.IdentityResolver;
 import dev.quorate.operator.plan.state.Membership;
@@ -183,7 +183,7 @@ final class EnsembleObserver {
         boolean missing = membership.running().stream()
                         .anyMatch(
                                 id -> !hasPod(observed, id) || !observed.pvcs().containsKey(id))
-                || (!membership.known() && Diagnosis.isBootstrapped(observed));
+                || (!membership.known() && observed.isBootstrapped());
         SortedMap<Integer, ObservedPvc> pvcs =
                 missing || isPvcDeletionPending(observed) ? withNodeStates(observed) : observed.pvcs();
         return observed.withPvcs(pvcs).withObjects(objects(observed, ensemble, identity));

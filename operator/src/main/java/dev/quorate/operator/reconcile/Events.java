@@ -4,7 +4,7 @@ import dev.quorate.crds.Condition;
 import dev.quorate.crds.Condition.Status;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleStatus;
-import dev.quorate.operator.desired.InputHash;
+import dev.quorate.operator.desired.config.InputHash;
 import dev.quorate.operator.plan.state.Problem.Reason;
 import dev.quorate.operator.plan.state.Problem.Severity;
 import io.fabric8.kubernetes.api.model.Event;

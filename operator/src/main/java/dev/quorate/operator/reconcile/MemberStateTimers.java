@@ -1,6 +1,6 @@
 package dev.quorate.operator.reconcile;
 
-import dev.quorate.operator.desired.ClusterIdentity;
+import dev.quorate.operator.desired.meta.ClusterIdentity;
 import dev.quorate.operator.plan.Diagnosis;
 import dev.quorate.operator.plan.state.Membership;
 import dev.quorate.operator.plan.state.ObservedPod;
@@ -61,7 +61,7 @@ final class MemberStateTimers {
         var steadyMs = new TreeMap<Integer, Long>();
         for (int id : membership.running()) {
             ObservedPod pod = observed.pods().get(id);
-            String podUid = pod != null && Diagnosis.serves(observed, id) ? pod.uid() : null;
+            String podUid = pod != null && observed.serves(id) ? pod.uid() : null;
             Period period = periods.get(id);
             if (period == null || !Objects.equals(period.podUid(), podUid)) {
                 period = new Period(podUid, observed.nowMs());

@@ -1,11 +1,12 @@
 package dev.quorate.operator.reconcile;
 
-import dev.quorate.operator.desired.AntiAffinity;
-import dev.quorate.operator.desired.ClusterIdentity;
+import dev.quorate.crds.EnsembleNames;
 import dev.quorate.operator.desired.DesiredState;
-import dev.quorate.operator.desired.Labels;
-import dev.quorate.operator.desired.Owner;
-import dev.quorate.operator.desired.PodInputs;
+import dev.quorate.operator.desired.config.PodInputs;
+import dev.quorate.operator.desired.meta.ClusterIdentity;
+import dev.quorate.operator.desired.meta.Labels;
+import dev.quorate.operator.desired.meta.Owner;
+import dev.quorate.operator.desired.pod.AntiAffinity;
 import dev.quorate.operator.plan.state.Explanation;
 import dev.quorate.operator.plan.state.Flags;
 import dev.quorate.operator.plan.state.ObservedPod;
@@ -201,7 +202,7 @@ final class ObservedStateMapper {
     }
 
     private static boolean isServer(ContainerStatus container) {
-        return DesiredState.CONTAINER.equals(container.getName());
+        return EnsembleNames.MEMBER_CONTAINER.equals(container.getName());
     }
 
     /** Returns the server's last exit code if it is not ready, or null. */

@@ -1,10 +1,10 @@
 package dev.quorate.operator.reconcile;
 
 import dev.quorate.crds.Ensemble;
-import dev.quorate.operator.desired.MemberAuth;
-import dev.quorate.operator.desired.ResourceNames;
-import dev.quorate.operator.desired.TlsObjects;
-import dev.quorate.operator.plan.CredentialRotation;
+import dev.quorate.operator.desired.config.MemberAuth;
+import dev.quorate.operator.desired.meta.ResourceNames;
+import dev.quorate.operator.desired.tls.TlsObjects;
+import dev.quorate.operator.plan.objects.CredentialRotation;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.ObservedTls;
 import io.fabric8.certmanager.api.model.v1.Certificate;

@@ -1,8 +1,8 @@
 package dev.quorate.operator.reconcile;
 
 import dev.quorate.crds.Ensemble;
-import dev.quorate.operator.desired.Credentials;
-import dev.quorate.operator.desired.ResourceNames;
+import dev.quorate.operator.desired.config.Credentials;
+import dev.quorate.operator.desired.meta.ResourceNames;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.javaoperatorsdk.operator.processing.event.ResourceID;
 import java.util.List;

@@ -5,11 +5,10 @@ import dev.quorate.crds.Condition;
 import dev.quorate.crds.Condition.Status;
 import dev.quorate.crds.EnsembleStatus;
 import dev.quorate.crds.MemberStatus;
-import dev.quorate.operator.desired.ClusterIdentity;
 import dev.quorate.operator.desired.DesiredState;
-import dev.quorate.operator.desired.Labels;
+import dev.quorate.operator.desired.meta.ClusterIdentity;
+import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.plan.Diagnosis;
-import dev.quorate.operator.plan.TlsProgress;
 import dev.quorate.operator.plan.state.IdentityResolver;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.MemberReport.Role;
@@ -31,28 +30,13 @@ import org.jspecify.annotations.Nullable;
  * Computes an Ensemble's status from the observed state, as a pure function. No field depends on load, so an unchanged
  * ensemble has an unchanged status. The previous status supplies only the transition times.
  */
-final class StatusWriter {
-    private final ObservedState observed;
-    private final Decision decision;
-    private final List<Problem> problems;
-    private final @Nullable EnsembleStatus before;
-    private final long generation;
-    private final Instant now;
-
-    private StatusWriter(
-            ObservedState observed,
-            Decision decision,
-            List<Problem> problems,
-            @Nullable EnsembleStatus before,
-            long generation,
-            Instant now) {
-        this.observed = observed;
-        this.decision = decision;
-        this.problems = problems;
-        this.before = before;
-        this.generation = generation;
-        this.now = now;
-    }
+record StatusWriter(
+        ObservedState observed,
+        Decision decision,
+        List<Problem> problems,
+        @Nullable EnsembleStatus before,
+        long generation,
+        Instant now) {
 
     /**
      * Returns the status to report.
@@ -93,7 +77,7 @@ final class StatusWriter {
                 binding(),
                 members,
                 List.of(available(leader), ready(ready, ids.size()), progressing(), degraded(), initialized()),
-                TlsProgress.status(observed),
+                Diagnosis.tls(observed),
                 ready + "/" + observed.spec().replicas());
     }
 
@@ -107,7 +91,7 @@ final class StatusWriter {
 
     private MemberStatus member(int id) {
         Role role = observed.report(id).map(report -> report.election().role()).orElse(Role.UNKNOWN);
-        return new MemberStatus(id, observed.names().pod(id), role.text(), Diagnosis.isReady(observed, id));
+        return new MemberStatus(id, observed.names().pod(id), role.text(), observed.isReady(id));
     }
 
     private @Nullable BindingStatus binding() {
@@ -153,7 +137,7 @@ final class StatusWriter {
         }
         if (leader.isPresent()) {
             // Services route clients only to Ready Pods.
-            return observed.pods().keySet().stream().anyMatch(id -> Diagnosis.isReady(observed, id))
+            return observed.pods().keySet().stream().anyMatch(id -> observed.isReady(id))
                     ? condition("Available", Status.True, StatusReason.QuorumServes.name(), "A quorum serves clients")
                     : condition(
                             "Available",
@@ -263,7 +247,7 @@ final class StatusWriter {
 
     /** An ensemble is degraded if it has a severe problem, or a transient one after its bootstrap. */
     private Condition degraded() {
-        boolean bootstrapped = Diagnosis.isBootstrapped(observed);
+        boolean bootstrapped = observed.isBootstrapped();
         List<Problem> severe = problems.stream()
                 .filter(problem -> problem.severity() == Severity.BROKEN
                         || (problem.severity() == Severity.TRANSIENT && bootstrapped))
@@ -290,7 +274,7 @@ final class StatusWriter {
             return condition(
                     "Initialized", Status.False, Problem.Reason.DataLost.name(), "The ensemble's data is lost");
         }
-        return Diagnosis.isBootstrapped(observed)
+        return observed.isBootstrapped()
                 ? condition("Initialized", Status.True, StatusReason.Founded.name(), "The ensemble is bootstrapped")
                 : condition(
                         "Initialized",

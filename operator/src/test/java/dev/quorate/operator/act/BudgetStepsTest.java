@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import dev.quorate.crds.EnsembleNames;
 import dev.quorate.operator.act.StubApiServer.Reply;
-import dev.quorate.operator.desired.DesiredState;
-import dev.quorate.operator.desired.Labels;
+import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.plan.step.Step;
 import dev.quorate.operator.plan.step.Step.Contact;
 import io.fabric8.kubernetes.api.model.IntOrString;
@@ -46,7 +46,7 @@ class BudgetStepsTest {
     private final List<String> writes = new CopyOnWriteArrayList<>();
 
     private void perform(Step step, int voters, int labeled) throws IOException {
-        var leader = HttpServer.create(new InetSocketAddress(LEADER, DesiredState.adminPort()), 0);
+        var leader = HttpServer.create(new InetSocketAddress(LEADER, EnsembleNames.ADMIN_PORT), 0);
         leader.createContext("/", exchange -> {
             byte[] status = MemberStatuses.with("{\"leader\":1,\"inSync\":true,\"voters\":" + ids(voters) + "}")
                     .getBytes(UTF_8);

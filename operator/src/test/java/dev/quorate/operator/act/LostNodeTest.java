@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpExchange;
 import dev.quorate.operator.act.StubApiServer.Reply;
-import dev.quorate.operator.desired.ResourceNames;
-import dev.quorate.operator.plan.UnreachableMembers.Suspects;
+import dev.quorate.operator.desired.meta.ResourceNames;
+import dev.quorate.operator.plan.pods.UnreachableMembers.Suspects;
 import dev.quorate.operator.plan.state.TestPod;
 import dev.quorate.operator.plan.step.Step;
 import java.io.IOException;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
+import dev.quorate.crds.EnsembleNames;
 import dev.quorate.operator.act.StubApiServer.Reply;
-import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.plan.step.Step;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import java.io.IOException;
@@ -24,7 +24,7 @@ class RestartTest {
     private final AtomicInteger deleted = new AtomicInteger();
 
     private void restart(boolean newcomer, boolean inSync) throws IOException {
-        var member = HttpServer.create(new InetSocketAddress(MEMBER, DesiredState.adminPort()), 0);
+        var member = HttpServer.create(new InetSocketAddress(MEMBER, EnsembleNames.ADMIN_PORT), 0);
         member.createContext("/", exchange -> {
             byte[] status = MemberStatuses.with("{\"inSync\":" + inSync + "}").getBytes(UTF_8);
             try (exchange) {

@@ -2,7 +2,7 @@ package dev.quorate.operator.act;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.operator.plan.RoleLabelPlanner.Change;
+import dev.quorate.operator.plan.pods.RoleLabelPlanner.Change;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -3,6 +3,8 @@ package dev.quorate.operator.desired;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.crds.EnsembleSpec;
+import dev.quorate.operator.desired.config.Credentials;
+import dev.quorate.operator.desired.meta.CommonMetadata;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -55,6 +57,6 @@ class CommonMetadataTest {
         EnsembleSpec spec = SpecYaml.spec("commonLabels: {ok: a, quorate.dev/voter: 'true', spaced: a b, 'a,b': c}, "
                 + "services: {client: {labels: {app.kubernetes.io/name: x}}}");
         assertThat(CommonMetadata.of(spec).labels()).containsOnlyKeys("ok");
-        assertThat(CommonMetadata.problems(spec)).hasSize(4);
+        assertThat(SpecCheck.ignoredMetadata(spec)).hasSize(4);
     }
 }

@@ -2,6 +2,8 @@ package dev.quorate.operator.desired;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.operator.desired.meta.Labels;
+import dev.quorate.operator.desired.meta.ResourceNames;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
 import java.util.Map;

@@ -3,12 +3,17 @@ package dev.quorate.operator.desired;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.crds.EnsembleSpec;
-import dev.quorate.crds.HealSpec;
 import dev.quorate.crds.PodTemplate;
 import dev.quorate.crds.ResourceSpec;
 import dev.quorate.crds.StorageSpec;
 import dev.quorate.crds.StorageSpec.AccessMode;
 import dev.quorate.crds.StorageSpec.ClaimPolicy;
+import dev.quorate.operator.desired.config.Credentials;
+import dev.quorate.operator.desired.config.InputHash;
+import dev.quorate.operator.desired.meta.ClusterIdentity;
+import dev.quorate.operator.desired.meta.Owner;
+import dev.quorate.operator.desired.meta.ResourceNames;
+import dev.quorate.operator.desired.pod.PodStartGate;
 import io.fabric8.kubernetes.api.model.Affinity;
 import io.fabric8.kubernetes.api.model.AffinityBuilder;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -164,20 +169,12 @@ class ManifestsTest {
         var storage = replicas == 1
                 ? new StorageSpec("1Gi", "fast", ClaimPolicy.Delete, AccessMode.ReadWriteOncePod)
                 : StorageSpec.of("1Gi", "fast", ClaimPolicy.Retain);
-        return new EnsembleSpec(
-                replicas,
-                7,
-                "quorate/ensemble:0.1.0",
-                storage,
-                resources,
-                config,
-                template,
-                false,
-                600,
-                0,
-                HealSpec.defaults(),
-                null,
-                null);
+        return EnsembleSpec.of(replicas, "quorate/ensemble:0.1.0", storage).toBuilder()
+                .resources(resources)
+                .config(config)
+                .podTemplate(template)
+                .levelSettleSeconds(0)
+                .build();
     }
 
     private static void golden(String name, DesiredState desired, boolean bootstrapped) throws IOException {
@@ -187,9 +184,8 @@ class ManifestsTest {
         objects.addAll(
                 desired.supportingObjects(desired.identity().initialMembers().size()));
         objects.add(desired.binding());
-        objects.add(
-                DesiredState.withStartGate(desired.pod(1, "uid-of-pvc", bootstrapped, List.of()), "zk-admission-1"));
-        objects.add(DesiredState.admission(NAMES, "zk-admission-1", NAMES.pod(1), "uid-of-pod"));
+        objects.add(PodStartGate.addTo(desired.pod(1, "uid-of-pvc", bootstrapped, List.of()), "zk-admission-1"));
+        objects.add(PodStartGate.configMap(NAMES, "zk-admission-1", NAMES.pod(1), "uid-of-pod"));
         objects.add(Credentials.secret(NAMES, OWNER, "key", "token"));
         String yaml = objects.stream().map(Serialization::asYaml).collect(Collectors.joining());
         Path file = GOLDEN.resolve(name + ".yaml");

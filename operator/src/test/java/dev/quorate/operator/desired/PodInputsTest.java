@@ -6,6 +6,7 @@ import dev.quorate.crds.EnsembleSpec;
 import dev.quorate.crds.PodTemplate;
 import dev.quorate.crds.ResourceSpec;
 import dev.quorate.crds.StorageSpec;
+import dev.quorate.operator.desired.config.PodInputs;
 import io.fabric8.kubernetes.api.model.AffinityBuilder;
 import io.fabric8.kubernetes.api.model.LocalObjectReference;
 import io.fabric8.kubernetes.api.model.PodSecurityContext;

@@ -5,6 +5,9 @@ import static dev.quorate.operator.desired.SpecYaml.pod;
 import static dev.quorate.operator.desired.SpecYaml.spec;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.operator.desired.config.InputHash;
+import dev.quorate.operator.desired.config.PodInputs;
+import dev.quorate.operator.desired.pod.PodStartGate;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -81,7 +84,7 @@ class PodTemplateTest {
     void initContainerThatMountsTheDataWaitsForAdmission() {
         Pod pod = pod("podTemplate: {initContainers: [{name: a, image: a}, "
                 + "{name: b, image: b, volumeMounts: [{name: data, mountPath: /d}]}]}");
-        assertThat(DesiredState.withStartGate(pod, "gate").getSpec().getInitContainers())
+        assertThat(PodStartGate.addTo(pod, "gate").getSpec().getInitContainers())
                 .extracting(container -> container.getEnv().size())
                 .containsExactly(0, 1);
         assertThat(pod.getSpec().getInitContainers().getLast().getEnv()).isEmpty();

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleSpec;
-import dev.quorate.crds.HealSpec;
 import dev.quorate.crds.MaintenanceSpec;
 import dev.quorate.crds.PodTemplate;
 import dev.quorate.crds.ResourceSpec;
 import dev.quorate.crds.StorageSpec;
+import dev.quorate.operator.desired.config.ServerSettings;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -114,20 +114,10 @@ class SpecCheckTest {
     @Test
     void unknownTimeZoneIsRejected() {
         var maintenance = new MaintenanceSpec("Europe/Atlantis", List.of());
-        var spec = new EnsembleSpec(
-                3,
-                7,
-                "i",
-                StorageSpec.defaults(),
-                null,
-                null,
-                null,
-                false,
-                600,
-                0,
-                HealSpec.defaults(),
-                maintenance,
-                null);
+        var spec = EnsembleSpec.of(3, "i", StorageSpec.defaults()).toBuilder()
+                .levelSettleSeconds(0)
+                .maintenance(maintenance)
+                .build();
         assertThat(SpecCheck.problems(spec))
                 .containsExactly("spec.maintenance.timeZone: 'Europe/Atlantis' is not a "
                         + "known time zone: use a name such as UTC or Europe/Berlin");
@@ -135,19 +125,11 @@ class SpecCheckTest {
 
     private static List<String> problems(
             @Nullable Map<String, String> config, @Nullable ResourceSpec resources, @Nullable PodTemplate template) {
-        return SpecCheck.problems(new EnsembleSpec(
-                3,
-                7,
-                "i",
-                StorageSpec.defaults(),
-                resources,
-                config,
-                template,
-                false,
-                600,
-                0,
-                HealSpec.defaults(),
-                null,
-                null));
+        return SpecCheck.problems(EnsembleSpec.of(3, "i", StorageSpec.defaults()).toBuilder()
+                .resources(resources)
+                .config(config)
+                .podTemplate(template)
+                .levelSettleSeconds(0)
+                .build());
     }
 }

@@ -3,8 +3,8 @@ package dev.quorate.operator.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.crds.AuthSpec;
-import dev.quorate.operator.desired.Credentials;
-import dev.quorate.operator.desired.Owner;
+import dev.quorate.operator.desired.config.Credentials;
+import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.state.Problem.Reason;
 import dev.quorate.operator.plan.step.Step;
@@ -27,16 +27,16 @@ class AuthRulesTest {
         cluster.spec = cluster.spec.toBuilder().auth(AUTH).build();
         putSecret("super", Map.of("pass", "eA=="));
         putSecret("keytab", Map.of("keytab", "BQI="));
-        run();
+        cluster.reconcile();
         assertProblem(Reason.AuthSecretUnusable, "has no value for the key password");
 
         putSecret("super", Map.of("password", "eA=="));
-        run();
+        cluster.reconcile();
         assertProblem(Reason.AuthSecretUnusable, "Secret users, which spec.auth.usersSecret names, does not exist");
         assertThat(podUids()).isEqualTo(before);
 
         putSecret("users", Map.of());
-        run();
+        cluster.reconcile();
         assertThat(problems()).isEmpty();
         assertThat(podUids()).doesNotContainAnyElementsOf(before);
         assertThat(Diagnosis.desired(cluster.observe())
@@ -54,7 +54,7 @@ class AuthRulesTest {
 
         List<String> withAuth = podUids();
         cluster.objects.remove("Secret/users");
-        run();
+        cluster.reconcile();
         assertProblem(Reason.AuthSecretUnusable, "does not exist");
         assertThat(podUids()).isEqualTo(withAuth);
     }
@@ -71,7 +71,7 @@ class AuthRulesTest {
 
     @Test
     void membersOfTheFirstReleaseGetNeitherAuthNorNewCredentials() {
-        run();
+        cluster.reconcile();
         List<String> pods = podUids();
         Secret before = credentials();
         putSecret("users", Map.of());
@@ -79,7 +79,7 @@ class AuthRulesTest {
                 .auth(new AuthSpec(null, "users", null, true))
                 .build();
         cluster.annotations.put(Credentials.ROTATE, "1");
-        run();
+        cluster.reconcile();
 
         assertThat(problems())
                 .extracting(Problem::reason)
@@ -95,7 +95,7 @@ class AuthRulesTest {
         cluster.annotations.put(Credentials.ROTATE, "1");
         for (int write = 0; write < 3; write++) {
             cluster.keys.stale.add(2);
-            run();
+            cluster.reconcile();
             assertProblem(Reason.RotatingCredentials, "Not yet loaded by zk-2");
             List<List<String>> keys = cluster.observe().freshReports().stream()
                     .map(report -> report.loaded().peerKeyIds())
@@ -106,7 +106,7 @@ class AuthRulesTest {
             cluster.keys.stale.clear();
             cluster.observe();
         }
-        run();
+        cluster.reconcile();
 
         assertThat(problems()).isEmpty();
         assertThat(podUids()).isEqualTo(pods);
@@ -118,24 +118,26 @@ class AuthRulesTest {
     void eachRequestRotatesOnceAndRemovingItDoesNotStopARotation() {
         startCurrentRelease();
         cluster.annotations.put(Credentials.ROTATE, "1");
-        assertThat(run()).filteredOn(Step.OfferCredentials.class::isInstance).hasSize(1);
-        assertThat(run()).noneMatch(Step.OfferCredentials.class::isInstance);
+        assertThat(cluster.reconcile())
+                .filteredOn(Step.OfferCredentials.class::isInstance)
+                .hasSize(1);
+        assertThat(cluster.reconcile()).noneMatch(Step.OfferCredentials.class::isInstance);
 
         Map<String, String> before = credentials().getData();
         cluster.annotations.put(Credentials.ROTATE, "2");
         cluster.keys.stale.add(1);
-        run();
+        cluster.reconcile();
         cluster.annotations.remove(Credentials.ROTATE);
         cluster.keys.stale.clear();
-        run();
+        cluster.reconcile();
         assertThat(credentials().getData()).containsOnlyKeys(Credentials.KEYS).isNotEqualTo(before);
     }
 
     private List<String> startCurrentRelease() {
         cluster.spec = Specs.spec(3, ClusterModel.LATER);
-        run();
+        cluster.reconcile();
         cluster.nowMs += 3_600_000;
-        run();
+        cluster.reconcile();
         return podUids();
     }
 
@@ -154,10 +156,6 @@ class AuthRulesTest {
 
     private List<String> podUids() {
         return cluster.pods.values().stream().map(member -> member.uid).toList();
-    }
-
-    private List<Step> run() {
-        return new ModelActuator(cluster).rounds();
     }
 
     private List<Problem> problems() {

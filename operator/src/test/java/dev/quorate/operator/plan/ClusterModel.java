@@ -2,11 +2,12 @@ package dev.quorate.operator.plan;
 
 import dev.quorate.crds.EnsembleSpec;
 import dev.quorate.operator.desired.DesiredState;
-import dev.quorate.operator.desired.Labels;
-import dev.quorate.operator.desired.Owner;
-import dev.quorate.operator.desired.ResourceNames;
+import dev.quorate.operator.desired.meta.Labels;
+import dev.quorate.operator.desired.meta.Owner;
+import dev.quorate.operator.desired.meta.ResourceNames;
 import dev.quorate.operator.plan.state.ObservedPvc.NodeState;
 import dev.quorate.operator.plan.state.ObservedState;
+import dev.quorate.operator.plan.step.Step;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
@@ -582,5 +583,10 @@ final class ClusterModel {
         if (!condition) {
             throw new AssertionError(message);
         }
+    }
+
+    /** Plans and performs steps until none is left, and returns them. */
+    List<Step> reconcile() {
+        return new ModelActuator(this).rounds();
     }
 }

@@ -3,7 +3,7 @@ package dev.quorate.operator.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.crds.StorageSpec.ClaimPolicy;
-import dev.quorate.operator.desired.Owner;
+import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.plan.step.Step;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,11 +21,11 @@ class ConfigRulesTest {
 
     @BeforeEach
     void replaceAMemberAndPause() {
-        run();
+        cluster.reconcile();
         cluster.replace.add(2);
-        run();
+        cluster.reconcile();
         cluster.spec = Specs.with(Specs.spec(3, 7, "i:1", ClaimPolicy.Retain, true), Map.of("tickTime", "4000"));
-        run();
+        cluster.reconcile();
     }
 
     /** A quota may reject the Pod, for example. */
@@ -53,11 +53,7 @@ class ConfigRulesTest {
                 .distinct()
                 .toList();
         cluster.objects.keySet().removeAll(named);
-        run();
+        cluster.reconcile();
         assertThat(cluster.objects).containsKeys(named.toArray(String[]::new));
-    }
-
-    private void run() {
-        new ModelActuator(cluster).rounds();
     }
 }

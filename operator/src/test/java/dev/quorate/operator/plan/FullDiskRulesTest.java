@@ -7,7 +7,7 @@ import dev.quorate.crds.MaintenanceSpec;
 import dev.quorate.crds.MaintenanceWindow;
 import dev.quorate.crds.StorageSpec;
 import dev.quorate.crds.StorageSpec.ClaimPolicy;
-import dev.quorate.operator.desired.Owner;
+import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.state.Problem.Reason;
 import java.util.List;
@@ -20,7 +20,7 @@ class FullDiskRulesTest {
 
     @BeforeEach
     void run() {
-        new ModelActuator(cluster).rounds();
+        cluster.reconcile();
     }
 
     @Test

@@ -8,8 +8,8 @@ import dev.quorate.crds.MaintenanceSpec;
 import dev.quorate.crds.MaintenanceWindow;
 import dev.quorate.crds.StorageSpec;
 import dev.quorate.crds.StorageSpec.ClaimPolicy;
-import dev.quorate.operator.desired.Labels;
-import dev.quorate.operator.desired.Owner;
+import dev.quorate.operator.desired.meta.Labels;
+import dev.quorate.operator.desired.meta.Owner;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -24,9 +24,9 @@ class HeldBackSpecTest {
     @Test
     void singleMemberRestartsWithPreviousSpecWhilePaused() {
         cluster.spec = Specs.spec(1, "i:1");
-        run();
+        cluster.reconcile();
         cluster.spec = paused(1, ClusterModel.BAD);
-        run();
+        cluster.reconcile();
         losePods(1);
         assertThat(cluster.serving()).containsExactly(1);
         assertThat(cluster.images()).containsExactly("i:1");
@@ -34,9 +34,9 @@ class HeldBackSpecTest {
 
     @Test
     void allMembersRestartWithPreviousSpecWhilePaused() {
-        run();
+        cluster.reconcile();
         cluster.spec = paused(3, ClusterModel.BAD);
-        run();
+        cluster.reconcile();
         losePods(1, 2, 3);
         assertThat(cluster.serving()).hasSize(3);
         assertThat(cluster.images()).containsExactly("i:1");
@@ -44,7 +44,7 @@ class HeldBackSpecTest {
 
     @Test
     void onlyOneMemberTriesNewSpecAfterAllPodsAreLost() {
-        run();
+        cluster.reconcile();
         cluster.spec = Specs.spec(3, ClusterModel.BAD);
         losePods(1, 2, 3);
         assertThat(cluster.serving()).hasSize(2);
@@ -52,7 +52,7 @@ class HeldBackSpecTest {
 
     @Test
     void invalidSpecDoesNotPreventRestartAfterAllPodsAreLost() {
-        run();
+        cluster.reconcile();
         cluster.spec = Specs.with(Specs.spec(3, "i:2"), Map.of("no", "setting"));
         losePods(1, 2, 3);
         assertThat(cluster.serving()).hasSize(3);
@@ -61,33 +61,33 @@ class HeldBackSpecTest {
 
     @Test
     void lostMembersRestartWithPreviousSpecOutsideWindow() {
-        run();
+        cluster.reconcile();
         cluster.spec = atNight(3, ClusterModel.BAD);
-        run();
+        cluster.reconcile();
         losePods(1);
         losePods(1, 2, 3);
         assertThat(cluster.serving()).hasSize(3);
         assertThat(cluster.images()).containsExactly("i:1");
         cluster.spec = atNight(3, "i:2");
         cluster.nowMs = 7_200_000;
-        run();
+        cluster.reconcile();
         assertThat(cluster.images()).containsExactly("i:2");
     }
 
     @Test
     void dynamicSettingsDoNotWaitForWindow() {
-        run();
+        cluster.reconcile();
         cluster.spec = Specs.with(atNight(3, "i:2"), Map.of("maxClientCnxns", "500"));
-        run();
+        cluster.reconcile();
         assertThat(cluster.images()).containsExactly("i:1");
         assertThat(cluster.pods.values()).allMatch(pod -> pod.settings.equals(Map.of("maxClientCnxns", "500")));
     }
 
     @Test
     void newMemberUsesSpecOfOthersOutsideWindow() {
-        run();
+        cluster.reconcile();
         cluster.spec = atNight(5, ClusterModel.BAD);
-        run();
+        cluster.reconcile();
         assertThat(cluster.serving()).hasSize(5);
         assertThat(cluster.images()).containsExactly("i:1");
     }
@@ -96,12 +96,12 @@ class HeldBackSpecTest {
     @Test
     void newMemberUsesSpecOfReadyMembers() {
         cluster.spec = Specs.spec(1, "i:1");
-        run();
+        cluster.reconcile();
         cluster.spec = Specs.spec(3, ClusterModel.UNREADY);
         new ModelActuator(cluster).round();
         new ModelActuator(cluster).round();
         cluster.spec = atNight(3, "i:1");
-        run();
+        cluster.reconcile();
         assertThat(cluster.serving()).hasSize(3);
         assertThat(cluster.images()).containsExactly("i:1");
     }
@@ -110,47 +110,47 @@ class HeldBackSpecTest {
     @Test
     void memberThatCannotRunPreviousSpecDoesNotWaitForWindow() {
         cluster.spec = Specs.spec(1, "i:1");
-        run();
+        cluster.reconcile();
         cluster.level = 2; // image i:1 does not support this feature level
-        run();
+        cluster.reconcile();
         assertThat(cluster.serving()).isEmpty();
         cluster.spec = atNight(1, ClusterModel.LATER);
-        run();
+        cluster.reconcile();
         assertThat(cluster.serving()).containsExactly(1);
     }
 
     @Test
     void inSyncMembersThatStayUnreadyDoNotWaitForWindow() {
         cluster.spec = Specs.spec(3, ClusterModel.UNREADY);
-        run();
+        cluster.reconcile();
         cluster.pods.forEach((id, member) -> cluster.inputs.put(
                 "cr" + cluster.pvc("data-zk-" + id).uid,
                 member.pod.getMetadata().getAnnotations().get(Labels.INPUTS))); // they were Ready earlier
         cluster.spec = atNight(3, "i:1");
-        run();
+        cluster.reconcile();
         assertThat(cluster.images()).as("the problem may be transient").containsExactly(ClusterModel.UNREADY);
         cluster.nowMs += 601_000;
-        run();
+        cluster.reconcile();
         assertThat(cluster.serving()).hasSize(3).allMatch(cluster::isReady);
     }
 
     /** A full volume may be the reason why the member is not serving. */
     @Test
     void volumeOfNonServingMemberExpandsOutsideWindow() {
-        run();
+        cluster.reconcile();
         cluster.spec = Specs.with(atNight(3, "i:1"), StorageSpec.of("2Gi", null, ClaimPolicy.Retain));
         cluster.cutOff.add(1);
-        run();
+        cluster.reconcile();
         assertThat(cluster.pvcs.values()).extracting(pvc -> pvc.size).containsExactly("2Gi", "1Gi", "1Gi");
     }
 
     @Test
     void failedCanaryRevertsWhenSpecIsCorrectedOutsideWindow() {
-        run();
+        cluster.reconcile();
         cluster.spec = Specs.spec(3, ClusterModel.BAD);
-        run();
+        cluster.reconcile();
         cluster.spec = atNight(3, "i:2");
-        run();
+        cluster.reconcile();
         assertThat(cluster.serving()).hasSize(3);
         assertThat(cluster.images()).containsExactly("i:1");
     }
@@ -167,11 +167,6 @@ class HeldBackSpecTest {
         for (int id : ids) {
             cluster.podDeleted(id);
         }
-        run();
-    }
-
-    /** Reconciles until the planner is idle. */
-    private void run() {
-        new ModelActuator(cluster).rounds();
+        cluster.reconcile();
     }
 }

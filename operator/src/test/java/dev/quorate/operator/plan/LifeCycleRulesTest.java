@@ -8,7 +8,7 @@ import dev.quorate.crds.MaintenanceSpec;
 import dev.quorate.crds.MaintenanceWindow;
 import dev.quorate.crds.StorageSpec;
 import dev.quorate.crds.StorageSpec.ClaimPolicy;
-import dev.quorate.operator.desired.Owner;
+import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.plan.state.ObservedPvc;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.state.Problem.Reason;
@@ -33,9 +33,9 @@ class LifeCycleRulesTest {
     void stuckBootstrapExplainsHowToStartOver() {
         cluster.spec = Specs.spec(5, "i:1");
         cluster.rejected.addAll(List.of(4, 5));
-        run();
+        cluster.reconcile();
         cluster.spec = Specs.spec(3, "i:1");
-        run();
+        cluster.reconcile();
         assertThat(cluster.isBootstrapped()).isFalse();
         assertThat(stuckBootstrapMessage())
                 .contains(
@@ -45,7 +45,7 @@ class LifeCycleRulesTest {
         assertThat(stuckBootstrapMessage()).contains("or start over, since nothing is stored yet:");
         cluster.rejected.clear();
         cluster.nowMs += 60_000; // the longest backoff
-        run();
+        cluster.reconcile();
         assertThat(cluster.serving())
                 .as("bootstrapped with five, then scaled down")
                 .hasSize(3);
@@ -61,9 +61,9 @@ class LifeCycleRulesTest {
 
     @Test
     void scaleUpSynchronizesLearnersAndRaisesBudgetFirst() {
-        run();
+        cluster.reconcile();
         cluster.spec = Specs.spec(5, "i:1");
-        List<Step> steps = run();
+        List<Step> steps = cluster.reconcile();
         assertThat(steps.stream().map(LifeCycleRulesTest::name).toList())
                 .containsSubsequence("AddLearners", "StartMembers", "budget 4", "label [zk-4, zk-5]", "ChangeMembers");
         assertThat(only(steps, ChangeMembers.class).add())
@@ -75,7 +75,7 @@ class LifeCycleRulesTest {
 
     @Test
     void noVoterIsAddedWhileBudgetIsRejected() {
-        run();
+        cluster.reconcile();
         cluster.spec = Specs.spec(5, "i:1");
         while (!Planner.plan(cluster.observe()).rule().equals("budget")) {
             new ModelActuator(cluster).round();
@@ -87,12 +87,12 @@ class LifeCycleRulesTest {
 
     @Test
     void scaleDownKeepsLeaderAndLowersBudgetAfterwards() {
-        run();
+        cluster.reconcile();
         cluster.spec = Specs.spec(5, "i:1");
-        run();
+        cluster.reconcile();
         cluster.leader = 5;
         cluster.spec = Specs.spec(3, "i:1");
-        List<Step> steps = run();
+        List<Step> steps = cluster.reconcile();
         assertThat(only(steps, ChangeMembers.class).remove())
                 .as("2 is on the node of the leader")
                 .containsExactly(2, 4);
@@ -106,23 +106,23 @@ class LifeCycleRulesTest {
     @Test
     void scaleDownKeepsMembersInDistinctZones() {
         cluster.spec = Specs.spec(5, "i:1");
-        run();
+        cluster.reconcile();
         cluster.voters.forEach(id -> moveTo(id, "n" + id));
         cluster.zones.putAll(Map.of("n1", "a", "n2", "b", "n3", "c", "n4", "a", "n5", "b"));
         cluster.leader = 4;
         cluster.spec = Specs.spec(3, "i:1");
-        run();
+        cluster.reconcile();
         assertThat(cluster.voters).containsExactly(2, 3, 4);
     }
 
     @Test
     void scaleDownKeepsMembersOnDistinctNodes() {
         cluster.spec = Specs.spec(4, "i:1");
-        run();
+        cluster.reconcile();
         moveTo(3, "node1"); // the leader's node; the observer moves elsewhere
         moveTo(4, "node0");
         cluster.spec = Specs.spec(3, "i:1");
-        run();
+        cluster.reconcile();
         assertThat(cluster.voters).containsExactly(1, 2, 4);
     }
 
@@ -136,9 +136,9 @@ class LifeCycleRulesTest {
 
     @Test
     void newMemberMayShareNodeWithMemberItReplaces() {
-        run();
+        cluster.reconcile();
         cluster.replace.add(2);
-        assertThat(only(run(), Step.StartMembers.class)
+        assertThat(only(cluster.reconcile(), Step.StartMembers.class)
                         .starts()
                         .getFirst()
                         .pod()
@@ -155,21 +155,21 @@ class LifeCycleRulesTest {
     @Test
     void scaleDownRemovesOutOfSyncMembersFirst() {
         cluster.spec = Specs.spec(5, "i:1");
-        run();
+        cluster.reconcile();
         cluster.nodeFails(2); // the node of members 2 and 5
         cluster.spec = Specs.spec(3, "i:1");
         cluster.settle();
-        assertThat(only(run(), ChangeMembers.class).remove()).containsExactly(2, 5);
+        assertThat(only(cluster.reconcile(), ChangeMembers.class).remove()).containsExactly(2, 5);
     }
 
     @Test
     void evenReplicaCountAddsObserver() {
         cluster.spec = Specs.spec(4, "i:1");
-        run();
+        cluster.reconcile();
         assertThat(cluster.voters).containsExactly(1, 2, 3);
         assertThat(cluster.members()).containsExactly(1, 2, 3, 4);
         cluster.spec = Specs.spec(2, "i:1");
-        run();
+        cluster.reconcile();
         assertThat(cluster.voters).hasSize(1);
         assertThat(cluster.members()).hasSize(2);
     }
@@ -177,32 +177,32 @@ class LifeCycleRulesTest {
     @Test
     void membersBeyondMaxVotersObserve() {
         cluster.spec = Specs.spec(5, 3, "i:1", ClaimPolicy.Retain, false);
-        run();
+        cluster.reconcile();
         assertThat(cluster.voters).hasSize(3);
         assertThat(cluster.serving()).hasSize(5);
     }
 
     @Test
     void revertedScaleUpDoesNotReuseIds() {
-        run();
+        cluster.reconcile();
         cluster.spec = Specs.spec(5, "i:1");
         while (!(step() instanceof Step.StartMembers)) {
             cluster.settle();
         }
         cluster.spec = Specs.spec(3, "i:1");
-        List<Step> steps = run();
+        List<Step> steps = cluster.reconcile();
         assertThat(steps).noneMatch(step -> step instanceof ChangeMembers);
         cluster.spec = Specs.spec(5, "i:1");
-        run();
+        cluster.reconcile();
         assertThat(cluster.voters).containsExactly(1, 2, 3, 6, 7);
     }
 
     @Test
     void pvcsOfRemovedMembersAreDeletedUnderDeletePolicy() {
         cluster.spec = Specs.spec(3, 7, "i:1", ClaimPolicy.Delete, false);
-        run();
+        cluster.reconcile();
         cluster.spec = Specs.spec(1, 7, "i:1", ClaimPolicy.Delete, false);
-        assertThat(run().stream().map(LifeCycleRulesTest::name).toList())
+        assertThat(cluster.reconcile().stream().map(LifeCycleRulesTest::name).toList())
                 .containsSubsequence("EndRemoved", "DeleteClaim");
         assertThat(cluster.observe().pvcs()).hasSize(1);
     }
@@ -210,10 +210,10 @@ class LifeCycleRulesTest {
     @Test
     void observersThenFollowersThenTheLeaderAreRestarted() {
         cluster.spec = Specs.spec(4, "i:1");
-        run();
+        cluster.reconcile();
         int leader = cluster.leader;
         cluster.spec = Specs.spec(4, "i:2");
-        List<Step> steps = run();
+        List<Step> steps = cluster.reconcile();
         assertThat(steps.stream()
                         .filter(step -> step instanceof EvictMember)
                         .map(step -> ((EvictMember) step).id())
@@ -230,16 +230,16 @@ class LifeCycleRulesTest {
 
     @Test
     void badSpecHaltsAtFirstMemberAndCanBeReverted() {
-        run();
+        cluster.reconcile();
         cluster.spec = Specs.spec(3, ClusterModel.BAD);
-        List<Step> steps = run();
+        List<Step> steps = cluster.reconcile();
         assertThat(steps.stream().filter(step -> step instanceof EvictMember).toList())
                 .hasSize(1);
         assertThat(((Step.Wait) Planner.plan(cluster.observe()).step()).until().reason())
                 .isEqualTo(Reason.RollHalted);
         assertThat(cluster.serving()).hasSize(2);
         cluster.spec = Specs.spec(3, "i:1");
-        assertThat(run().stream().map(LifeCycleRulesTest::name).toList())
+        assertThat(cluster.reconcile().stream().map(LifeCycleRulesTest::name).toList())
                 .contains("RestartBroken")
                 .doesNotContain("EvictMember");
         assertThat(cluster.serving()).hasSize(3);
@@ -247,49 +247,54 @@ class LifeCycleRulesTest {
 
     @Test
     void revertedSpecReachesInSyncMemberThatIsNotReady() {
-        run();
+        cluster.reconcile();
         cluster.spec = Specs.spec(3, ClusterModel.UNREADY);
-        assertThat(run()).filteredOn(step -> step instanceof EvictMember).hasSize(1);
+        assertThat(cluster.reconcile())
+                .filteredOn(step -> step instanceof EvictMember)
+                .hasSize(1);
         cluster.nowMs += 601_000;
         assertThat(((Step.Wait) Planner.plan(cluster.observe()).step()).until().reason())
                 .isEqualTo(Reason.RollHalted);
         cluster.spec = Specs.spec(3, "i:1");
-        assertThat(run()).filteredOn(step -> step instanceof EvictMember).hasSize(1);
+        assertThat(cluster.reconcile())
+                .filteredOn(step -> step instanceof EvictMember)
+                .hasSize(1);
         assertThat(cluster.images()).containsExactly("i:1");
     }
 
     @Test
     void ensembleThatNeverServedAppliesCorrectedSpec() {
         cluster.spec = Specs.spec(3, ClusterModel.BAD);
-        run();
+        cluster.reconcile();
         cluster.spec = Specs.spec(3, "i:1");
-        run();
+        cluster.reconcile();
         assertThat(cluster.serving()).hasSize(3);
     }
 
     @Test
     void dynamicSettingsAreAppliedWithoutRestart() {
-        run();
+        cluster.reconcile();
         cluster.spec = withConfig(Map.of("snapCount", "5000"));
-        List<Step> steps = run();
+        List<Step> steps = cluster.reconcile();
         assertThat(only(steps, Step.ChangeSettings.class).members())
                 .extracting(Step.Contact::id)
                 .containsExactly(1, 2, 3);
         assertThat(steps).noneMatch(step -> step instanceof EvictMember || step instanceof HandOverLeader);
         cluster.podDeleted(2);
-        steps = run();
+        steps = cluster.reconcile();
         assertThat(steps).noneMatch(step -> step instanceof Step.ChangeSettings);
         assertThat(config(2)).as("reads the new settings from its ConfigMap").isNotEqualTo(config(1));
         assertThat(cluster.objects).containsKeys("ConfigMap/" + config(1), "ConfigMap/" + config(2));
         cluster.spec = withConfig(Map.of());
-        assertThat(only(run(), Step.ChangeSettings.class).settings()).isEmpty();
+        assertThat(only(cluster.reconcile(), Step.ChangeSettings.class).settings())
+                .isEmpty();
     }
 
     @Test
     void restartAlsoAppliesDynamicSettings() {
-        run();
+        cluster.reconcile();
         cluster.spec = withConfig(Map.of("snapCount", "5000", "tickTime", "3000"));
-        List<Step> steps = run();
+        List<Step> steps = cluster.reconcile();
         assertThat(steps).filteredOn(step -> step instanceof EvictMember).hasSize(3);
         assertThat(steps).noneMatch(step -> step instanceof Step.ChangeSettings);
     }
@@ -299,45 +304,36 @@ class LifeCycleRulesTest {
     }
 
     private static EnsembleSpec withConfig(Map<String, String> config) {
-        return new EnsembleSpec(
-                3,
-                7,
-                "i:1",
-                StorageSpec.of("1Gi", null, ClaimPolicy.Retain),
-                null,
-                config,
-                null,
-                false,
-                600,
-                3600,
-                HealSpec.defaults(),
-                null,
-                null);
+        return EnsembleSpec.of(3, "i:1", StorageSpec.of("1Gi", null, ClaimPolicy.Retain)).toBuilder()
+                .config(config)
+                .levelSettleSeconds(3600)
+                .build();
     }
 
     @Test
     void noMemberIsRestartedWhileOneIsDown() {
-        run();
+        cluster.reconcile();
         cluster.nodeFails(0); // the node of member 3
         cluster.spec = Specs.spec(3, "i:2");
         cluster.settle();
-        assertThat(run()).noneMatch(step -> step instanceof EvictMember || step instanceof HandOverLeader);
+        assertThat(cluster.reconcile())
+                .noneMatch(step -> step instanceof EvictMember || step instanceof HandOverLeader);
     }
 
     @Test
     void singleMemberIsRestarted() {
         cluster.spec = Specs.spec(1, "i:1");
-        run();
+        cluster.reconcile();
         cluster.spec = Specs.spec(1, "i:2");
-        assertThat(run()).anyMatch(step -> step instanceof EvictMember);
+        assertThat(cluster.reconcile()).anyMatch(step -> step instanceof EvictMember);
         assertThat(cluster.images()).containsExactly("i:2");
     }
 
     @Test
     void noChangeStartsWhilePaused() {
-        run();
+        cluster.reconcile();
         cluster.spec = Specs.spec(5, 7, "i:2", ClaimPolicy.Retain, true);
-        assertThat(run().stream().map(LifeCycleRulesTest::name).toList())
+        assertThat(cluster.reconcile().stream().map(LifeCycleRulesTest::name).toList())
                 .doesNotContain("AddLearners", "EvictMember", "HandOverLeader");
         assertThat(((Step.Wait) Planner.plan(cluster.observe()).step()).until().reason())
                 .isEqualTo(Reason.Paused);
@@ -345,9 +341,9 @@ class LifeCycleRulesTest {
 
     @Test
     void requestedReplacementUsesOneReconfigurationAndMarksPvc() {
-        run();
+        cluster.reconcile();
         cluster.replace.add(2);
-        List<Step> steps = run();
+        List<Step> steps = cluster.reconcile();
         assertThat(steps.stream().map(LifeCycleRulesTest::name).toList())
                 .containsSubsequence(
                         "AddLearners",
@@ -366,70 +362,70 @@ class LifeCycleRulesTest {
 
     @Test
     void leaderHandsOverBeforeItIsReplaced() {
-        run();
+        cluster.reconcile();
         cluster.replace.add(cluster.leader);
-        assertThat(run().stream().map(LifeCycleRulesTest::name).toList())
+        assertThat(cluster.reconcile().stream().map(LifeCycleRulesTest::name).toList())
                 .containsSubsequence("AddLearners", "HandOverLeader", "ChangeMembers");
     }
 
     @Test
     void singleMemberIsReplaced() {
         cluster.spec = Specs.spec(1, "i:1");
-        run();
+        cluster.reconcile();
         cluster.replace.add(1);
-        run();
+        cluster.reconcile();
         assertThat(cluster.serving()).containsExactly(2);
     }
 
     @Test
     void stuckJoiningMemberIsReplacedOnRequest() {
-        run();
+        cluster.reconcile();
         cluster.spec = Specs.spec(5, "i:1");
         while (!(step() instanceof Step.StartMembers)) {
             cluster.settle();
         }
         cluster.nodeDeleted(2); // the node intended for member 5
         cluster.pvc("data-zk-5").home = "node2";
-        run();
+        cluster.reconcile();
         assertThat(cluster.voters).containsExactly(1, 2, 3);
         cluster.replace.add(5);
         cluster.replace.add(2);
-        run();
+        cluster.reconcile();
         assertThat(cluster.serving()).containsExactly(1, 3, 4, 6, 7);
     }
 
     @Test
     void lostMemberIsReplacedOnlyAfterTimeout() {
-        run();
+        cluster.reconcile();
         cluster.nodeFails(2); // the node of member 2
-        assertThat(run()).noneMatch(step -> step instanceof Step.AddLearners);
+        assertThat(cluster.reconcile()).noneMatch(step -> step instanceof Step.AddLearners);
         assertThat(problems()).contains(Reason.MemberNotReady);
         cluster.spec = Specs.with(cluster.spec, 3600, new HealSpec(60), null);
         cluster.nowMs += 30_000;
-        assertThat(run()).noneMatch(step -> step instanceof Step.AddLearners);
+        assertThat(cluster.reconcile()).noneMatch(step -> step instanceof Step.AddLearners);
         cluster.nowMs += 30_000;
-        run();
+        cluster.reconcile();
         assertThat(cluster.serving()).containsExactly(1, 3, 4);
     }
 
     @Test
     void memberThatReturnsInTimeIsNotReplaced() {
         cluster.spec = Specs.with(cluster.spec, 3600, new HealSpec(60), null);
-        run();
+        cluster.reconcile();
         cluster.nodeFails(2);
-        run();
+        cluster.reconcile();
         cluster.nowMs += 50_000;
         cluster.nodesReturn();
-        run();
+        cluster.reconcile();
         cluster.nodeFails(2);
-        run();
+        cluster.reconcile();
         cluster.nowMs += 50_000;
-        assertThat(run()).noneMatch(step -> step instanceof Step.AddLearners);
+        assertThat(cluster.reconcile()).noneMatch(step -> step instanceof Step.AddLearners);
     }
 
     @Test
     void drainDuringReplacementKeepsQuorum() {
-        run();
+        cluster.reconcile();
         cluster.nodeFails(2);
         cluster.replace.add(2);
         while (!(step() instanceof Step.LabelPods)) {
@@ -441,12 +437,14 @@ class LifeCycleRulesTest {
 
     @Test
     void storageClassChangeReplacesMembersOneAtATime() {
-        run();
+        cluster.reconcile();
         cluster.spec = Specs.with(cluster.spec, StorageSpec.of("1Gi", "old", ClaimPolicy.Retain));
-        assertThat(run()).as("PVCs with an unknown StorageClass").noneMatch(step -> step instanceof Step.AddLearners);
+        assertThat(cluster.reconcile())
+                .as("PVCs with an unknown StorageClass")
+                .noneMatch(step -> step instanceof Step.AddLearners);
         cluster.pvcs.values().forEach(pvc -> pvc.className = "old");
         cluster.spec = Specs.with(cluster.spec, StorageSpec.of("1Gi", "fast", ClaimPolicy.Retain));
-        List<Step> steps = run();
+        List<Step> steps = cluster.reconcile();
         assertThat(steps.stream().filter(step -> step instanceof ChangeMembers).toList())
                 .hasSize(3);
         assertThat(cluster.voters).containsExactly(4, 5, 6);
@@ -454,19 +452,21 @@ class LifeCycleRulesTest {
 
     @Test
     void volumesExpandOneAtATime() {
-        run();
+        cluster.reconcile();
         cluster.spec = Specs.with(cluster.spec, StorageSpec.of("2Gi", null, ClaimPolicy.Retain));
-        assertThat(run().stream().filter(step -> step instanceof Step.ExpandPvc).toList())
+        assertThat(cluster.reconcile().stream()
+                        .filter(step -> step instanceof Step.ExpandPvc)
+                        .toList())
                 .hasSize(3);
         assertThat(cluster.pvcs.values()).allMatch(pvc -> pvc.size.equals("2Gi"));
         cluster.spec = Specs.with(cluster.spec, StorageSpec.of("1Gi", null, ClaimPolicy.Retain));
-        run();
+        cluster.reconcile();
         assertThat(problems()).containsExactly(Reason.StorageDiffers);
     }
 
     @Test
     void disruptionsWaitForWindowButLostMembersRestart() {
-        run();
+        cluster.reconcile();
         var night = new MaintenanceSpec("UTC", List.of(new MaintenanceWindow(null, "02:00", 60)));
         cluster.spec = Specs.with(
                 Specs.with(Specs.spec(3, "i:2"), StorageSpec.of("2Gi", null, ClaimPolicy.Retain)),
@@ -474,48 +474,50 @@ class LifeCycleRulesTest {
                 HealSpec.defaults(),
                 night);
         cluster.replace.add(3);
-        assertThat(run()).allMatch(step -> step instanceof Step.Wait || step instanceof Step.ApplyObjects);
+        assertThat(cluster.reconcile())
+                .allMatch(step -> step instanceof Step.Wait || step instanceof Step.ApplyObjects);
         assertThat(problems()).containsExactly(Reason.MaintenanceWindow);
         assertThat(Diagnosis.of(cluster.observe()).getFirst().message())
                 .contains("02:00Z[UTC]", "zk-1", "zk-3", "data-zk-2");
         cluster.podTerminates(1);
-        assertThat(run()).anyMatch(step -> step instanceof Step.StartMembers);
+        assertThat(cluster.reconcile()).anyMatch(step -> step instanceof Step.StartMembers);
         cluster.nowMs = 7_200_000;
-        run();
+        cluster.reconcile();
         assertThat(cluster.images()).containsExactly("i:2");
         assertThat(cluster.voters).containsExactly(1, 2, 4);
     }
 
     @Test
     void featureLevelIsRaisedAfterSettlingAndRollbackWorksUntilThen() {
-        run();
+        cluster.reconcile();
         cluster.spec = Specs.spec(3, ClusterModel.LATER);
-        assertThat(run()).noneMatch(step -> step instanceof Step.RaiseFeatureLevel);
+        assertThat(cluster.reconcile()).noneMatch(step -> step instanceof Step.RaiseFeatureLevel);
         assertThat(problems()).containsExactly(Reason.LevelSettling);
         cluster.spec = Specs.spec(3, "i:1");
-        run();
+        cluster.reconcile();
         assertThat(cluster.serving()).hasSize(3);
         cluster.spec = Specs.spec(3, ClusterModel.LATER);
-        run();
+        cluster.reconcile();
         cluster.nowMs += 3_600_000;
-        assertThat(only(run(), Step.RaiseFeatureLevel.class).level()).isEqualTo(2);
+        assertThat(only(cluster.reconcile(), Step.RaiseFeatureLevel.class).level())
+                .isEqualTo(2);
         cluster.spec = Specs.spec(3, "i:1");
-        run();
+        cluster.reconcile();
         assertThat(problems()).startsWith(Reason.DowngradeRefused);
         assertThat(cluster.serving()).hasSize(2);
         cluster.spec = Specs.spec(3, ClusterModel.LATER);
-        run();
+        cluster.reconcile();
         assertThat(cluster.serving()).hasSize(3);
     }
 
     @Test
     void quorumLossMessageNamesMissingMembers() {
-        run();
+        cluster.reconcile();
         cluster.nodeDeleted(1);
         cluster.nodeFails(2);
         cluster.podDeleted(1);
         cluster.podDeleted(2);
-        run();
+        cluster.reconcile();
         Problem problem = Diagnosis.of(cluster.observe()).getFirst();
         assertThat(problem.reason()).isEqualTo(Reason.QuorumLost);
         assertThat(problem.message())
@@ -532,11 +534,6 @@ class LifeCycleRulesTest {
                 .map(Problem::reason)
                 .distinct()
                 .toList();
-    }
-
-    /** Reconciles until the planner is idle and returns the steps. */
-    private List<Step> run() {
-        return new ModelActuator(cluster).rounds();
     }
 
     private Step step() {

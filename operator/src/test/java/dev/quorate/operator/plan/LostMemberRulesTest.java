@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.crds.HealSpec;
 import dev.quorate.crds.StorageSpec.ClaimPolicy;
-import dev.quorate.operator.desired.Owner;
+import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.plan.state.IdentityResolver;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.Membership;
@@ -32,7 +32,7 @@ class LostMemberRulesTest {
     /** A new member reports its empty disk as an exclusion, but no data is missing. */
     @Test
     void newLearnerIsNotReportedAsExcluded() {
-        run();
+        cluster.reconcile();
         cluster.spec = Specs.spec(5, "i:1");
         var reasons = EnumSet.noneOf(Reason.class);
         while (cluster.voters.size() < 5) {
@@ -45,16 +45,16 @@ class LostMemberRulesTest {
 
     @Test
     void memberLostDuringHaltedUpdateRestartsWithPreviousSpec() {
-        run();
+        cluster.reconcile();
         cluster.spec = Specs.spec(3, ClusterModel.BAD);
-        run();
+        cluster.reconcile();
         int lost = cluster.serving().iterator().next();
         cluster.podDeleted(lost);
-        run();
+        cluster.reconcile();
         assertThat(cluster.serving()).hasSize(2).contains(lost);
         cluster.podDeleted(lost);
         cluster.spec = Specs.spec(3, "i:2");
-        run();
+        cluster.reconcile();
         assertThat(cluster.serving()).hasSize(3);
         assertThat(cluster.images()).containsExactly("i:2");
     }
@@ -62,22 +62,22 @@ class LostMemberRulesTest {
     @Test
     void onlyOneOfSeveralLostMembersTriesNewSpec() {
         cluster.spec = Specs.spec(5, "i:1");
-        run();
+        cluster.reconcile();
         cluster.spec = Specs.spec(5, ClusterModel.BAD);
         cluster.podDeleted(1);
         cluster.podDeleted(2);
         cluster.podDeleted(3);
-        run();
+        cluster.reconcile();
         assertThat(cluster.serving()).hasSize(4);
     }
 
     @Test
     void memberLostWhilePausedRestartsWithPreviousSpec() {
-        run();
+        cluster.reconcile();
         cluster.spec = Specs.spec(3, 7, ClusterModel.BAD, ClaimPolicy.Retain, true);
         for (int id = 1; id <= 3; id++) {
             cluster.podDeleted(id);
-            run();
+            cluster.reconcile();
         }
         assertThat(cluster.serving()).hasSize(3);
         assertThat(cluster.images()).containsExactly("i:1");
@@ -85,27 +85,27 @@ class LostMemberRulesTest {
 
     @Test
     void invalidSpecDoesNotPreventRestartOfLostMembers() {
-        run();
+        cluster.reconcile();
         cluster.spec = Specs.with(Specs.spec(5, "i:2"), Map.of("no", "setting"));
         cluster.podDeleted(1);
-        run();
+        cluster.reconcile();
         cluster.podTerminates(2);
-        run();
+        cluster.reconcile();
         assertThat(cluster.serving()).containsExactly(1, 2, 3);
         assertThat(cluster.images()).containsExactly("i:1");
         assertThat(waitsFor()).isEqualTo(Reason.InvalidSpec);
         cluster.spec = Specs.spec(5, "i:2");
-        run();
+        cluster.reconcile();
         assertThat(cluster.serving()).hasSize(5);
         assertThat(cluster.images()).containsExactly("i:2");
     }
 
     @Test
     void memberWithTerminatingPvcIsReplacedNotRestarted() {
-        run();
+        cluster.reconcile();
         cluster.pvcDeleted(2);
         cluster.spec = Specs.spec(3, "i:2");
-        List<Step> steps = run();
+        List<Step> steps = cluster.reconcile();
         assertThat(steps).noneMatch(step -> step instanceof Step.EvictMember evict && evict.id() == 2);
         assertThat(cluster.serving()).containsExactly(1, 3, 4);
         assertThat(cluster.pvcs).doesNotContainKey(2);
@@ -113,52 +113,52 @@ class LostMemberRulesTest {
 
     @Test
     void replacementFinishesIfOldMemberDisappearsFirst() {
-        run();
+        cluster.reconcile();
         int lost = cluster.leader == 3 ? 2 : 3;
         cluster.pvcDeleted(lost);
         do {
             cluster.settle();
         } while (!(new ModelActuator(cluster).round() instanceof Step.AddLearners));
         cluster.podDeleted(lost);
-        assertThat(run()).noneMatch(Step.MarkPvcsRemoved.class::isInstance);
+        assertThat(cluster.reconcile()).noneMatch(Step.MarkPvcsRemoved.class::isInstance);
         assertThat(cluster.serving()).hasSize(3).contains(4).doesNotContain(lost);
     }
 
     @Test
     void singleMemberWithTerminatingPvcTransfersItsData() {
         cluster.spec = Specs.spec(1, "i:1");
-        run();
+        cluster.reconcile();
         cluster.pvcDeleted(1);
-        run();
+        cluster.reconcile();
         assertThat(cluster.serving()).containsExactly(2);
         assertThat(cluster.anyPvcLost()).isFalse();
     }
 
     @Test
     void scaleDownRemovesMemberWithTerminatingPvc() {
-        run();
+        cluster.reconcile();
         cluster.pvcDeleted(cluster.leader);
         int doomed = cluster.leader;
         cluster.spec = Specs.spec(1, "i:1");
-        run();
+        cluster.reconcile();
         assertThat(cluster.serving()).hasSize(1).doesNotContain(doomed);
     }
 
     @Test
     void retainedPvcsSurvivePolicyChange() {
-        run();
+        cluster.reconcile();
         cluster.spec = Specs.spec(1, 7, "i:1", ClaimPolicy.Retain, false);
-        run();
+        cluster.reconcile();
         cluster.spec = Specs.spec(1, 7, "i:1", ClaimPolicy.Delete, false);
-        run();
+        cluster.reconcile();
         assertThat(cluster.pvcs).hasSize(3);
     }
 
     @Test
     void credentialsInUseAreNotRegenerated() {
-        run();
+        cluster.reconcile();
         cluster.objects.remove("Secret/zk-credentials");
-        assertThat(run()).noneMatch(step -> step instanceof Step.CreateCredentials);
+        assertThat(cluster.reconcile()).noneMatch(step -> step instanceof Step.CreateCredentials);
         assertThat(waitsFor()).isEqualTo(Reason.CredentialsIncomplete);
         var observed = cluster.observe();
         var unanswered =
@@ -169,13 +169,13 @@ class LostMemberRulesTest {
         for (int id = 1; id <= 3; id++) {
             cluster.podDeleted(id);
         }
-        run();
+        cluster.reconcile();
         assertThat(cluster.serving()).hasSize(3);
     }
 
     @Test
     void nodesAreRecordedWhileCredentialsAreMissing() {
-        run();
+        cluster.reconcile();
         cluster.objects.remove("Secret/zk-credentials");
         cluster.pvc("data-zk-1").node = null;
         assertThat(Planner.plan(cluster.observe()).step()).isInstanceOf(Step.RecordNodes.class);
@@ -183,9 +183,9 @@ class LostMemberRulesTest {
 
     @Test
     void guessedMembershipExcludesRemovedMembers() {
-        run();
+        cluster.reconcile();
         cluster.spec = Specs.spec(1, "i:1");
-        run();
+        cluster.reconcile();
         int left = cluster.leader;
         cluster.podDeleted(left);
         ObservedState observed = cluster.observe();
@@ -196,23 +196,23 @@ class LostMemberRulesTest {
 
     @Test
     void podOfEarlierEnsembleOnLostNodeBlocksOnlyItsMember() {
-        run();
+        cluster.reconcile();
         cluster.nodeFails(2); // the node of member 2
         cluster.ensembleRecreated();
-        run();
+        cluster.reconcile();
         assertThat(cluster.serving()).containsExactly(1, 3);
         assertThat(Diagnosis.of(cluster.observe()))
                 .singleElement()
                 .matches(problem -> problem.reason() == Reason.OldProcessMayRun
                         && problem.message().contains("zk-2"));
         cluster.nodesReturn();
-        run();
+        cluster.reconcile();
         assertThat(cluster.serving()).containsExactly(1, 2, 3);
     }
 
     @Test
     void reportFromPodOfEarlierEnsembleIsIgnored() {
-        run();
+        cluster.reconcile();
         cluster.settle();
         ObservedState observed = cluster.observe();
         var later = new TestState(observed)
@@ -225,7 +225,7 @@ class LostMemberRulesTest {
 
     @Test
     void rejectedPodIsRecreatedWithBackoff() {
-        run();
+        cluster.reconcile();
         cluster.rejected.add(2);
         cluster.podDeleted(2);
         List<Long> starts = startsWithin(600);
@@ -251,7 +251,7 @@ class LostMemberRulesTest {
 
     @Test
     void rejectedPodHaltsRollingUpdate() {
-        run();
+        cluster.reconcile();
         cluster.rejected.add(3);
         cluster.spec = Specs.spec(3, "i:2");
         startsWithin(60);
@@ -266,7 +266,7 @@ class LostMemberRulesTest {
     @Test
     void cutOffMemberIsReplacedAfterTimeoutCountedFromQuorum() {
         cluster.spec = Specs.with(cluster.spec, 3600, new HealSpec(60), null);
-        run();
+        cluster.reconcile();
         int lost = cluster.leader == 3 ? 2 : 3;
         cluster.cutOff.addAll(List.of(1, 2, 3));
         stepsWithin(100);
@@ -282,7 +282,7 @@ class LostMemberRulesTest {
 
     @Test
     void memberLoadingItsDataIsNotCutOff() {
-        run();
+        cluster.reconcile();
         int other = cluster.leader == 3 ? 2 : 3;
         cluster.cutOff.add(other);
         cluster.settle();
@@ -298,29 +298,29 @@ class LostMemberRulesTest {
     @Test
     void memberWithUnsupportedAdminApiIsNotRemovedVoluntarily() {
         cluster.spec = Specs.spec(5, "i:1");
-        run();
+        cluster.reconcile();
         cluster.newer.addAll(List.of(2, 3));
         cluster.spec = Specs.spec(3, "i:2");
-        run();
+        cluster.reconcile();
         assertThat(cluster.voters).containsExactly(1, 2, 3, 4, 5);
         assertThat(cluster.images()).containsExactly("i:1");
         assertThat(((Step.Wait) Planner.plan(cluster.observe()).step()).until().reason())
                 .isEqualTo(Problem.Reason.UnknownAdminApi);
         cluster.newer.remove(2);
-        run();
+        cluster.reconcile();
         assertThat(cluster.voters)
                 .as("other members are removed instead")
                 .hasSize(3)
                 .contains(3);
         cluster.newer.clear();
-        run();
+        cluster.reconcile();
         assertThat(cluster.images()).containsExactly("i:2");
     }
 
     @Test
     void cutOffMemberWithNewSpecHaltsRollingUpdate() {
         cluster.spec = Specs.with(cluster.spec, 3600, new HealSpec(60), null);
-        run();
+        cluster.reconcile();
         int canary = cluster.leader == 3 ? 2 : 3;
         cluster.cutOff.add(canary);
         cluster.spec = Specs.with(Specs.spec(3, "i:2"), 3600, new HealSpec(60), null);
@@ -347,22 +347,22 @@ class LostMemberRulesTest {
 
     @Test
     void joiningMemberWithTerminatingPvcIsReplaced() {
-        run();
+        cluster.reconcile();
         cluster.spec = Specs.spec(5, "i:1");
         while (!cluster.pods.containsKey(5)) {
             stepsWithin(1);
         }
         cluster.pvcDeleted(4);
-        run();
+        cluster.reconcile();
         assertThat(cluster.serving()).containsExactly(1, 2, 3, 5, 6);
     }
 
     /** There is no leader in this state, and the next Pod would be identical. */
     @Test
     void unschedulablePodIsNotRecreatedDuringHaltedUpdate() {
-        run();
+        cluster.reconcile();
         cluster.spec = Specs.spec(3, ClusterModel.BAD);
-        run();
+        cluster.reconcile();
         int lost = cluster.serving().stream()
                 .filter(id -> id != cluster.leader)
                 .findFirst()
@@ -371,18 +371,18 @@ class LostMemberRulesTest {
         cluster.podDeleted(lost);
         assertThat(stepsWithin(30)).noneMatch(Step.RestartBroken.class::isInstance);
         cluster.unschedulable.clear();
-        run();
+        cluster.reconcile();
         assertThat(cluster.serving()).hasSize(2);
         cluster.spec = Specs.spec(3, "i:1");
-        run();
+        cluster.reconcile();
         assertThat(cluster.serving()).hasSize(3);
     }
 
     @Test
     void retainedPvcsDoNotBlockNewEnsemble() {
-        run();
+        cluster.reconcile();
         cluster.spec = Specs.spec(1, "i:1");
-        run();
+        cluster.reconcile();
         cluster.ensembleRecreated();
         cluster.pvcDeleted(cluster.observe().memberPvcs().iterator().next().id());
         cluster.voters.clear();
@@ -394,9 +394,5 @@ class LostMemberRulesTest {
 
     private Reason waitsFor() {
         return ((Step.Wait) Planner.plan(cluster.observe()).step()).until().reason();
-    }
-
-    private List<Step> run() {
-        return new ModelActuator(cluster).rounds();
     }
 }

@@ -3,7 +3,7 @@ package dev.quorate.operator.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.operator.desired.DesiredState;
-import dev.quorate.operator.desired.Owner;
+import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.plan.step.Step;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +25,7 @@ class LostPvcRulesTest {
 
     @Test
     void pvcRestoredUnderPendingPodIsNotMistakenForOriginal() {
-        run();
+        cluster.reconcile();
         loseAndRestore(List.of(2));
         assertThat(cluster.serving()).containsExactly(1, 2, 3);
     }
@@ -33,7 +33,7 @@ class LostPvcRulesTest {
     /** The Pod cannot start until the operator has admitted it. */
     @Test
     void pvcRestoredWhileOperatorIsDownIsNotMistakenForOriginal() {
-        run();
+        cluster.reconcile();
         ModelPvc lost = lose(2);
         cluster.pvcDeleted(2);
         cluster.settle();
@@ -41,14 +41,14 @@ class LostPvcRulesTest {
         cluster.unschedulable.clear();
         cluster.settle();
         assertThat(cluster.serving()).containsExactly(1, 3);
-        run();
+        cluster.reconcile();
         assertThat(cluster.serving()).containsExactly(1, 2, 3);
     }
 
     /** All other rules are blocked until an administrator acts. */
     @Test
     void pvcsRestoredAfterTotalLossAreNotMistakenForOriginals() {
-        run();
+        cluster.reconcile();
         loseAndRestore(ALL);
         assertThat(cluster.pods).hasSize(3);
     }
@@ -56,45 +56,45 @@ class LostPvcRulesTest {
     @Test
     void initialMembersStartOnRecreatedPvcs() {
         cluster.unschedulable.addAll(ALL);
-        run();
+        cluster.reconcile();
         ALL.forEach(cluster::pvcDeleted);
-        run();
+        cluster.reconcile();
         cluster.unschedulable.clear();
-        run();
+        cluster.reconcile();
         assertThat(cluster.serving()).containsExactly(1, 2, 3);
     }
 
     /** An administrator may delete the ConfigMap, and a node needs it to restart the container. */
     @Test
     void admissionConfigMapIsRecreatedAndDeletedWithItsPod() {
-        run();
+        cluster.reconcile();
         Set<String> before = admissions();
         assertThat(before).hasSize(3);
         cluster.objects.keySet().removeAll(before);
-        run();
+        cluster.reconcile();
         assertThat(admissions()).isEqualTo(before);
         cluster.spec = Specs.with(cluster.spec, Map.of("tickTime", "4000"));
-        run();
+        cluster.reconcile();
         assertThat(admissions()).hasSize(3).doesNotContainAnyElementsOf(before);
     }
 
     @Test
     void admissionRejectedByQuotaDoesNotBlockOtherMembers() {
-        run();
+        cluster.reconcile();
         var operator = new ModelActuator(cluster);
         cluster.podDeleted(2);
         operator.roundsWithout("admit-pods");
         assertThat(cluster.serving()).containsExactly(1, 3);
         cluster.podDeleted(3);
         assertThat(operator.roundsWithout("admit-pods")).anyMatch(Step.StartMembers.class::isInstance);
-        run();
+        cluster.reconcile();
         assertThat(cluster.serving()).containsExactly(1, 2, 3);
     }
 
     /** Models an administrator who removes the finalizers of PVCs in use and deletes all ConfigMaps. */
     @Test
     void startedPodIsNotMistakenForPendingOne() {
-        run();
+        cluster.reconcile();
         cluster.objects.keySet().removeAll(admissions());
         restore(2, Objects.requireNonNull(cluster.pvcs.get(2)));
         assertThat(Planner.plan(cluster.observe()).step()).isNotInstanceOf(Step.DeleteObject.class);
@@ -110,7 +110,7 @@ class LostPvcRulesTest {
     /** If a new bootstrap is authorized later, no Pod created for the old cluster may start. */
     @Test
     void pendingPodsAreDeletedWhenAllPvcsAreLost() {
-        run();
+        cluster.reconcile();
         loseAll();
         assertThat(cluster.pods).isEmpty();
     }
@@ -118,25 +118,25 @@ class LostPvcRulesTest {
     private void loseAll() {
         ALL.forEach(this::lose);
         ALL.forEach(cluster::pvcDeleted);
-        run();
+        cluster.reconcile();
     }
 
     private void loseAndRestore(List<Integer> ids) {
         var lost = new TreeMap<Integer, ModelPvc>();
         ids.forEach(id -> lost.put(id, lose(id)));
         ids.forEach(cluster::pvcDeleted);
-        run();
+        cluster.reconcile();
         assertThat(cluster.pvcs).doesNotContainKeys(ids.toArray(Integer[]::new));
         lost.forEach(this::restore);
         cluster.unschedulable.clear();
-        run();
+        cluster.reconcile();
     }
 
     /** Recreates the member's Pod and leaves it unschedulable. */
     private ModelPvc lose(int id) {
         cluster.unschedulable.add(id);
         cluster.podDeleted(id);
-        run();
+        cluster.reconcile();
         return Objects.requireNonNull(cluster.pvcs.get(id));
     }
 
@@ -145,9 +145,5 @@ class LostPvcRulesTest {
         restored.bootstrapMark = lost.bootstrapMark;
         restored.diskOf = lost.diskOf;
         cluster.pvcs.put(id, restored);
-    }
-
-    private void run() {
-        new ModelActuator(cluster).rounds();
     }
 }

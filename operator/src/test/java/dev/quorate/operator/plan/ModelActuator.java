@@ -1,13 +1,15 @@
 package dev.quorate.operator.plan;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.quorate.operator.act.CertificateIssuer;
-import dev.quorate.operator.desired.ClusterIdentity;
-import dev.quorate.operator.desired.Credentials;
-import dev.quorate.operator.desired.DesiredState;
-import dev.quorate.operator.desired.Labels;
-import dev.quorate.operator.desired.Owner;
-import dev.quorate.operator.desired.PodInputs;
-import dev.quorate.operator.desired.ServerSettings;
+import dev.quorate.operator.desired.config.Credentials;
+import dev.quorate.operator.desired.config.PodInputs;
+import dev.quorate.operator.desired.config.ServerSettings;
+import dev.quorate.operator.desired.meta.ClusterIdentity;
+import dev.quorate.operator.desired.meta.Labels;
+import dev.quorate.operator.desired.meta.Owner;
+import dev.quorate.operator.desired.pod.PodStartGate;
 import dev.quorate.operator.plan.state.ObservedPvc.NodeState;
 import dev.quorate.operator.plan.state.VoterBudget;
 import dev.quorate.operator.plan.step.Step;
@@ -49,7 +51,7 @@ final class ModelActuator {
     List<Step> roundsWithout(String... refused) {
         var steps = new ArrayList<Step>();
         for (int quiet = 0; quiet < QUIET; ) {
-            ClusterModel.check(steps.size() < MAX_ROUNDS, "The planner does not converge: " + steps);
+            assertThat(steps).as("the steps of a planner that must converge").hasSizeLessThan(MAX_ROUNDS);
             cluster.settle();
             Step step = Planner.plan(cluster.observe(), Set.of(refused)).step();
             perform(step);
@@ -393,7 +395,7 @@ final class ModelActuator {
             if (!pvc.removed) {
                 var member = new ClusterModel.Member(
                         cluster.uid(),
-                        DesiredState.withStartGate(start.pod(), cluster.uid()),
+                        PodStartGate.addTo(start.pod(), cluster.uid()),
                         ServerSettings.live(cluster.spec));
                 member.unreadySinceMs = cluster.nowMs;
                 member.createdAtMs = cluster.nowMs;
@@ -479,7 +481,7 @@ final class ModelActuator {
         pvc.node = note.node();
         pvc.version++;
         if (note.waiting() != null && !pvc.terminating) {
-            put(DesiredState.admission(
+            put(PodStartGate.configMap(
                     ClusterModel.NAMES,
                     note.waiting().admission(),
                     note.waiting().pod(),

@@ -3,7 +3,7 @@ package dev.quorate.operator.plan;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.quorate.crds.EnsembleSpec;
-import dev.quorate.operator.desired.Labels;
+import dev.quorate.operator.desired.meta.Labels;
 import io.fabric8.kubernetes.api.model.Affinity;
 import io.fabric8.kubernetes.api.model.AffinityBuilder;
 import io.fabric8.kubernetes.api.model.LabelSelector;

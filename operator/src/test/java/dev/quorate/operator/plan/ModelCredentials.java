@@ -1,6 +1,6 @@
 package dev.quorate.operator.plan;
 
-import dev.quorate.operator.desired.Credentials;
+import dev.quorate.operator.desired.config.Credentials;
 import io.fabric8.kubernetes.api.model.Secret;
 import java.util.List;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package dev.quorate.operator.plan;
 
-import dev.quorate.operator.desired.AntiAffinity;
 import dev.quorate.operator.desired.DesiredState;
-import dev.quorate.operator.desired.Labels;
-import dev.quorate.operator.desired.PodInputs;
+import dev.quorate.operator.desired.config.PodInputs;
+import dev.quorate.operator.desired.meta.Labels;
+import dev.quorate.operator.desired.pod.AntiAffinity;
 import dev.quorate.operator.plan.state.Explanation;
 import dev.quorate.operator.plan.state.Flags;
 import dev.quorate.operator.plan.state.IdentityResolver;
@@ -168,7 +168,7 @@ final class ModelObserver {
                 .map(identity -> Membership.of(observed, identity).running())
                 .orElse(List.of());
         for (int id : running) {
-            String uid = Diagnosis.serves(observed, id) ? Objects.requireNonNull(cluster.pods.get(id)).uid : null;
+            String uid = observed.serves(id) ? Objects.requireNonNull(cluster.pods.get(id)).uid : null;
             ServingPeriod period = periods.get(id);
             if (period == null || !Objects.equals(period.podUid(), uid)) {
                 period = new ServingPeriod(uid, cluster.nowMs);

@@ -1,6 +1,6 @@
 package dev.quorate.operator.plan;
 
-import dev.quorate.operator.desired.ClusterIdentity;
+import dev.quorate.operator.desired.meta.ClusterIdentity;
 import dev.quorate.operator.plan.state.ObservedPvc.StalledExpansion;
 import org.jspecify.annotations.Nullable;
 

@@ -2,9 +2,9 @@ package dev.quorate.operator.plan;
 
 import dev.quorate.crds.TlsSpec.ClientMode;
 import dev.quorate.crds.TlsSpec.PeerMode;
-import dev.quorate.operator.desired.Labels;
-import dev.quorate.operator.desired.PodInputs;
-import dev.quorate.operator.desired.TlsModes;
+import dev.quorate.operator.desired.config.PodInputs;
+import dev.quorate.operator.desired.meta.Labels;
+import dev.quorate.operator.desired.tls.TlsModes;
 import dev.quorate.operator.plan.state.CertificateBundle;
 import dev.quorate.operator.plan.state.TlsReport;
 import io.fabric8.kubernetes.api.model.Secret;
@@ -68,7 +68,7 @@ final class ModelTls {
     }
 
     static TlsModes modes(ClusterModel.Member member) {
-        return TlsModes.startedWith(
+        return PodInputs.tlsModes(
                 PodInputs.parse(member.pod.getMetadata().getAnnotations().get(Labels.INPUTS))
                         .orElse(null));
     }

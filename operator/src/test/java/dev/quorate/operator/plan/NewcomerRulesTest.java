@@ -2,7 +2,7 @@ package dev.quorate.operator.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.operator.desired.Owner;
+import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.state.Problem.Reason;
 import java.util.List;
@@ -19,40 +19,40 @@ class NewcomerRulesTest {
     @Test
     void replacementDuringHaltedUpdateUsesPreviousSpec() {
         cluster.spec = Specs.spec(5, "i:1");
-        run();
+        cluster.reconcile();
         cluster.spec = Specs.spec(5, ClusterModel.BAD);
-        run();
+        cluster.reconcile();
         assertThat(cluster.serving()).as("halted").hasSize(4).contains(2);
         cluster.replace.add(2);
         cluster.podDeleted(2);
         cluster.pvcs.remove(2);
-        run();
+        cluster.reconcile();
         assertThat(cluster.serving()).hasSize(4).contains(6);
         cluster.spec = Specs.spec(5, "i:2");
-        run();
+        cluster.reconcile();
         assertThat(cluster.serving()).hasSize(5);
         assertThat(cluster.images()).containsExactly("i:2");
     }
 
     @Test
     void unschedulableNewMembersDoNotBlockRollingUpdate() {
-        run();
+        cluster.reconcile();
         cluster.spec = Specs.spec(5, "i:1");
         cluster.unschedulable.addAll(List.of(4, 5));
-        run();
+        cluster.reconcile();
         cluster.spec = Specs.spec(5, "i:2");
-        run();
+        cluster.reconcile();
         assertThat(cluster.serving()).hasSize(3);
         assertThat(cluster.images()).containsExactly("i:2");
         assertThat(problems()).contains(Reason.Scaling, Reason.PodTrouble).doesNotContain(Reason.RollHalted);
         cluster.unschedulable.remove(4);
         cluster.spec = Specs.spec(5, "i:3");
-        run();
+        cluster.reconcile();
         assertThat(cluster.images())
                 .as("one of them is ready and waits for the other")
                 .containsExactly("i:3");
         cluster.unschedulable.clear();
-        run();
+        cluster.reconcile();
         assertThat(cluster.serving()).hasSize(5);
         assertThat(cluster.images()).containsExactly("i:3");
     }
@@ -61,10 +61,10 @@ class NewcomerRulesTest {
     @Test
     void onlyVoterIsUpdatedWhileNewMemberIsUnschedulable() {
         cluster.spec = Specs.spec(1, "i:1");
-        run();
+        cluster.reconcile();
         cluster.spec = Specs.spec(3, "i:2");
         cluster.unschedulable.add(3);
-        run();
+        cluster.reconcile();
         assertThat(cluster.serving()).containsExactly(1);
         assertThat(cluster.images()).containsExactly("i:2");
     }
@@ -72,7 +72,7 @@ class NewcomerRulesTest {
     /** The API server may reject their PVCs or Pods because of a quota. */
     @Test
     void rejectedNewMembersDoNotBlockRollingUpdate() {
-        run();
+        cluster.reconcile();
         cluster.spec = Specs.spec(5, "i:2");
         assertThat(Planner.plan(cluster.observe(), Set.of("add-learners")).rule())
                 .isEqualTo("restart-next");
@@ -85,9 +85,9 @@ class NewcomerRulesTest {
 
     @Test
     void newMemberThatFailsWithNewSpecHaltsRollingUpdate() {
-        run();
+        cluster.reconcile();
         cluster.spec = Specs.spec(5, ClusterModel.BAD);
-        run();
+        cluster.reconcile();
         assertThat(cluster.serving()).hasSize(3);
         assertThat(cluster.images()).containsExactly("i:1");
         assertThat(problems()).contains(Reason.RollHalted);
@@ -98,10 +98,5 @@ class NewcomerRulesTest {
                 .map(Problem::reason)
                 .distinct()
                 .toList();
-    }
-
-    /** Reconciles until the planner is idle. */
-    private void run() {
-        new ModelActuator(cluster).rounds();
     }
 }

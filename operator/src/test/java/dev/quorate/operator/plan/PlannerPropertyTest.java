@@ -8,10 +8,12 @@ import dev.quorate.crds.MaintenanceSpec;
 import dev.quorate.crds.MaintenanceWindow;
 import dev.quorate.crds.StorageSpec;
 import dev.quorate.crds.StorageSpec.ClaimPolicy;
-import dev.quorate.operator.desired.ClusterIdentity;
-import dev.quorate.operator.desired.Labels;
-import dev.quorate.operator.desired.Owner;
+import dev.quorate.operator.desired.meta.ClusterIdentity;
+import dev.quorate.operator.desired.meta.Labels;
+import dev.quorate.operator.desired.meta.Owner;
+import dev.quorate.operator.plan.membership.Replacements;
 import dev.quorate.operator.plan.state.IdentityResolver;
+import dev.quorate.operator.plan.state.MaintenanceWindows;
 import dev.quorate.operator.plan.state.Membership;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem.Reason;
@@ -194,8 +196,7 @@ class PlannerPropertyTest {
         if (decision.step() instanceof Step.ChangeMembers change) {
             assertThat(change.add())
                     .as("in sync before they vote")
-                    .allMatch(line ->
-                            line.contains(":observer") || Diagnosis.isInSync(observed, ModelActuator.memberId(line)));
+                    .allMatch(line -> line.contains(":observer") || observed.isInSync(ModelActuator.memberId(line)));
         }
         if (!MaintenanceWindows.isOpen(observed)) {
             assertThat(decision.step())
@@ -203,8 +204,8 @@ class PlannerPropertyTest {
                     .matches(
                             step -> !(step instanceof Step.ExpandPvc grow)
                                     || observed.pvcs().values().stream()
-                                            .noneMatch(pvc -> pvc.name().equals(grow.pvc())
-                                                    && Diagnosis.serves(observed, pvc.id())),
+                                            .noneMatch(
+                                                    pvc -> pvc.name().equals(grow.pvc()) && observed.serves(pvc.id())),
                             "disrupts no serving member");
         }
         return decision.step();

@@ -3,12 +3,12 @@ package dev.quorate.operator.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.crds.EnsembleSpec;
-import dev.quorate.crds.HealSpec;
 import dev.quorate.crds.StorageSpec;
-import dev.quorate.operator.desired.ClusterIdentity;
 import dev.quorate.operator.desired.DesiredState;
-import dev.quorate.operator.desired.Labels;
-import dev.quorate.operator.desired.Owner;
+import dev.quorate.operator.desired.meta.ClusterIdentity;
+import dev.quorate.operator.desired.meta.Labels;
+import dev.quorate.operator.desired.meta.Owner;
+import dev.quorate.operator.plan.objects.Drift;
 import dev.quorate.operator.plan.state.IdentityResolver;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedPod.Flag;
@@ -149,20 +149,10 @@ class PlannerTest {
 
     @Test
     void invalidSpecBlocksPlanning() {
-        var spec = new EnsembleSpec(
-                3,
-                7,
-                "i",
-                StorageSpec.defaults(),
-                null,
-                Map.of("dataDir", "/x"),
-                null,
-                false,
-                600,
-                0,
-                HealSpec.defaults(),
-                null,
-                null);
+        var spec = EnsembleSpec.of(3, "i", StorageSpec.defaults()).toBuilder()
+                .config(Map.of("dataDir", "/x"))
+                .levelSettleSeconds(0)
+                .build();
         var observed = new TestState(spec).build();
         assertThat(reason(observed)).isEqualTo(Reason.InvalidSpec);
     }
@@ -207,10 +197,10 @@ class PlannerTest {
     void failingInitialMemberIsRestartedDespiteTerminatingPvc() {
         var cluster = new ClusterModel(3, OWNER);
         cluster.spec = Specs.spec(3, ClusterModel.BAD);
-        new ModelActuator(cluster).rounds();
+        cluster.reconcile();
         cluster.pvcDeleted(2);
         cluster.spec = SPEC;
-        new ModelActuator(cluster).rounds();
+        cluster.reconcile();
         assertThat(cluster.serving()).containsExactly(1, 2, 3);
     }
 

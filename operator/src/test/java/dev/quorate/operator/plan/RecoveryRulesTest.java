@@ -3,7 +3,8 @@ package dev.quorate.operator.plan;
 import static dev.quorate.operator.plan.state.TestReport.committed;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.operator.desired.Owner;
+import dev.quorate.operator.desired.meta.Owner;
+import dev.quorate.operator.plan.recovery.QuorumLoss;
 import dev.quorate.operator.plan.state.Explanation;
 import dev.quorate.operator.plan.state.IdentityResolver;
 import dev.quorate.operator.plan.state.MemberReport;
@@ -121,12 +122,14 @@ class RecoveryRulesTest {
 
     private void loseAndRecover(int replicas, List<Integer> lost, int number) {
         cluster = new ClusterModel(replicas, new Owner("zk", "cr"));
-        run();
+        cluster.reconcile();
         lost.forEach(id -> Loss.values()[(id + number) % Loss.values().length].strike(cluster, id));
-        assertThat(run()).as("without authorization").noneMatch(step -> step instanceof Step.RecoverQuorum);
+        assertThat(cluster.reconcile())
+                .as("without authorization")
+                .noneMatch(step -> step instanceof Step.RecoverQuorum);
         assertThat(suggestedLostMembers(cluster.observe())).as(lost + " lost").contains(lost);
         cluster.spec = Specs.withLostMembers(cluster.spec, lost);
-        List<Step> steps = run();
+        List<Step> steps = cluster.reconcile();
         assertThat(steps)
                 .filteredOn(step -> step instanceof Step.RecoverQuorum)
                 .as(lost + " lost")
@@ -139,14 +142,14 @@ class RecoveryRulesTest {
     @Test
     void recoveryUsesMemberWithNewestData() {
         cluster = new ClusterModel(5, new Owner("zk", "cr"));
-        run();
+        cluster.reconcile();
         moveTo(cluster, 5, 20);
         cluster.nodeFails(20);
-        run();
+        cluster.reconcile();
         lose(1, 2, 3);
         cluster.nodesReturn();
         cluster.spec = Specs.withLostMembers(cluster.spec, List.of(1, 2, 3));
-        assertThat(run())
+        assertThat(cluster.reconcile())
                 .filteredOn(step -> step instanceof Step.RecoverQuorum)
                 .singleElement()
                 .isInstanceOfSatisfying(
@@ -159,21 +162,21 @@ class RecoveryRulesTest {
 
     @Test
     void lostMembersHasNoEffectWhileQuorumExists() {
-        run();
+        cluster.reconcile();
         cluster.spec = Specs.withLostMembers(cluster.spec, List.of(1, 2, 3));
-        assertThat(run()).containsOnly(new Step.Done());
+        assertThat(cluster.reconcile()).containsOnly(new Step.Done());
         lose(2);
-        assertThat(run()).noneMatch(step -> step instanceof Step.RecoverQuorum);
+        assertThat(cluster.reconcile()).noneMatch(step -> step instanceof Step.RecoverQuorum);
         assertThat(cluster.voters).containsExactly(1, 2, 3);
     }
 
     @Test
     void memberThatMayReturnIsNotRemoved() {
         cluster = new ClusterModel(5, new Owner("zk", "cr"));
-        run();
+        cluster.reconcile();
         lose(1, 2, 3);
         cluster.spec = Specs.withLostMembers(cluster.spec, List.of(1, 2, 3, 4));
-        assertThat(run()).noneMatch(step -> step instanceof Step.RecoverQuorum);
+        assertThat(cluster.reconcile()).noneMatch(step -> step instanceof Step.RecoverQuorum);
         assertThat(message(cluster.observe())).contains("also names zk-4, which may come back");
         assertThat(suggestedLostMembers(cluster.observe())).contains(List.of(1, 2, 3));
     }
@@ -181,7 +184,7 @@ class RecoveryRulesTest {
     @Test
     void recoveryWaitsForAllSurvivorsToReport() {
         cluster = new ClusterModel(5, new Owner("zk", "cr"));
-        run();
+        cluster.reconcile();
         lose(1, 2, 3);
         cluster.spec = Specs.withLostMembers(cluster.spec, List.of(1, 2, 3));
         cluster.settle();
@@ -193,7 +196,7 @@ class RecoveryRulesTest {
 
     @Test
     void unreadyPodCountsAsLostAfterTimeout() {
-        run();
+        cluster.reconcile();
         lose(1, 2);
         cluster.settle();
         ObservedState silent = withReports(cluster.observe(), report -> report);
@@ -206,21 +209,21 @@ class RecoveryRulesTest {
 
     @Test
     void recoveryIsImpossibleWithoutSurvivors() {
-        run();
+        cluster.reconcile();
         lose(1, 2, 3);
-        run();
+        cluster.reconcile();
         assertThat(message(cluster.observe())).contains("No member is left");
         cluster.spec = Specs.withLostMembers(cluster.spec, List.of(1, 2, 3));
-        assertThat(run()).noneMatch(step -> step instanceof Step.RecoverQuorum);
+        assertThat(cluster.reconcile()).noneMatch(step -> step instanceof Step.RecoverQuorum);
     }
 
     @Test
     void messageWarnsAgainstDeletingPvcsOnFailedNodes() {
-        run();
+        cluster.reconcile();
         for (int id = 1; id <= 3; id++) {
             Loss.POD_TERMINATING.strike(cluster, id);
         }
-        run();
+        cluster.reconcile();
         assertThat(message(cluster.observe()))
                 .contains("Do not delete anything: the PVCs of zk-1, zk-2, zk-3")
                 .doesNotContain("No member is left");
@@ -228,7 +231,7 @@ class RecoveryRulesTest {
 
     @Test
     void memberWithoutConfigurationIsNotUsedForRecovery() {
-        run();
+        cluster.reconcile();
         lose(1, 2);
         cluster.spec = Specs.withLostMembers(cluster.spec, List.of(1, 2));
         cluster.settle();
@@ -246,7 +249,7 @@ class RecoveryRulesTest {
 
     @Test
     void recoveryUsesNewestRestoredVolumeAndKeepsOtherMembers() {
-        run();
+        cluster.reconcile();
         cluster.settle();
         ObservedState observed = restored(0, 7, 9, 8);
         assertThat(Planner.plan(observed).step()).isNotInstanceOf(Step.RecoverQuorum.class);
@@ -262,9 +265,9 @@ class RecoveryRulesTest {
 
     @Test
     void interruptedResyncIsNotUsedForMembership() {
-        run();
+        cluster.reconcile();
         cluster.spec = Specs.spec(4, cluster.spec.image());
-        run();
+        cluster.reconcile();
         lose(1, 2, 3);
         cluster.settle();
         var initialMembers = committed(1, 3, List.of(1, 2, 3), List.of());
@@ -284,7 +287,7 @@ class RecoveryRulesTest {
 
     @Test
     void messageWarnsOfLaterQuarantinedWrites() {
-        run();
+        cluster.reconcile();
         cluster.settle();
         assertThat(message(thirdHasItsOwn(restored(0, 7, 9, 0), 9)))
                 .contains("permanently lost")
@@ -296,7 +299,7 @@ class RecoveryRulesTest {
 
     @Test
     void memberAwaitingReadmissionIsKeptAndMayHaveNewestData() {
-        run();
+        cluster.reconcile();
         lose(1);
         cluster.settle();
         assertThat(suggestedLostMembers(secondAwaitsReadmission(7, 2, 3))).contains(List.of(1, 2));
@@ -314,7 +317,7 @@ class RecoveryRulesTest {
 
     @Test
     void earlierAuthorizationDoesNotRemoveTheRecoveredMember() {
-        run();
+        cluster.reconcile();
         lose(1, 2);
         cluster.settle();
         while (Planner.plan(thirdObservesSecond()).step() instanceof Step.ApplyObjects objects) {
@@ -396,7 +399,7 @@ class RecoveryRulesTest {
 
     @Test
     void membersOfPendingReconfigurationAreRestartedAndCounted() {
-        run();
+        cluster.reconcile();
         lose(1, 2);
         cluster.settle();
         ObservedState observed = withReports(
@@ -434,9 +437,5 @@ class RecoveryRulesTest {
                 .findFirst()
                 .orElseThrow()
                 .message();
-    }
-
-    private List<Step> run() {
-        return new ModelActuator(cluster).rounds();
     }
 }

@@ -4,12 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.crds.StorageSpec;
 import dev.quorate.crds.StorageSpec.ClaimPolicy;
-import dev.quorate.operator.desired.Owner;
+import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.TestPod;
 import dev.quorate.operator.plan.state.TestState;
 import dev.quorate.operator.plan.step.Step;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -20,10 +19,6 @@ import org.junit.jupiter.api.Test;
 /** Tests restarts of members that are lost, unresponsive or misconfigured during a spec change. */
 class RestartRulesTest {
     private final ClusterModel cluster = new ClusterModel(3, new Owner("zk", "cr"));
-
-    private List<Step> run() {
-        return new ModelActuator(cluster).rounds();
-    }
 
     /** Returns a state in which the given members' containers run but never respond. */
     private ObservedState silent(Set<Integer> ids) {
@@ -51,22 +46,22 @@ class RestartRulesTest {
     @Test
     void badImageIsRevertedWhileAnotherNodeIsLost() {
         cluster.spec = Specs.spec(5, "i:1");
-        run();
+        cluster.reconcile();
         cluster.spec = Specs.spec(5, ClusterModel.BAD);
-        run();
+        cluster.reconcile();
         assertThat(cluster.serving()).containsExactly(1, 2, 3, 4);
         cluster.nodeFails(0); // the node of member 3 only
         cluster.deletePod(3);
-        run();
+        cluster.reconcile();
         cluster.spec = Specs.spec(5, "i:1");
-        run();
+        cluster.reconcile();
         assertThat(cluster.serving()).containsExactly(1, 2, 4, 5);
     }
 
     @Test
     void imageThatRunsButNeverRespondsIsCorrected() {
         cluster.spec = Specs.spec(3, ClusterModel.BAD);
-        run();
+        cluster.reconcile();
         cluster.spec = Specs.spec(3, "i:1");
         assertThat(nextRestart(Set.of(1, 2, 3))).isInstanceOf(Step.RestartBroken.class);
     }
@@ -74,9 +69,9 @@ class RestartRulesTest {
     @Test
     void singleMemberRevertsToImageThatServed() {
         cluster.spec = Specs.spec(1, "i:1");
-        run();
+        cluster.reconcile();
         cluster.spec = Specs.spec(1, ClusterModel.BAD);
-        run();
+        cluster.reconcile();
         cluster.spec = Specs.spec(1, "i:1");
         assertThat(nextRestart(Set.of(1))).isInstanceOf(Step.RestartBroken.class);
     }
@@ -84,7 +79,7 @@ class RestartRulesTest {
     /** Both are really in sync, but too slow for probes and the operator. The new spec gives them more CPU. */
     @Test
     void twoUnresponsiveVotersAreNotRestartedTogether() {
-        run();
+        cluster.reconcile();
         cluster.spec = Specs.spec(3, "i:2");
         var silent = new TreeSet<>(cluster.voters);
         silent.remove(cluster.leader);
@@ -97,11 +92,11 @@ class RestartRulesTest {
     @Test
     void retainPolicyAppliesDespiteInvalidSpec() {
         cluster.spec = Specs.with(cluster.spec, StorageSpec.of("1Gi", null, ClaimPolicy.Delete));
-        run();
+        cluster.reconcile();
         assertThat(cluster.pvcs.values()).allMatch(pvc -> pvc.owned);
         cluster.spec = Specs.with(
                 Specs.with(cluster.spec, StorageSpec.of("1Gi", null, ClaimPolicy.Retain)), Map.of("no", "setting"));
-        run();
+        cluster.reconcile();
         assertThat(cluster.pvcs.values()).noneMatch(pvc -> pvc.owned);
     }
 
@@ -109,9 +104,9 @@ class RestartRulesTest {
     @Test
     void memberWithWipedDiskDoesNotBootstrapAgain() {
         cluster.spec = Specs.spec(1, "i:1");
-        run();
+        cluster.reconcile();
         cluster.pvcs.values().forEach(pvc -> pvc.diskOf = null);
-        run();
+        cluster.reconcile();
         assertThat(cluster.serving()).isEmpty();
     }
 }

@@ -6,8 +6,8 @@ import dev.quorate.crds.BackupSource;
 import dev.quorate.crds.BackupStorage;
 import dev.quorate.crds.BootstrapSpec;
 import dev.quorate.crds.PvcStorage;
-import dev.quorate.operator.desired.Labels;
-import dev.quorate.operator.desired.Owner;
+import dev.quorate.operator.desired.meta.Labels;
+import dev.quorate.operator.desired.meta.Owner;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -62,6 +62,6 @@ class RestoreRulesTest {
 
     private void run(@Nullable BootstrapSpec bootstrap) {
         cluster.spec = cluster.spec.toBuilder().bootstrap(bootstrap).build();
-        new ModelActuator(cluster).rounds();
+        cluster.reconcile();
     }
 }

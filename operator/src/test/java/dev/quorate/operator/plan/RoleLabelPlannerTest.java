@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.crds.EnsembleSpec;
 import dev.quorate.crds.StorageSpec;
-import dev.quorate.operator.plan.RoleLabelPlanner.Change;
+import dev.quorate.operator.plan.pods.RoleLabelPlanner;
+import dev.quorate.operator.plan.pods.RoleLabelPlanner.Change;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.MemberReport.Role;
 import dev.quorate.operator.plan.state.ObservedPod;

@@ -2,7 +2,8 @@ package dev.quorate.operator.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.operator.desired.Owner;
+import dev.quorate.operator.desired.meta.Owner;
+import dev.quorate.operator.plan.membership.Replacements;
 import dev.quorate.operator.plan.state.IdentityResolver;
 import dev.quorate.operator.plan.state.Membership;
 import dev.quorate.operator.plan.state.ObservedState;
@@ -23,11 +24,11 @@ class RollingUpdateRulesTest {
     @Test
     void correctedSpecReachesMembersThatAreInSyncButNotReady() {
         cluster.spec = Specs.spec(3, ClusterModel.UNREADY);
-        run();
+        cluster.reconcile();
         assertThat(cluster.serving()).hasSize(3).noneMatch(cluster::isReady);
         int leader = cluster.leader;
         cluster.spec = Specs.spec(3, "i:1");
-        List<Step> steps = run();
+        List<Step> steps = cluster.reconcile();
         assertThat(steps)
                 .filteredOn(step -> step instanceof Step.RestartUnready)
                 .hasSize(2)
@@ -42,9 +43,9 @@ class RollingUpdateRulesTest {
     @Test
     void ineffectiveCorrectionIsTriedByOneMember() {
         cluster.spec = Specs.spec(3, ClusterModel.UNREADY);
-        run();
+        cluster.reconcile();
         cluster.spec = Specs.with(cluster.spec, Map.of("tickTime", "4000"));
-        assertThat(run())
+        assertThat(cluster.reconcile())
                 .filteredOn(step -> step instanceof Step.RestartUnready)
                 .hasSize(1);
         cluster.nowMs += 601_000;
@@ -54,16 +55,16 @@ class RollingUpdateRulesTest {
     @Test
     void scalingAndCorrectionDoNotDeadlock() {
         cluster.spec = Specs.spec(5, ClusterModel.UNREADY);
-        run();
+        cluster.reconcile();
         cluster.spec = Specs.spec(3, "i:1");
-        run();
+        cluster.reconcile();
         assertThat(cluster.serving()).hasSize(3).allMatch(cluster::isReady);
     }
 
     /** For example, its node cannot probe it. No spec change would help. */
     @Test
     void inSyncMemberThatIsNotReadyCanBeReplaced() {
-        run();
+        cluster.reconcile();
         cluster.replace.add(2);
         assertThat(replacedWhileUnready(2)).containsExactly(2);
         assertThat(replacedWhileUnready(3)).as("another one is not Ready").isEmpty();
@@ -77,10 +78,5 @@ class RollingUpdateRulesTest {
         var now = new TestState(observed).pods(pods).build();
         return Replacements.of(now, Membership.of(now, IdentityResolver.of(now).orElseThrow()))
                 .keySet();
-    }
-
-    /** Reconciles until the planner is idle and returns the steps. */
-    private List<Step> run() {
-        return new ModelActuator(cluster).rounds();
     }
 }

@@ -3,10 +3,11 @@ package dev.quorate.operator.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.crds.EnsembleSpec;
-import dev.quorate.operator.desired.Labels;
-import dev.quorate.operator.desired.Owner;
-import dev.quorate.operator.desired.PodInputs;
 import dev.quorate.operator.desired.SpecYaml;
+import dev.quorate.operator.desired.config.PodInputs;
+import dev.quorate.operator.desired.meta.Labels;
+import dev.quorate.operator.desired.meta.Owner;
+import dev.quorate.operator.plan.membership.Replacements;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.state.Problem.Reason;
 import dev.quorate.operator.plan.step.Step;
@@ -92,11 +93,11 @@ class SpecOptionsTest {
         apply("storage: {size: 1Gi, log: {size: 1Gi}}");
         cluster.logPvcDeleted(2);
         cluster.podDeleted(2);
-        run();
+        cluster.reconcile();
         assertThat(cluster.pods).doesNotContainKey(2);
         assertThat(problem().message()).contains("log-zk-2");
         cluster.nowMs += Replacements.PVC_GRACE_SECONDS * 1000L;
-        run();
+        cluster.reconcile();
         assertThat(cluster.serving()).containsExactly(1, 3, 4);
     }
 
@@ -127,7 +128,7 @@ class SpecOptionsTest {
         apply("");
         cluster.spec = Specs.withImage(spec(NEW_SETTING), ClusterModel.LATER);
         assertThat(problem().reason()).isEqualTo(Reason.UpgradePending);
-        assertThat(run().stream().filter(Step.EvictMember.class::isInstance))
+        assertThat(cluster.reconcile().stream().filter(Step.EvictMember.class::isInstance))
                 .extracting(step -> config(((Step.EvictMember) step).next()).size())
                 .as("the last old member restarts only once, because no other member lacks the setting by then")
                 .containsExactly(0, 0, 0, 1, 1);
@@ -138,7 +139,9 @@ class SpecOptionsTest {
     void updateToAnotherOldImageStopsAtTheFirstMember() {
         apply("");
         cluster.spec = Specs.withImage(spec(NEW_SETTING), "i:2");
-        assertThat(run()).filteredOn(Step.EvictMember.class::isInstance).hasSize(1);
+        assertThat(cluster.reconcile())
+                .filteredOn(Step.EvictMember.class::isInstance)
+                .hasSize(1);
         assertThat(cluster.serving()).hasSize(3);
         assertThat(Diagnosis.of(cluster.observe())).extracting(Problem::reason).containsExactly(Reason.UpgradeRequired);
     }
@@ -146,13 +149,13 @@ class SpecOptionsTest {
     @Test
     void settingWaitsForItsFeatureLevel() {
         cluster.spec = Specs.withImage(spec(""), ClusterModel.LATER);
-        run();
+        cluster.reconcile();
         cluster.spec = Specs.with(cluster.spec, Map.of("enforceQuota", "true"));
-        run();
+        cluster.reconcile();
         assertThat(configs()).containsOnly(Map.of());
         assertThat(problem().message()).contains("feature level 2", "enforceQuota");
         cluster.spec = cluster.spec.toBuilder().levelSettleSeconds(0).build();
-        run();
+        cluster.reconcile();
         assertThat(configs()).containsOnly(Map.of("enforceQuota", "true"));
     }
 
@@ -161,7 +164,7 @@ class SpecOptionsTest {
         assertThat(apply(NEW_SETTING)).noneMatch(Step.EvictMember.class::isInstance);
         assertThat(problem().reason()).isEqualTo(Reason.UpgradeRequired);
         cluster.spec = Specs.withImage(cluster.spec, ClusterModel.LATER);
-        run();
+        cluster.reconcile();
         assertThat(cluster.images()).containsExactly(ClusterModel.LATER);
     }
 
@@ -171,11 +174,7 @@ class SpecOptionsTest {
 
     private List<Step> apply(String fields) {
         cluster.spec = spec(fields);
-        return run();
-    }
-
-    private List<Step> run() {
-        return new ModelActuator(cluster).rounds();
+        return cluster.reconcile();
     }
 
     private Problem problem() {

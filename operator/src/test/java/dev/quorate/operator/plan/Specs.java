@@ -19,20 +19,11 @@ final class Specs {
     }
 
     static EnsembleSpec spec(int replicas, int maxVoters, String image, ClaimPolicy policy, boolean paused) {
-        return new EnsembleSpec(
-                replicas,
-                maxVoters,
-                image,
-                StorageSpec.of("1Gi", null, policy),
-                null,
-                null,
-                null,
-                paused,
-                600,
-                3600,
-                HealSpec.defaults(),
-                null,
-                null);
+        return EnsembleSpec.of(replicas, image, StorageSpec.of("1Gi", null, policy)).toBuilder()
+                .maxVoters(maxVoters)
+                .paused(paused)
+                .levelSettleSeconds(3600)
+                .build();
     }
 
     static EnsembleSpec withImage(EnsembleSpec spec, String image) {

@@ -3,7 +3,7 @@ package dev.quorate.operator.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.crds.StorageSpec;
-import dev.quorate.operator.desired.Owner;
+import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.plan.state.ObservedPvc.StalledExpansion;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.state.Problem.Reason;

@@ -2,7 +2,8 @@ package dev.quorate.operator.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.operator.desired.Owner;
+import dev.quorate.operator.desired.meta.Owner;
+import dev.quorate.operator.plan.pods.UnreachableMembers;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem;
@@ -46,7 +47,7 @@ class StatusMessagesTest {
         ObservedState observed = cluster.observe();
         assertThat(Diagnosis.of(observed))
                 .allMatch(problem -> problem.severity() == Severity.PLANNED
-                        || (problem.severity() == Severity.TRANSIENT && !Diagnosis.isBootstrapped(observed)));
+                        || (problem.severity() == Severity.TRANSIENT && !observed.isBootstrapped()));
     }
 
     @Test

@@ -8,13 +8,14 @@ import dev.quorate.crds.NetworkPolicySpec;
 import dev.quorate.crds.TlsSpec;
 import dev.quorate.crds.TlsSpec.ClientMode;
 import dev.quorate.crds.TlsSpec.PeerMode;
-import dev.quorate.operator.desired.Owner;
-import dev.quorate.operator.desired.TlsAnnotations;
-import dev.quorate.operator.desired.TlsModes;
+import dev.quorate.operator.desired.meta.Owner;
+import dev.quorate.operator.desired.tls.TlsAnnotations;
+import dev.quorate.operator.desired.tls.TlsModes;
 import dev.quorate.operator.plan.state.CertificateBundle;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.state.Problem.Reason;
 import dev.quorate.operator.plan.step.Step;
+import dev.quorate.operator.plan.tls.ClientPortGate;
 import dev.quorate.testkit.Credential;
 import dev.quorate.testkit.TestCa;
 import io.fabric8.kubernetes.api.model.Secret;
@@ -50,7 +51,7 @@ class TlsRulesTest {
                 .levelSettleSeconds(0)
                 .tls(tls)
                 .build();
-        new ModelActuator(cluster).rounds();
+        cluster.reconcile();
         return cluster;
     }
 
@@ -62,10 +63,10 @@ class TlsRulesTest {
 
     private static List<Step> after(ClusterModel cluster, Duration time) {
         cluster.nowMs += time.toMillis();
-        var steps = new ArrayList<>(new ModelActuator(cluster).rounds());
+        var steps = new ArrayList<>(cluster.reconcile());
         if (steps.getLast() instanceof Step.Wait wait && wait.until().reason() == Reason.SwitchingTls) {
             cluster.nowMs += ClientPortGate.QUIET_PERIOD.toMillis();
-            steps.addAll(new ModelActuator(cluster).rounds());
+            steps.addAll(cluster.reconcile());
         }
         return steps;
     }
@@ -80,7 +81,7 @@ class TlsRulesTest {
     }
 
     private static String phase(ClusterModel cluster) {
-        return Objects.requireNonNull(TlsProgress.status(cluster.observe())).certificate();
+        return Objects.requireNonNull(Diagnosis.tls(cluster.observe())).certificate();
     }
 
     private static TestCa.Request request(TestCa ca) {
@@ -145,7 +146,7 @@ class TlsRulesTest {
         assertThat(after(cluster, Duration.ZERO).getLast()).isInstanceOf(Step.Done.class);
         assertThat(cluster.tls.modes()).containsExactly(TlsModes.OFF);
         assertThat(binding(cluster)).isEqualTo(plainBinding);
-        assertThat(TlsProgress.status(cluster.observe())).isNull();
+        assertThat(Diagnosis.tls(cluster.observe())).isNull();
     }
 
     @Test
@@ -162,12 +163,12 @@ class TlsRulesTest {
     void clientThatIsBrieflyDisconnectedKeepsThePortOpen() {
         var cluster = running(1, tls("{clients: Optional}"));
         cluster.spec = cluster.spec.toBuilder().tls(TlsSpec.defaults()).build();
-        new ModelActuator(cluster).rounds();
+        cluster.reconcile();
 
         cluster.tls.plaintextClients = true;
         after(cluster, ClientPortGate.QUIET_PERIOD);
         cluster.tls.plaintextClients = false;
-        new ModelActuator(cluster).rounds();
+        cluster.reconcile();
 
         assertThat(cluster.tls.modes()).extracting(TlsModes::clients).containsExactly(ClientMode.Optional);
     }
@@ -175,7 +176,7 @@ class TlsRulesTest {
     @Test
     void membersOfTheFirstReleaseAreUpgradedBeforeTheyGetTls() {
         var cluster = new ClusterModel(3, new Owner("zk", "first"));
-        new ModelActuator(cluster).rounds();
+        cluster.reconcile();
 
         List<Step> steps = change(cluster, "{peers: Optional, clients: Optional}");
         assertThat(steps).noneMatch(Step.EvictMember.class::isInstance);

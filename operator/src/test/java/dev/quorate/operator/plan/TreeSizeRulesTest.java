@@ -2,7 +2,7 @@ package dev.quorate.operator.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.operator.desired.Owner;
+import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.state.Problem.Reason;
 import java.util.List;
@@ -18,37 +18,33 @@ class TreeSizeRulesTest {
 
     @BeforeEach
     void upgrade() {
-        run();
+        cluster.reconcile();
         cluster.spec = Specs.spec(3, ClusterModel.LATER);
-        run();
+        cluster.reconcile();
         cluster.nowMs += 3_600_000;
     }
 
     @Test
     void featureLevelIsNotRaisedWhileTheTreeIsTooLarge() {
         cluster.treeFull = true;
-        run();
+        cluster.reconcile();
         assertThat(cluster.level).isEqualTo(1);
         assertThat(problems()).containsExactly(Reason.TreeTooLargeForLevel);
         cluster.treeFull = false;
-        run();
+        cluster.reconcile();
         assertThat(cluster.level).isEqualTo(2);
     }
 
     @Test
     void fullTreeIsReportedAndDoesNotBlockChanges() {
-        run();
+        cluster.reconcile();
         cluster.treeFull = true;
         assertThat(problems()).containsExactly(Reason.TreeFull);
         cluster.spec = Specs.spec(5, ClusterModel.LATER);
-        run();
+        cluster.reconcile();
         assertThat(cluster.serving()).hasSize(5);
         cluster.treeFull = false;
         assertThat(problems()).isEmpty();
-    }
-
-    private void run() {
-        new ModelActuator(cluster).rounds();
     }
 
     private List<Reason> problems() {

@@ -2,9 +2,8 @@ package dev.quorate.operator.reconcile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.operator.desired.Labels;
-import dev.quorate.operator.desired.Owner;
-import dev.quorate.operator.plan.state.Explanation;
+import dev.quorate.operator.desired.meta.Labels;
+import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.plan.state.ObservedPod;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
@@ -49,12 +48,9 @@ class ObservedStateMapperTest {
 
     @Test
     void podThatDoesNotStartIsReportedAfterFiveMinutes() {
-        assertThat(observed(creating(), 300_000).status().trouble()).isNull();
-        assertThat(observed(creating(), 300_001).status().trouble())
-                .extracting(Explanation::text)
-                .asString()
-                .contains("node n", "kubectl -n ", " describe pod zk-2");
-        assertThat(observed(running(creating()), 300_001).status().trouble()).isNull();
+        assertThat(trouble(observed(creating(), 300_000))).isNull();
+        assertThat(trouble(observed(creating(), 300_001))).contains("node n", "kubectl -n ", " describe pod zk-2");
+        assertThat(trouble(observed(running(creating()), 300_001))).isNull();
     }
 
     @Test
@@ -64,10 +60,7 @@ class ObservedStateMapperTest {
                 .withReason("OutOfcpu")
                 .withMessage("not enough cpu")
                 .endStatus();
-        assertThat(observed(rejected).status().trouble())
-                .extracting(Explanation::text)
-                .asString()
-                .contains("node n", "OutOfcpu", "not enough cpu");
+        assertThat(trouble(observed(rejected))).contains("node n", "OutOfcpu", "not enough cpu");
         var evicted = rejected.editStatus()
                 .addNewContainerStatus()
                 .withNewState()
@@ -77,7 +70,7 @@ class ObservedStateMapperTest {
                 .endState()
                 .endContainerStatus()
                 .endStatus();
-        assertThat(observed(evicted).status().trouble()).isNull();
+        assertThat(trouble(observed(evicted))).isNull();
     }
 
     @Test
@@ -117,15 +110,9 @@ class ObservedStateMapperTest {
                 .endEnv()
                 .endContainer()
                 .endSpec();
-        assertThat(observed(withConfigError(pod, "configmap \"zk-admission-1\" not found"))
-                        .status()
-                        .trouble())
+        assertThat(trouble(observed(withConfigError(pod, "configmap \"zk-admission-1\" not found"))))
                 .isNull();
-        assertThat(observed(withConfigError(pod, "container has runAsNonRoot and image will run as root"))
-                        .status()
-                        .trouble())
-                .extracting(Explanation::text)
-                .asString()
+        assertThat(trouble(observed(withConfigError(pod, "container has runAsNonRoot and image will run as root"))))
                 .isEqualTo("CreateContainerConfigError");
     }
 
@@ -348,5 +335,9 @@ class ObservedStateMapperTest {
                 .endState()
                 .endContainerStatus()
                 .endStatus();
+    }
+
+    private static @Nullable String trouble(ObservedPod pod) {
+        return pod.status().trouble() == null ? null : pod.status().trouble().text();
     }
 }

@@ -2,7 +2,7 @@ package dev.quorate.operator.reconcile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.operator.desired.Owner;
+import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.plan.state.Explanation;
 import dev.quorate.operator.plan.state.ObservedPod;
 import io.fabric8.kubernetes.api.model.Pod;

@@ -8,17 +8,16 @@ import dev.quorate.crds.Condition;
 import dev.quorate.crds.Condition.Status;
 import dev.quorate.crds.EnsembleSpec;
 import dev.quorate.crds.EnsembleStatus;
-import dev.quorate.crds.HealSpec;
 import dev.quorate.crds.MaintenanceSpec;
 import dev.quorate.crds.MaintenanceWindow;
 import dev.quorate.crds.RecoverySpec;
 import dev.quorate.crds.StorageSpec;
 import dev.quorate.operator.act.MemberStatusMapper;
 import dev.quorate.operator.act.MemberStatuses;
-import dev.quorate.operator.desired.Credentials;
-import dev.quorate.operator.desired.InputHash;
-import dev.quorate.operator.desired.Owner;
-import dev.quorate.operator.desired.ResourceNames;
+import dev.quorate.operator.desired.config.Credentials;
+import dev.quorate.operator.desired.config.InputHash;
+import dev.quorate.operator.desired.meta.Owner;
+import dev.quorate.operator.desired.meta.ResourceNames;
 import dev.quorate.operator.plan.Diagnosis;
 import dev.quorate.operator.plan.Planner;
 import dev.quorate.operator.plan.state.Explanation;
@@ -73,20 +72,10 @@ class StatusWriterTest {
 
     @Test
     void servingMembersListedAsLostAreMentionedInReady() {
-        var spec = new EnsembleSpec(
-                3,
-                7,
-                "i",
-                StorageSpec.defaults(),
-                null,
-                null,
-                null,
-                false,
-                600,
-                0,
-                HealSpec.defaults(),
-                null,
-                new RecoverySpec(List.of(3, 9)));
+        var spec = EnsembleSpec.of(3, "i", StorageSpec.defaults()).toBuilder()
+                .levelSettleSeconds(0)
+                .recovery(new RecoverySpec(List.of(3, 9)))
+                .build();
         EnsembleStatus status = status(observed(spec, Set.of(1, 2, 3), 0), DONE, null);
         assertCondition(status, "Ready", Status.True, "AllMembersServe");
         assertThat(condition(status, "Ready").message()).contains("lostMembers authorizes giving up zk-3 as soon as");
@@ -197,8 +186,10 @@ class StatusWriterTest {
 
     @Test
     void pausedEnsembleIsAvailableButNotReady() {
-        var spec = new EnsembleSpec(
-                5, 7, "other", StorageSpec.defaults(), null, null, null, true, 600, 0, HealSpec.defaults(), null, null);
+        var spec = EnsembleSpec.of(5, "other", StorageSpec.defaults()).toBuilder()
+                .paused(true)
+                .levelSettleSeconds(0)
+                .build();
         ObservedState observed = observed(spec, Set.of(1, 2, 3), 0);
         EnsembleStatus status = status(observed, Planner.plan(observed), null);
         assertCondition(status, "Available", Status.True, "QuorumServes");
@@ -209,20 +200,10 @@ class StatusWriterTest {
     @Test
     void waitingForAMaintenanceWindowKeepsReadyTrue() {
         var closed = new MaintenanceSpec("UTC", List.of(new MaintenanceWindow(null, "12:00", 1)));
-        var spec = new EnsembleSpec(
-                3,
-                7,
-                "other",
-                StorageSpec.defaults(),
-                null,
-                null,
-                null,
-                false,
-                600,
-                0,
-                HealSpec.defaults(),
-                closed,
-                null);
+        var spec = EnsembleSpec.of(3, "other", StorageSpec.defaults()).toBuilder()
+                .levelSettleSeconds(0)
+                .maintenance(closed)
+                .build();
         ObservedState observed = observed(spec, Set.of(1, 2, 3), 0);
         EnsembleStatus status = status(observed, Planner.plan(observed), null);
         assertCondition(status, "Ready", Status.True, "MaintenanceWindow");

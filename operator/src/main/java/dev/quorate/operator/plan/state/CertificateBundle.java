@@ -2,9 +2,9 @@ package dev.quorate.operator.plan.state;
 
 import dev.quorate.admin.tls.Certificates;
 import dev.quorate.admin.tls.Pem;
-import dev.quorate.operator.desired.ResourceNames;
-import dev.quorate.operator.desired.TlsModes;
-import dev.quorate.operator.desired.TlsObjects;
+import dev.quorate.operator.desired.meta.ResourceNames;
+import dev.quorate.operator.desired.tls.TlsModes;
+import dev.quorate.operator.desired.tls.TlsObjects;
 import io.fabric8.kubernetes.api.model.Secret;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;

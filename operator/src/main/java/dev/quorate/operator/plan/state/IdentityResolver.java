@@ -1,8 +1,8 @@
 package dev.quorate.operator.plan.state;
 
 import dev.quorate.crds.EnsembleSpec;
-import dev.quorate.operator.desired.ClusterIdentity;
-import dev.quorate.operator.desired.Owner;
+import dev.quorate.operator.desired.meta.ClusterIdentity;
+import dev.quorate.operator.desired.meta.Owner;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;

@@ -108,10 +108,6 @@ public record MemberReport(
         return flags.contains(Flag.CLOSED_TO_CLIENTS);
     }
 
-    public boolean treeFull() {
-        return flags.contains(Flag.TREE_FULL);
-    }
-
     /**
      * Quarantined data from a volume that is a copy or was restored from a backup. It is still reported after it has
      * been moved back into place, until the member has recovered from it.

@@ -1,6 +1,6 @@
 package dev.quorate.operator.plan.state;
 
-import dev.quorate.operator.desired.ClusterIdentity;
+import dev.quorate.operator.desired.meta.ClusterIdentity;
 import dev.quorate.operator.plan.state.MemberReport.Committed;
 import java.util.ArrayList;
 import java.util.Comparator;

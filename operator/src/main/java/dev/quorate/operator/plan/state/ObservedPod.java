@@ -1,8 +1,8 @@
 package dev.quorate.operator.plan.state;
 
-import dev.quorate.operator.desired.AntiAffinity.Placement;
-import dev.quorate.operator.desired.DesiredState;
-import dev.quorate.operator.desired.PodInputs;
+import dev.quorate.crds.EnsembleNames;
+import dev.quorate.operator.desired.config.PodInputs;
+import dev.quorate.operator.desired.pod.AntiAffinity.Placement;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Instant;
 import java.util.Objects;
@@ -120,7 +120,7 @@ public record ObservedPod(
     /** Whether the member's container has ever run. */
     public static boolean hasStarted(Pod pod) {
         return pod.getStatus().getContainerStatuses().stream()
-                .filter(container -> DesiredState.CONTAINER.equals(container.getName()))
+                .filter(container -> EnsembleNames.MEMBER_CONTAINER.equals(container.getName()))
                 .flatMap(container -> Stream.of(container.getState(), container.getLastState()))
                 .anyMatch(state -> state != null && (state.getRunning() != null || state.getTerminated() != null));
     }

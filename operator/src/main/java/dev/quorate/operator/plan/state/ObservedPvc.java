@@ -1,7 +1,7 @@
 package dev.quorate.operator.plan.state;
 
-import dev.quorate.operator.desired.ClusterIdentity;
-import dev.quorate.operator.desired.PodInputs;
+import dev.quorate.operator.desired.config.PodInputs;
+import dev.quorate.operator.desired.meta.ClusterIdentity;
 import java.time.Instant;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

@@ -1,11 +1,12 @@
 package dev.quorate.operator.plan.state;
 
 import dev.quorate.crds.EnsembleSpec;
-import dev.quorate.operator.desired.InputHash;
-import dev.quorate.operator.desired.Owner;
 import dev.quorate.operator.desired.PodEquivalence;
-import dev.quorate.operator.desired.PodInputs;
-import dev.quorate.operator.desired.ResourceNames;
+import dev.quorate.operator.desired.config.InputHash;
+import dev.quorate.operator.desired.config.PodInputs;
+import dev.quorate.operator.desired.meta.ClusterIdentity;
+import dev.quorate.operator.desired.meta.Owner;
+import dev.quorate.operator.desired.meta.ResourceNames;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.time.Instant;
 import java.util.Collection;
@@ -252,5 +253,64 @@ public record ObservedState(
                 .filter(object -> object.getKind().equals(kind)
                         && object.getMetadata().getName().equals(name))
                 .findFirst();
+    }
+
+    /** Whether the member reports that it is in sync and its Pod is Ready. */
+    public boolean isReady(int id) {
+        ObservedPod pod = pods.get(id);
+        return pod != null && pod.ready() && !pod.terminating() && isInSync(id);
+    }
+
+    /** Whether the member reports that it is in sync, regardless of its Pod's readiness. */
+    public boolean isInSync(int id) {
+        return report(id).filter(MemberReport::inSync).isPresent();
+    }
+
+    /** Whether all members are Ready. For member {@code exempt} (0 for none) it is enough to be in sync. */
+    public boolean areReady(Membership membership, int exempt) {
+        return membership.all().stream().allMatch(id -> isReady(id) || (id == exempt && isInSync(id)));
+    }
+
+    /**
+     * Whether the member's Pod is Ready or the member reports that it is in sync. Either is enough, because the kubelet
+     * and the operator's connection to the member can each fail on their own.
+     */
+    public boolean serves(int id) {
+        ObservedPod pod = pods.get(id);
+        return pod != null && ((pod.ready() && !pod.terminating()) || isInSync(id));
+    }
+
+    /** Whether the ensemble is known to have bootstrapped. */
+    public boolean isBootstrapped() {
+        String clusterId =
+                IdentityResolver.of(this).map(ClusterIdentity::clusterId).orElse(null);
+        return clusterId != null
+                && (clusterId.equals(ensemble.bootstrappedClusterId())
+                        || memberPvcs().stream()
+                                .anyMatch(pvc -> clusterId.equals(pvc.recorded().bootstrapMark()))
+                        || isBootstrapReported(clusterId)
+                        || freshReports().stream()
+                                .anyMatch(report -> report.data().quarantined() != null));
+    }
+
+    /** Whether a member that is in sync currently reports that the ensemble has bootstrapped. */
+    private boolean isBootstrapReported(@Nullable String clusterId) {
+        return freshReports().stream()
+                .anyMatch(report -> report.bootstrapped()
+                        && report.inSync()
+                        && report.data().clusterId().equals(clusterId));
+    }
+
+    /** Whether the member needs a log PVC that is gone or being deleted. */
+    public boolean hasLostLog(int id) {
+        ObservedPvc data = pvcs.get(id);
+        ObservedPvc log = planningInputs.logPvcs.get(id);
+        return data != null && !data.removed() && data.separateLog() && (log == null || log.terminating());
+    }
+
+    /** Whether a PVC of the member is being deleted, or its log PVC is gone. A PVC goes as soon as no Pod uses it. */
+    public boolean losesVolume(int id) {
+        ObservedPvc pvc = pvcs.get(id);
+        return pvc != null && (pvc.terminating() || hasLostLog(id));
     }
 }

@@ -1,9 +1,10 @@
 package dev.quorate.operator.plan.state;
 
 import dev.quorate.crds.TlsSpec;
-import dev.quorate.operator.desired.TlsAnnotations;
-import dev.quorate.operator.desired.TlsModes;
-import dev.quorate.operator.desired.TlsObjects;
+import dev.quorate.operator.desired.config.PodInputs;
+import dev.quorate.operator.desired.tls.TlsAnnotations;
+import dev.quorate.operator.desired.tls.TlsModes;
+import dev.quorate.operator.desired.tls.TlsObjects;
 import io.fabric8.kubernetes.api.model.Secret;
 import java.util.List;
 import java.util.Map;
@@ -26,10 +27,10 @@ public final class ObservedTls {
     public static List<TlsModes> modes(ObservedState observed) {
         return observed.memberPvcs().stream()
                 .flatMap(pvc -> Stream.concat(
-                        Stream.ofNullable(pvc.recorded().inputs()).map(TlsModes::startedWith),
+                        Stream.ofNullable(pvc.recorded().inputs()).map(PodInputs::tlsModes),
                         Stream.ofNullable(observed.pods().get(pvc.id()))
                                 .filter(ObservedPod::ours)
-                                .map(pod -> TlsModes.startedWith(pod.origin().inputs()))))
+                                .map(pod -> PodInputs.tlsModes(pod.origin().inputs()))))
                 .distinct()
                 .toList();
     }

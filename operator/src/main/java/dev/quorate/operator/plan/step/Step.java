@@ -1,9 +1,9 @@
 package dev.quorate.operator.plan.step;
 
-import dev.quorate.operator.desired.ClusterIdentity;
-import dev.quorate.operator.desired.CommonMetadata;
-import dev.quorate.operator.desired.Labels;
-import dev.quorate.operator.desired.PodInputs;
+import dev.quorate.operator.desired.config.PodInputs;
+import dev.quorate.operator.desired.meta.ClusterIdentity;
+import dev.quorate.operator.desired.meta.CommonMetadata;
+import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.state.VoterBudget;
 import io.fabric8.kubernetes.api.model.HasMetadata;

@@ -1,7 +1,7 @@
 package dev.quorate.operator.plan.state;
 
-import dev.quorate.operator.desired.AntiAffinity.Placement;
-import dev.quorate.operator.desired.PodInputs;
+import dev.quorate.operator.desired.config.PodInputs;
+import dev.quorate.operator.desired.pod.AntiAffinity.Placement;
 import dev.quorate.operator.plan.state.ObservedPod.Flag;
 import dev.quorate.operator.plan.state.ObservedPod.MemberLabels;
 import dev.quorate.operator.plan.state.ObservedPod.Origin;

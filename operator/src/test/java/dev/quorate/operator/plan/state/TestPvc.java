@@ -1,6 +1,6 @@
 package dev.quorate.operator.plan.state;
 
-import dev.quorate.operator.desired.ClusterIdentity;
+import dev.quorate.operator.desired.meta.ClusterIdentity;
 import dev.quorate.operator.plan.state.ObservedPvc.Host;
 import dev.quorate.operator.plan.state.ObservedPvc.NodeState;
 import dev.quorate.operator.plan.state.ObservedPvc.Ownership;

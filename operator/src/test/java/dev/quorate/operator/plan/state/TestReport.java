@@ -30,7 +30,8 @@ public final class TestReport {
     public TestReport(MemberReport report) {
         podUid = report.podUid();
         atMs = report.atMs();
-        data = report.data();
+        data = new Data(
+                report.data().clusterId(), report.data().epoch(), report.data().lastLoggedZxid(), null);
         committed = report.committed();
         flags.remove(Flag.IN_SYNC);
         election = new Election(Role.LOOKING, 0, null);

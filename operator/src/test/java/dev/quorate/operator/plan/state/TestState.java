@@ -1,8 +1,8 @@
 package dev.quorate.operator.plan.state;
 
 import dev.quorate.crds.EnsembleSpec;
-import dev.quorate.operator.desired.Owner;
-import dev.quorate.operator.desired.ResourceNames;
+import dev.quorate.operator.desired.meta.Owner;
+import dev.quorate.operator.desired.meta.ResourceNames;
 import dev.quorate.operator.plan.state.ObservedState.PlanningInputs;
 import dev.quorate.operator.plan.state.ObservedState.Resource;
 import io.fabric8.kubernetes.api.model.HasMetadata;

@@ -1,0 +1,145 @@
+package dev.quorate.operator.desired.backup;
+
+import dev.quorate.crds.BackupSource;
+import dev.quorate.crds.BackupSpec;
+import dev.quorate.crds.BackupStorage;
+import dev.quorate.crds.EnsembleSpec;
+import dev.quorate.operator.desired.config.Credentials;
+import dev.quorate.operator.desired.config.ServerConfig;
+import dev.quorate.operator.desired.meta.ClusterIdentity;
+import dev.quorate.operator.desired.meta.Labels;
+import dev.quorate.operator.desired.meta.ResourceNames;
+import dev.quorate.operator.desired.network.ServiceTemplates;
+import dev.quorate.operator.desired.storage.LogVolumes;
+import dev.quorate.operator.desired.tls.TlsObjects;
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.OwnerReference;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJobBuilder;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
+import io.fabric8.kubernetes.api.model.batch.v1.JobSpec;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Builds the Jobs that back up and restore an ensemble.
+ *
+ * @param image the tools image
+ */
+public record BackupJobs(ResourceNames names, EnsembleSpec spec, String image) {
+    /** The names of the containers, which are also the tool's commands. */
+    public static final String BACKUP = "backup";
+
+    public static final String PRUNE = "prune";
+    public static final String RESTORE = "restore";
+
+    /** The subfolder of scheduled backups. Retention looks nowhere else. */
+    public static final String SCHEDULED_FOLDER = "scheduled/";
+
+    /** A backup that hangs would otherwise hold up all later ones of its schedule. */
+    private static final Duration BACKUP_DEADLINE = Duration.ofHours(1);
+
+    private static final Duration KEEP_FINISHED_JOB = Duration.ofDays(1);
+
+    /**
+     * The running ensemble that a backup is taken from.
+     *
+     * @param https whether the admin API requires HTTPS
+     */
+    public record Members(String clusterId, List<Integer> ids, boolean https) {}
+
+    /** @param at a time or zxid, or null for the current tree */
+    public Job backup(String name, OwnerReference owner, Members members, BackupStorage storage, @Nullable String at) {
+        var pod = new ToolsPod(names, spec, storage, image);
+        JobSpec job = pod.job(List.of(backupContainer(pod, pod.folder(), members, at)));
+        job.setActiveDeadlineSeconds(BACKUP_DEADLINE.toSeconds());
+        job.setTtlSecondsAfterFinished((int) KEEP_FINISHED_JOB.toSeconds());
+        return job(pod, name, owner, job);
+    }
+
+    /** Kubernetes runs the schedule, so backups continue while the operator is down. */
+    public CronJob schedule(OwnerReference owner, Members members, BackupSpec backup) {
+        var pod = new ToolsPod(names, spec, backup.destination(), image);
+        String folder = pod.folder() + SCHEDULED_FOLDER;
+        // The cluster id protects the backups of other ensembles, also of the one that this was restored from.
+        Container prune = pod.container(
+                PRUNE, List.of(folder, "--keep=" + backup.keep(), "--cluster-id=" + members.clusterId(), "--yes"));
+        JobSpec job = pod.job(List.of(backupContainer(pod, folder, members, null), prune));
+        job.setActiveDeadlineSeconds(BACKUP_DEADLINE.toSeconds());
+        return new CronJobBuilder()
+                .withNewMetadataLike(pod.metadata(names.backupSchedule()))
+                .withOwnerReferences(owner)
+                .endMetadata()
+                .withNewSpec()
+                .withSchedule(backup.schedule())
+                .withTimeZone(Objects.requireNonNullElse(backup.timeZone(), "Etc/UTC"))
+                .withSuspend(Boolean.TRUE.equals(spec.hibernated()))
+                .withConcurrencyPolicy("Forbid")
+                .withSuccessfulJobsHistoryLimit(1)
+                .withFailedJobsHistoryLimit(1)
+                .withNewJobTemplate()
+                .withNewMetadataLike(pod.metadata(null))
+                .addToLabels(Labels.SCHEDULED, "true")
+                .endMetadata()
+                .withSpec(job)
+                .endJobTemplate()
+                .endSpec()
+                .build();
+    }
+
+    private Container backupContainer(ToolsPod pod, String folder, Members members, @Nullable String at) {
+        var arguments = new ArrayList<>(List.of(
+                folder,
+                members.ids().stream()
+                        .map(id -> names.host(id) + ":" + ServerConfig.ADMIN_PORT)
+                        .collect(Collectors.joining(",", "--endpoints=", "")),
+                "--token-file=" + pod.mountSecret("credentials", names.credentials(), Credentials.ADMIN_TOKEN)));
+        if (members.https()) {
+            arguments.add("--cacert=" + pod.mountSecret("member-ca", names.memberCertificates(), TlsObjects.CA));
+        }
+        if (at != null) {
+            arguments.add("--at=" + at);
+        }
+        arguments.addAll(pod.keyOptions());
+        return pod.container(BACKUP, arguments);
+    }
+
+    /** Returns the Job that fills the volumes of a cluster's only initial member. It is safe to run it again. */
+    public Job restore(OwnerReference owner, ClusterIdentity identity, boolean separateLog, BackupSource backup) {
+        int id = identity.initialMembers().getFirst();
+        var pod = new ToolsPod(names, spec, backup.source(), image);
+        pod.mountPvc("data", names.pvc(id), ServerConfig.DATA_DIRECTORY);
+        var arguments = new ArrayList<>(List.of(
+                pod.folder() + backup.file(),
+                "--data-dir=" + ServerConfig.DATA_DIRECTORY,
+                "--id=" + id,
+                "--cluster-id=" + identity.clusterId(),
+                "--member=" + ServerConfig.memberLine(names, id, true, ServiceTemplates.advertisesMembers(spec)),
+                "--if-absent"));
+        if (separateLog) {
+            pod.mountPvc("txnlog", names.logPvc(id), LogVolumes.mount().getMountPath());
+            arguments.add("--data-log-dir=" + LogVolumes.directory(identity));
+        }
+        arguments.addAll(pod.keyOptions());
+        return job(pod, names.restoreJob(), owner, pod.job(List.of(pod.container(RESTORE, arguments))));
+    }
+
+    private static Job job(ToolsPod pod, String name, OwnerReference owner, JobSpec spec) {
+        return new JobBuilder()
+                .withNewMetadataLike(pod.metadata(name))
+                .withOwnerReferences(owner)
+                .endMetadata()
+                .withSpec(spec)
+                .build();
+    }
+
+    /** Returns the command after which a failed restore starts again. */
+    public static String retryRestoreCommand(ResourceNames names) {
+        return names.kubectl() + "delete job " + names.restoreJob();
+    }
+}

@@ -1,0 +1,57 @@
+package dev.quorate.operator.desired.storage;
+
+import dev.quorate.crds.EnsembleSpec;
+import dev.quorate.crds.StorageSpec.AccessMode;
+import dev.quorate.crds.StorageSpec.ClaimPolicy;
+import dev.quorate.operator.desired.meta.ClusterIdentity;
+import dev.quorate.operator.desired.meta.Labels;
+import dev.quorate.operator.desired.meta.Owner;
+import dev.quorate.operator.desired.meta.ResourceNames;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
+import io.fabric8.kubernetes.api.model.OwnerReference;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
+import io.fabric8.kubernetes.api.model.Quantity;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+
+/** Builds the members' PVCs. They outlive all other objects, so their annotations hold the durable state. */
+public final class Pvcs {
+    private Pvcs() {}
+
+    public static PersistentVolumeClaim pvc(
+            ResourceNames names, Owner owner, EnsembleSpec spec, ClusterIdentity identity, int id) {
+        List<OwnerReference> owners =
+                spec.storage().claimPolicy() == ClaimPolicy.Delete ? List.of(owner.reference()) : List.of();
+        var annotations = new TreeMap<>(
+                Map.of(Labels.CLUSTER_ID, identity.clusterId(), Labels.FOUNDERS, identity.initialMembersText()));
+        if (spec.storage().className() != null) {
+            annotations.put(Labels.STORAGE_CLASS, spec.storage().className());
+        }
+        if (spec.storage().log() != null) {
+            annotations.put(Labels.SEPARATE_LOG, "true");
+        }
+        var labels = new TreeMap<>(Map.of(Labels.ENSEMBLE, names.ensemble(), Labels.MEMBER_ID, Integer.toString(id)));
+        AccessMode accessMode = Objects.requireNonNullElse(spec.storage().accessMode(), AccessMode.ReadWriteOnce);
+        ObjectMeta metadata = new ObjectMetaBuilder()
+                .withName(names.pvc(id))
+                .withNamespace(names.namespace())
+                .withLabels(labels)
+                .withAnnotations(annotations)
+                .withOwnerReferences(owners)
+                .build();
+        return new PersistentVolumeClaimBuilder()
+                .withMetadata(owner.common().addTo(metadata))
+                .withNewSpec()
+                .withAccessModes(accessMode.name())
+                .withStorageClassName(spec.storage().className())
+                .withNewResources()
+                .withRequests(Map.of("storage", new Quantity(spec.storage().size())))
+                .endResources()
+                .endSpec()
+                .build();
+    }
+}

@@ -1,0 +1,63 @@
+package dev.quorate.operator.plan.membership;
+
+import dev.quorate.operator.desired.DesiredState;
+import dev.quorate.operator.desired.network.ServiceTemplates;
+import dev.quorate.operator.plan.rollout.RollingUpdate;
+import dev.quorate.operator.plan.state.MemberReport;
+import dev.quorate.operator.plan.state.Membership;
+import dev.quorate.operator.plan.state.ObservedState;
+import dev.quorate.operator.plan.state.Problem;
+import dev.quorate.operator.plan.state.Problem.Reason;
+import dev.quorate.operator.plan.step.MemberContacts;
+import dev.quorate.operator.plan.step.Step;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Adds or removes the client addresses in the committed configuration, which clients read in {@code /zookeeper/config}.
+ *
+ * <p>The initial members always bootstrap with client addresses. Their zoo.cfg must agree, which a spec change during
+ * bootstrap could otherwise break.
+ */
+public final class AddressRules {
+    private AddressRules() {}
+
+    public static Optional<Step> change(ObservedState observed, DesiredState desired, Membership membership) {
+        List<String> lines = outdated(observed, membership).stream()
+                .map(id -> desired.memberLine(id, membership.voters().contains(id)))
+                .toList();
+        return lines.isEmpty() || !RollingUpdate.areInSync(observed, membership)
+                ? Optional.empty()
+                : MemberContacts.leader(observed)
+                        .map(leader ->
+                                new Step.ChangeMembers(membership.version(), lines, List.of(), List.of(), leader));
+    }
+
+    public static Optional<Problem> problem(ObservedState observed, Membership membership) {
+        if (outdated(observed, membership).isEmpty()) {
+            return Optional.empty();
+        }
+        String change = ServiceTemplates.advertisesMembers(observed.spec()) ? "added to" : "removed from";
+        return Optional.of(
+                observed.spec().paused()
+                        ? new Problem(
+                                Reason.Paused,
+                                "The members' client addresses are not " + change
+                                        + " /zookeeper/config while spec.paused is true")
+                        : new Problem(
+                                Reason.AddressesChanging,
+                                "The members' client addresses are " + change
+                                        + " /zookeeper/config as soon as all members are in sync"));
+    }
+
+    private static List<Integer> outdated(ObservedState observed, Membership membership) {
+        boolean advertised = ServiceTemplates.advertisesMembers(observed.spec());
+        return observed.freshReports().stream()
+                .map(MemberReport::committed)
+                .filter(committed -> membership.known() && committed.version() == membership.version())
+                .limit(1)
+                .flatMap(committed -> membership.all().stream()
+                        .filter(id -> committed.unadvertised().contains(id) == advertised))
+                .toList();
+    }
+}

@@ -1,0 +1,61 @@
+package dev.quorate.operator.plan.pods;
+
+import dev.quorate.operator.plan.membership.ReplacementAdvice;
+import dev.quorate.operator.plan.state.Explanation;
+import dev.quorate.operator.plan.state.MemberReport;
+import dev.quorate.operator.plan.state.NodeTrouble;
+import dev.quorate.operator.plan.state.ObservedPod;
+import dev.quorate.operator.plan.state.ObservedState;
+import org.jspecify.annotations.Nullable;
+
+/** Explains why a member's Pod is not serving. The node comes first, because its state causes most other symptoms. */
+public final class PodCauses {
+    private PodCauses() {}
+
+    /** Returns why Kubernetes does not run the Pod, or null if it reports no cause. */
+    public static @Nullable Explanation trouble(ObservedState observed, ObservedPod pod) {
+        NodeTrouble node = observed.planningInputs().nodes().troubles().get(pod.id());
+        Explanation trouble = pod.status().trouble();
+        if (trouble == null || node == null || pod.node() != null) {
+            return trouble;
+        }
+        String state = switch (node.kind()) {
+            case NOT_READY -> "is not Ready";
+            case CORDONED -> "is cordoned (to undo that, run kubectl uncordon " + node.node() + ")";
+        };
+        return Explanation.of("its volume belongs to node " + node.node() + ", which " + state + ". The Pod ")
+                .then(trouble);
+    }
+
+    /** Returns the rest of a sentence that starts with the name of a Pod whose member is not Ready. */
+    public static Explanation notReady(ObservedState observed, ObservedPod pod) {
+        return observed.planningInputs().isNodeNotReady(pod.id())
+                ? Explanation.of("is on node " + pod.node() + ", which is not Ready. ")
+                        .then(ReplacementAdvice.of(observed, pod.id()))
+                : Explanation.of(progress(pod, observed.report(pod.id()).orElse(null)));
+    }
+
+    private static String progress(ObservedPod pod, @Nullable MemberReport report) {
+        if (pod.terminating()) {
+            return "is terminating";
+        }
+        if (!pod.ready() && pod.status().exitCode() != null) {
+            return "is restarting after exit code " + pod.status().exitCode();
+        }
+        if (report == null) {
+            return pod.node() == null
+                    ? "is waiting to be scheduled"
+                    : (pod.ready() || pod.started() ? "does not respond on node " : "is starting on node ")
+                            + pod.node();
+        }
+        if (report.inSync()) {
+            return "is in sync, but its Pod is not Ready yet";
+        }
+        return report.election().leader() == 0 ? "is looking for the leader" : "is catching up with the leader";
+    }
+
+    /** Returns the cause of an exclusion without the member's advice, which is meant for plain hosts. */
+    public static String exclusionCause(String exclusionReason) {
+        return exclusionReason.replace(", or a forced recovery (POST /v1/recover)", "");
+    }
+}

@@ -1,0 +1,51 @@
+package dev.quorate.operator.plan.pods;
+
+import dev.quorate.operator.plan.state.ObservedPod;
+import dev.quorate.operator.plan.state.ObservedState;
+import dev.quorate.operator.plan.step.Step;
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.Pod;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Deletes member Pods that Velero has restored, so that the operator can create new ones. Such a Pod has no owner and
+ * lacks the ConfigMap that admits a Pod to start, so it never starts, and it holds the member's name. Pods cannot be
+ * left out of backups instead, because Velero's file system backup reaches volumes only through them.
+ */
+public final class RestoredPods {
+    private static final String RESTORE_LABEL = "velero.io/restore-name";
+
+    /** The names of the init container that Velero adds. It runs until the files are back on the volumes. */
+    private static final Set<String> RESTORE_HELPERS = Set.of("restore-wait", "restic-wait");
+
+    private RestoredPods() {}
+
+    public static Optional<Step> remove(ObservedState observed) {
+        return observed.pods().values().stream()
+                .filter(pod -> !pod.ours() && !pod.terminating() && !pod.started())
+                .filter(pod -> MemberRules.waitsForAdmission(observed, pod) && isRestored(observed, pod))
+                .findFirst()
+                .map(pod -> new Step.DeleteObject(
+                        "Pod", pod.name(), pod.uid(), "Velero has restored it, and a restored Pod cannot start"));
+    }
+
+    private static boolean isRestored(ObservedState observed, ObservedPod member) {
+        return observed.live("Pod", member.name()).orElse(null) instanceof Pod pod
+                && pod.getMetadata().getLabels().containsKey(RESTORE_LABEL)
+                && pod.getMetadata().getOwnerReferences().isEmpty()
+                && pod.getSpec().getInitContainers().stream()
+                        .map(Container::getName)
+                        .filter(RESTORE_HELPERS::contains)
+                        .allMatch(helper -> hasSucceeded(pod, helper));
+    }
+
+    private static boolean hasSucceeded(Pod pod, String initContainer) {
+        return pod.getStatus().getInitContainerStatuses().stream()
+                .anyMatch(status -> initContainer.equals(status.getName())
+                        && status.getState() != null
+                        && status.getState().getTerminated() != null
+                        && Integer.valueOf(0)
+                                .equals(status.getState().getTerminated().getExitCode()));
+    }
+}

@@ -1,0 +1,117 @@
+package dev.quorate.operator.plan.recovery;
+
+import dev.quorate.operator.plan.pods.PodCauses;
+import dev.quorate.operator.plan.state.Explanation;
+import dev.quorate.operator.plan.state.MemberReport;
+import dev.quorate.operator.plan.state.Membership;
+import dev.quorate.operator.plan.state.ObservedPod;
+import dev.quorate.operator.plan.state.ObservedPvc;
+import dev.quorate.operator.plan.state.ObservedPvc.NodeState;
+import dev.quorate.operator.plan.state.ObservedState;
+import dev.quorate.operator.plan.state.Problem;
+import dev.quorate.operator.plan.state.Problem.Reason;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Detects that too many voters are lost for the rest to form a quorum, and explains why each member is lost. */
+public final class QuorumLoss {
+    private QuorumLoss() {}
+
+    /**
+     * Returns the voters and observers that cannot come back by themselves, each with the reason. The map is empty
+     * while the remaining voters form a quorum or any member is in sync.
+     */
+    public static SortedMap<Integer, Explanation> lost(ObservedState observed, Membership membership) {
+        var lost = new TreeMap<Integer, Explanation>();
+        if (!membership.known() && observed.isBootstrapped()) {
+            for (int id : membership.running()) {
+                Explanation lossReason = lossReason(observed, id);
+                if (lossReason != null) {
+                    lost.put(id, lossReason);
+                }
+            }
+        }
+        return left(membership, lost) < membership.quorum() ? lost : new TreeMap<>();
+    }
+
+    /** Describes the loss of quorum and how to recover from it. */
+    public static Problem problem(ObservedState observed, Membership membership, SortedMap<Integer, Explanation> lost) {
+        long left = left(membership, lost);
+        Explanation missing = lost.entrySet().stream()
+                .filter(each -> membership.voters().contains(each.getKey()))
+                .map(each -> Explanation.of(observed.names().pod(each.getKey()) + " (")
+                        .then(each.getValue())
+                        .then(")"))
+                .reduce((some, next) -> some.then(", ").then(next))
+                .orElse(Explanation.of(""));
+        return new Problem(
+                Reason.QuorumLost,
+                Explanation.of("Quorum is lost: " + membership.quorum() + " of "
+                                + membership.voters().size() + " voters must be running with their data, and only "
+                                + left
+                                + " can. Bring back at least " + (membership.quorum() - left) + " of ")
+                        .then(missing)
+                        .then(". ")
+                        .then(QuorumRecovery.advice(observed, membership, lost)));
+    }
+
+    private static long left(Membership membership, SortedMap<Integer, Explanation> lost) {
+        return membership.voters().stream().filter(id -> !lost.containsKey(id)).count();
+    }
+
+    /** Returns why the member cannot come back by itself, or null if it can. */
+    private static @Nullable Explanation lossReason(ObservedState observed, int id) {
+        ObservedPvc pvc = observed.pvcs().get(id);
+        ObservedPod pod = observed.pods().get(id);
+        if (pvc == null) {
+            return Explanation.of("its PVC " + observed.names().pvc(id) + " is gone");
+        }
+        if (pvc.terminating() && (pod == null || pod.terminating())) {
+            return Explanation.of("its PVC " + pvc.name() + " is being deleted");
+        }
+        if (observed.hasLostLog(id) && (pod == null || pod.terminating())) {
+            return Explanation.of("its log PVC " + observed.names().logPvc(id) + " is gone or being deleted");
+        }
+        if (pod == null) {
+            return nodeProblem(pvc);
+        }
+        MemberReport.QuarantinedData quarantined =
+                observed.report(id).map(report -> report.data().quarantined()).orElse(null);
+        if (quarantined != null) {
+            return Explanation.of("its volume is a copy or was restored from a backup"
+                    + (quarantined.damaged() ? ", and is damaged" : ""));
+        }
+        String exclusion = observed.report(id)
+                .map(report -> report.election().exclusionReason())
+                .orElse(null);
+        if (exclusion != null) {
+            // The first sentence is the cause. The rest is advice that would compete with the operator's.
+            return Explanation.of("it is excluded from the quorum: " + exclusion.replaceFirst("(?s)\\. .*", ""));
+        }
+        return pod.status().trouble() == null
+                        && !pod.ready()
+                        && observed.report(id).isEmpty()
+                ? unresponsiveReason(observed, pvc, pod)
+                : PodCauses.trouble(observed, pod);
+    }
+
+    /** A Pod that does not respond may be starting, or may be on a lost node, where Kubernetes keeps it forever. */
+    private static @Nullable Explanation unresponsiveReason(ObservedState observed, ObservedPvc pvc, ObservedPod pod) {
+        Explanation lostNode = pvc.host().state() == NodeState.UNREADABLE ? null : nodeProblem(pvc);
+        boolean late = pod.status().unreadyMs() > observed.spec().readyTimeoutSeconds() * 1000L;
+        return lostNode == null && late ? Explanation.of("its Pod is not becoming Ready") : lostNode;
+    }
+
+    private static @Nullable Explanation nodeProblem(ObservedPvc pvc) {
+        String node = pvc.host().node();
+        return node == null
+                ? null
+                : switch (pvc.host().state()) {
+                    case READY -> null;
+                    case NOT_READY -> Explanation.of("its node " + node + " is not Ready");
+                    case GONE -> Explanation.of("its node " + node + " is no longer part of the cluster");
+                    case UNREADABLE -> Explanation.of("the operator is not allowed to read its node " + node);
+                };
+    }
+}

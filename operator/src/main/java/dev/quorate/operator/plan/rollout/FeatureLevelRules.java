@@ -1,0 +1,67 @@
+package dev.quorate.operator.plan.rollout;
+
+import dev.quorate.operator.desired.DesiredState;
+import dev.quorate.operator.plan.state.Membership;
+import dev.quorate.operator.plan.state.ObservedState;
+import dev.quorate.operator.plan.state.Problem;
+import dev.quorate.operator.plan.state.Problem.Reason;
+import dev.quorate.operator.plan.step.MemberContacts;
+import dev.quorate.operator.plan.step.Step;
+import java.util.Optional;
+
+/**
+ * Raises the ensemble's feature level once every member has served for {@code levelSettleSeconds} on a release that
+ * supports the next one. A rollback to the previous release is possible until then, and never afterwards.
+ */
+public final class FeatureLevelRules {
+    private FeatureLevelRules() {}
+
+    public static Optional<Step> raise(ObservedState observed, DesiredState desired, Membership membership) {
+        return RollingUpdate.canProceed(observed, membership)
+                        && supportsNextLevel(observed, membership)
+                        && hasSettled(observed, membership)
+                        && TreeSizeRules.blocksNextLevel(observed, membership).isEmpty()
+                ? MemberContacts.leader(observed)
+                        .map(leader -> new Step.RaiseFeatureLevel(membership.level() + 1, leader))
+                : Optional.empty();
+    }
+
+    /** Whether all members are Ready, run the current spec, and support the next feature level. */
+    private static boolean supportsNextLevel(ObservedState observed, Membership membership) {
+        return membership.known()
+                && !membership.changing()
+                && observed.areReady(membership, 0)
+                && RollingUpdate.outdated(observed, membership).isEmpty()
+                && membership.level() > 0
+                && membership.all().stream()
+                        .allMatch(id -> observed.report(id)
+                                .filter(report -> report.release().supportedLevel() > membership.level())
+                                .isPresent());
+    }
+
+    private static boolean hasSettled(ObservedState observed, Membership membership) {
+        long settleMs = observed.spec().levelSettleSeconds() * 1000L;
+        return membership.all().stream()
+                .allMatch(id -> observed.planningInputs().steadyMs(id) >= settleMs);
+    }
+
+    /** Reports that the size of the tree keeps the operator from raising the feature level. */
+    public static Optional<Problem> blocked(ObservedState observed, Membership membership) {
+        return supportsNextLevel(observed, membership)
+                ? TreeSizeRules.blocksNextLevel(observed, membership)
+                : Optional.empty();
+    }
+
+    /** Reports that a rollback is still possible, and for how long. */
+    public static Optional<Problem> settling(ObservedState observed, Membership membership) {
+        return supportsNextLevel(observed, membership) && !hasSettled(observed, membership)
+                ? Optional.of(new Problem(
+                        Reason.LevelSettling,
+                        "All members support feature level "
+                                + (membership.level() + 1) + ". The operator activates it when they have served for "
+                                + observed.spec().levelSettleSeconds()
+                                + " s. Until then you can roll back to the previous "
+                                + "release"))
+                : Optional.empty();
+    }
+}

@@ -1,0 +1,236 @@
+package dev.quorate.operator.plan.storage;
+
+import dev.quorate.crds.StorageSpec;
+import dev.quorate.operator.desired.DesiredState;
+import dev.quorate.operator.plan.rollout.RollingUpdate;
+import dev.quorate.operator.plan.state.Explanation;
+import dev.quorate.operator.plan.state.MaintenanceWindows;
+import dev.quorate.operator.plan.state.MemberReport;
+import dev.quorate.operator.plan.state.Membership;
+import dev.quorate.operator.plan.state.ObservedPod;
+import dev.quorate.operator.plan.state.ObservedPvc;
+import dev.quorate.operator.plan.state.ObservedPvc.StalledExpansion;
+import dev.quorate.operator.plan.state.ObservedState;
+import dev.quorate.operator.plan.state.Problem;
+import dev.quorate.operator.plan.state.Problem.Reason;
+import dev.quorate.operator.plan.step.MemberContacts;
+import dev.quorate.operator.plan.step.Step;
+import io.fabric8.kubernetes.api.model.Quantity;
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Expands PVCs to the size in the spec, restarts a member whose file system grows only when it is mounted again, and
+ * reports storage problems. PVCs are expanded one at a time: if the storage cannot expand, the first PVC shows it and
+ * the others stay unchanged. Only the PVC of a member that is down or low on disk space does not wait. PVCs never
+ * shrink.
+ */
+public final class VolumeRules {
+    /** A kubelet that can grow a mounted file system does so within about two minutes. */
+    private static final Duration ONLINE_RESIZE = Duration.ofMinutes(5);
+
+    private VolumeRules() {}
+
+    /** Expands the next PVC that is too small, once no other expansion is in progress. Urgent ones do not wait. */
+    public static Optional<Step> grow(ObservedState observed, DesiredState desired, Membership membership) {
+        if (observed.spec().paused()) {
+            return Optional.empty();
+        }
+        boolean idle = growing(observed, membership).isEmpty();
+        return due(observed, membership).stream()
+                .filter(pvc -> idle || isUrgent(observed, pvc.id()))
+                .min(Comparator.<ObservedPvc>comparingInt(pvc -> isUrgent(observed, pvc.id()) ? 0 : 1)
+                        .thenComparingInt(ObservedPvc::id))
+                .map(pvc -> new Step.ExpandPvc(pvc.name(), pvc.uid(), LogVolumeRules.wantedSize(observed, pvc)));
+    }
+
+    /** Restarts a member whose file system grows only when it is mounted again. Each expansion gets one restart. */
+    public static Optional<Step> remount(ObservedState observed, DesiredState desired, Membership membership) {
+        if (!RollingUpdate.canProceed(observed, membership)) {
+            return Optional.empty();
+        }
+        return growing(observed, membership).stream()
+                .filter(pvc -> MaintenanceWindows.isOpen(observed) || isLowOnSpace(observed, pvc.id()))
+                .flatMap(pvc -> Stream.ofNullable(observed.pods().get(pvc.id()))
+                        .filter(pod -> needsRemount(observed, pvc, pod))
+                        .flatMap(pod -> restart(observed, desired, membership, pod).stream()))
+                .findFirst();
+    }
+
+    private static boolean needsRemount(ObservedState observed, ObservedPvc pvc, ObservedPod pod) {
+        StalledExpansion stalled = pvc.volume().stalledExpansion();
+        return stalled != null
+                && !stalled.failed()
+                && !pod.origin().createdAt().isAfter(stalled.since())
+                && observed.planningInputs().time().isAfter(stalled.since().plus(ONLINE_RESIZE));
+    }
+
+    private static Optional<Step> restart(
+            ObservedState observed, DesiredState desired, Membership membership, ObservedPod pod) {
+        ObservedPvc pvc = Objects.requireNonNull(observed.pvcs().get(pod.id()));
+        return MemberContacts.afterHandOver(
+                observed,
+                membership,
+                pod.id(),
+                new Step.EvictMember(
+                        pod.id(), pod.name(), pod.uid(), desired.pod(pod.id(), pvc.uid(), true, List.of())));
+    }
+
+    /** Returns the member PVCs that request less than the spec. */
+    public static List<ObservedPvc> undersized(ObservedState observed, Membership membership) {
+        return pvcs(observed, membership).stream()
+                .filter(pvc -> isLess(pvc.volume().size(), LogVolumeRules.wantedSize(observed, pvc)))
+                .toList();
+    }
+
+    /**
+     * Returns the PVCs that may be expanded now. A member that is down or low on disk space does not wait for a window.
+     */
+    public static List<ObservedPvc> due(ObservedState observed, Membership membership) {
+        return undersized(observed, membership).stream()
+                .filter(pvc -> MaintenanceWindows.isOpen(observed) || isUrgent(observed, pvc.id()))
+                .toList();
+    }
+
+    private static boolean isUrgent(ObservedState observed, int id) {
+        return !observed.serves(id) || isLowOnSpace(observed, id);
+    }
+
+    private static boolean isLowOnSpace(ObservedState observed, int id) {
+        return observed.report(id)
+                .filter(report -> report.is(MemberReport.Flag.LOW_ON_DISK))
+                .isPresent();
+    }
+
+    /**
+     * Reports members that are low on disk space. All members hold the same data, so they run out at about the same
+     * time.
+     */
+    public static Optional<Problem> lowDiskSpace(ObservedState observed) {
+        String members = observed.pods().keySet().stream()
+                .filter(id -> isLowOnSpace(observed, id))
+                .map(observed.names()::pod)
+                .collect(Collectors.joining(", "));
+        if (members.isEmpty()) {
+            return Optional.empty();
+        }
+        boolean refused =
+                observed.freshReports().stream().anyMatch(report -> report.is(MemberReport.Flag.REFUSES_WRITES));
+        return Optional.of(new Problem(
+                Reason.DiskShort,
+                "Disk space is low on " + members + (refused ? ", and writes that grow the data are rejected" : "")
+                        + ". Raise spec.storage.size (now "
+                        + sizes(observed) + "), or delete data that is not needed"));
+    }
+
+    /** Returns the member PVCs whose capacity is still below their request. */
+    private static List<ObservedPvc> growing(ObservedState observed, Membership membership) {
+        return pvcs(observed, membership).stream()
+                .filter(pvc -> pvc.volume().capacity() != null
+                        && isLess(pvc.volume().capacity(), pvc.volume().size()))
+                .toList();
+    }
+
+    private static List<ObservedPvc> pvcs(ObservedState observed, Membership membership) {
+        return all(observed)
+                .filter(pvc -> membership.running().contains(pvc.id()) && !pvc.terminating())
+                .toList();
+    }
+
+    private static Stream<ObservedPvc> all(ObservedState observed) {
+        return Stream.concat(observed.memberPvcs().stream(), LogVolumeRules.ofMembers(observed));
+    }
+
+    /** Names the sizes that the spec asks for. */
+    private static String sizes(ObservedState observed) {
+        StorageSpec storage = observed.spec().storage();
+        return storage.size()
+                + (storage.log() == null ? "" : ", for logs " + storage.log().size());
+    }
+
+    /** Reports the expansions that are in progress or pending. */
+    public static Optional<Problem> problem(ObservedState observed, Membership membership) {
+        List<ObservedPvc> growing = growing(observed, membership);
+        List<ObservedPvc> due = due(observed, membership);
+        if (growing.isEmpty() && due.isEmpty()) {
+            return Optional.empty();
+        }
+        Optional<Problem> failure = growing.stream()
+                .flatMap(pvc -> Stream.ofNullable(pvc.volume().stalledExpansion())
+                        .filter(StalledExpansion::failed)
+                        .map(failed -> failure(pvc, failed)))
+                .findFirst();
+        if (failure.isPresent()) {
+            return failure;
+        }
+        String now = growing.stream()
+                .map(pvc -> pvc.name() + " from " + pvc.volume().capacity() + " to "
+                        + pvc.volume().size() + pendingResize(pvc))
+                .collect(Collectors.joining(", "));
+        return Optional.of(new Problem(
+                Reason.VolumesGrowing,
+                "Expanding PVCs to " + sizes(observed)
+                        + ", one at a time"
+                        + (now.isEmpty() ? "" : ". Waiting for the storage provider to expand " + now)
+                        + (due.isEmpty() ? "" : ". Remaining: " + names(due))));
+    }
+
+    private static Problem failure(ObservedPvc pvc, StalledExpansion failed) {
+        return new Problem(
+                Reason.VolumeCannotGrow,
+                "The storage provider failed to expand PVC " + pvc.name() + " from "
+                        + pvc.volume().capacity() + " to "
+                        + pvc.volume().size() + " (" + failed.message() + "). Remove the cause, or replace member "
+                        + pvc.id() + " to give it a new volume");
+    }
+
+    private static String pendingResize(ObservedPvc pvc) {
+        return pvc.volume().stalledExpansion() == null
+                ? ""
+                : " (FileSystemResizePending: if that lasts " + ONLINE_RESIZE.toMinutes()
+                        + " minutes, the operator restarts the member once)";
+    }
+
+    /** Reports PVCs that are larger than the spec. */
+    public static Optional<Problem> oversized(ObservedState observed) {
+        List<ObservedPvc> larger = all(observed)
+                .filter(pvc -> isLess(
+                        LogVolumeRules.wantedSize(observed, pvc), pvc.volume().size()))
+                .toList();
+        return larger.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Problem(
+                        Reason.StorageDiffers,
+                        Explanation.of("spec.storage.size is " + sizes(observed)
+                                        + ", but these PVCs are larger: "
+                                        + larger.stream()
+                                                .map(pvc -> pvc.name() + " ("
+                                                        + pvc.volume().size() + ")")
+                                                .collect(Collectors.joining(", "))
+                                        + ". A PVC cannot shrink. Set the size back, or replace the member with one that has a smaller "
+                                        + "PVC: ")
+                                .thenCommand(observed.names().kubectl() + "annotate ensemble "
+                                        + observed.names().ensemble()
+                                        + " --overwrite quorate.dev/replace="
+                                        + larger.getFirst().id())));
+    }
+
+    private static String names(List<ObservedPvc> pvcs) {
+        return pvcs.stream().map(ObservedPvc::name).collect(Collectors.joining(", "));
+    }
+
+    private static boolean isLess(@Nullable String one, String other) {
+        return one != null && amount(one).compareTo(amount(other)) < 0;
+    }
+
+    private static BigDecimal amount(String quantity) {
+        return Quantity.getAmountInBytes(Quantity.parse(quantity));
+    }
+}

@@ -1,0 +1,188 @@
+package dev.quorate.operator.plan.tls;
+
+import dev.quorate.crds.TlsSpec.ClientMode;
+import dev.quorate.crds.TlsStatus;
+import dev.quorate.operator.desired.tls.TlsAnnotations;
+import dev.quorate.operator.desired.tls.TlsModes;
+import dev.quorate.operator.plan.state.CertificateBundle;
+import dev.quorate.operator.plan.state.Explanation;
+import dev.quorate.operator.plan.state.MaintenanceWindows;
+import dev.quorate.operator.plan.state.ObservedPod;
+import dev.quorate.operator.plan.state.ObservedState;
+import dev.quorate.operator.plan.state.ObservedTls;
+import dev.quorate.operator.plan.state.Problem;
+import dev.quorate.operator.plan.state.Problem.Reason;
+import dev.quorate.operator.plan.state.TlsReport;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Reports which step a TLS change or a certificate rotation is in, and what it is waiting for. */
+public final class TlsProgress {
+    /** The values of {@code status.tls.certificate}. The names are public API and must not change. */
+    private enum Phase {
+        Missing,
+        TrustingNewCa,
+        Loading,
+        RetiringOldCa,
+        Current
+    }
+
+    private TlsProgress() {}
+
+    /** Returns {@code status.tls}. The modes are those of the spec that members can be given now. */
+    public static TlsStatus status(ObservedState observed, ObservedState applicable) {
+        TlsModes modes = TlsModes.of(applicable.spec().tls());
+        Optional<CertificateBundle> current = current(observed);
+        return new TlsStatus(
+                modes.peers().name(),
+                modes.admin().name(),
+                modes.clients().name(),
+                current.map(bundle -> phase(observed, bundle))
+                        .orElse(Phase.Missing)
+                        .name(),
+                current.map(bundle -> bundle.notAfter().toString()).orElse(null));
+    }
+
+    private static Optional<CertificateBundle> current(ObservedState observed) {
+        return ObservedTls.mounted(observed).flatMap(CertificateBundle::of);
+    }
+
+    private static Phase phase(ObservedState observed, CertificateBundle current) {
+        CertificateBundle source = CertificateSource.usable(observed).orElse(current);
+        if (!source.issuer().equals(current.issuer())) {
+            return Phase.TrustingNewCa;
+        }
+        if (!source.chain().equals(current.chain())
+                || !loading(observed, current).isEmpty()) {
+            return Phase.Loading;
+        }
+        return source.authorities().containsAll(current.authorities()) ? Phase.Current : Phase.RetiringOldCa;
+    }
+
+    /** Leaves out members that do not report, because that is a problem of its own. */
+    private static List<ObservedPod> loading(ObservedState observed, CertificateBundle current) {
+        return CertificateUpdate.lagging(observed, current).stream()
+                .filter(pod -> observed.report(pod.id()).isPresent())
+                .toList();
+    }
+
+    /** @param applicable the state with the spec that members can be given now */
+    public static List<Problem> problems(ObservedState requested, ObservedState applicable) {
+        return ObservedTls.needsCertificate(requested)
+                ? Stream.concat(certificate(requested).stream(), modes(requested, applicable).stream())
+                        .toList()
+                : List.of();
+    }
+
+    private static Optional<Problem> certificate(ObservedState observed) {
+        CertificateBundle source = CertificateSource.usable(observed).orElse(null);
+        if (source == null) {
+            return Optional.of(CertificateSource.problem(observed));
+        }
+        if (CertificateBundle.isInLastPart(
+                source.certificate(),
+                CertificateUpdate.URGENT_PARTS,
+                observed.planningInputs().time())) {
+            return Optional.of(new Problem(
+                    Reason.CertificateExpiring,
+                    "The certificate in Secret " + ObservedTls.sourceName(observed) + " expires at " + source.notAfter()
+                            + ". Renew it, because members cannot connect to each other afterward"));
+        }
+        CertificateBundle current = current(observed).orElse(null);
+        return current == null
+                ? Optional.of(new Problem(
+                        Reason.LoadingCertificates,
+                        "Copying the certificate to Secret " + observed.names().memberCertificates()))
+                : rotation(observed, current);
+    }
+
+    private static Optional<Problem> rotation(ObservedState observed, CertificateBundle current) {
+        Phase phase = phase(observed, current);
+        if (phase == Phase.Current) {
+            return Optional.empty();
+        }
+        List<ObservedPod> lagging = CertificateUpdate.lagging(observed, current);
+        if (!lagging.isEmpty() || phase == Phase.Loading) {
+            return Optional.of(new Problem(
+                    Reason.LoadingCertificates,
+                    "Waiting for members to load Secret " + observed.names().memberCertificates()
+                            + lagging.stream()
+                                    .map(pod -> ". Not loaded by " + pod.name() + reloadError(observed, pod))
+                                    .collect(Collectors.joining())));
+        }
+        // CaOverlap tells users to distribute the binding's CA bundle, so that must hold the new CA by then.
+        if (phase == Phase.TrustingNewCa && !isNewCaPublished(observed, current)) {
+            return Optional.of(new Problem(
+                    Reason.LoadingCertificates,
+                    "Adding the new CA to Secrets " + observed.names().memberCertificates() + " and "
+                            + observed.names().binding()));
+        }
+        String end = CertificateUpdate.overlapEnd(
+                        observed, ObservedTls.mounted(observed).orElseThrow())
+                .toString();
+        return Optional.of(new Problem(
+                Reason.CaOverlap,
+                phase == Phase.TrustingNewCa
+                        ? "Members switch to a certificate from a new CA at " + end
+                                + " at the latest. Before then, clients must load ca.crt from Secret "
+                                + observed.names().binding()
+                        : "Members use a certificate from the new CA, and trust the old CA until " + end));
+    }
+
+    private static boolean isNewCaPublished(ObservedState observed, CertificateBundle current) {
+        CertificateBundle source = CertificateSource.usable(observed).orElse(current);
+        return current.authorities().containsAll(source.authorities())
+                && CertificateUpdate.publish(observed).isEmpty();
+    }
+
+    private static String reloadError(ObservedState observed, ObservedPod pod) {
+        return observed.report(pod.id())
+                .map(report -> report.loaded().tls())
+                .map(TlsReport::reloadError)
+                .map(error -> " (" + error + ")")
+                .orElse("");
+    }
+
+    private static Optional<Problem> modes(ObservedState observed, ObservedState applicable) {
+        TlsModes wanted = TlsModes.of(observed.spec().tls());
+        List<TlsModes> used = ObservedTls.modes(observed);
+        if (used.stream().allMatch(wanted::equals)) {
+            return Optional.empty();
+        }
+        TlsModes next = TlsModes.of(applicable.spec().tls());
+        if (used.equals(List.of(next))) {
+            // A missing certificate and an old release also hold the change back. They are problems of their own.
+            return next.clients() == ClientMode.Optional && ClientPortGate.isClosed(observed)
+                    ? Optional.of(waitingForClients(observed, wanted.clients()))
+                    : Optional.empty();
+        }
+        return observed.spec().paused() || !MaintenanceWindows.isOpen(observed)
+                ? Optional.empty()
+                : Optional.of(new Problem(
+                        Reason.SwitchingTls,
+                        "Switching TLS in steps. This rolling update sets " + text(next)
+                                + (next.equals(wanted) ? "" : ", on the way to " + text(wanted))));
+    }
+
+    private static Problem waitingForClients(ObservedState observed, ClientMode wanted) {
+        String kind = wanted == ClientMode.Required ? "in plain text" : "with TLS";
+        if (ClientPortGate.membersWithAffectedClients(observed).isEmpty()) {
+            return new Problem(
+                    Reason.SwitchingTls,
+                    "The client port accepts both TLS and plain text until no client has been connected " + kind
+                            + " for " + ClientPortGate.QUIET_PERIOD.toSeconds() + " s");
+        }
+        return new Problem(
+                Reason.WaitingForClients,
+                Explanation.of("The client port still accepts both TLS and plain text, because clients are connected "
+                                + kind + ". Reconfigure them, or lock them out: ")
+                        .thenCommand(observed.names().kubectl() + "annotate ensemble "
+                                + observed.names().ensemble() + " " + TlsAnnotations.DISCONNECT_CLIENTS + "=true"));
+    }
+
+    private static String text(TlsModes modes) {
+        return "peers=" + modes.peers() + " admin=" + modes.admin() + " clients=" + modes.clients();
+    }
+}
