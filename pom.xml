@@ -33,6 +33,7 @@
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
+    <quorate.commit.folder>${maven.multiModuleProjectDirectory}/target/commit</quorate.commit.folder>
     <maven.compiler.release>25</maven.compiler.release>
     <!-- Runtime libraries -->
     <netty.version>4.2.18.Final</netty.version>
@@ -362,6 +363,21 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
           <version>3.5.1</version>
+          <executions>
+            <execution>
+              <!-- The commit has a jar of its own among each program's libraries. In a jar that other modules depend on,
+                   each new commit would make Maven compile them again. -->
+              <id>commit</id>
+              <goals><goal>jar</goal></goals>
+              <configuration>
+                <classesDirectory>${quorate.commit.folder}</classesDirectory>
+                <outputDirectory>${project.build.directory}/lib</outputDirectory>
+                <classifier>commit</classifier>
+                <attach>false</attach>
+                <skipIfEmpty>true</skipIfEmpty>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -419,6 +435,30 @@
       </plugins>
     </pluginManagement>
     <plugins>
+      <plugin>
+        <!-- Records the commit for BuildInfo, or nothing without .git or git. git-commit-id-maven-plugin reports the
+             wrong commit in a linked worktree. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <version>3.1.0</version>
+        <inherited>false</inherited>
+        <executions>
+          <execution>
+            <id>commit</id>
+            <phase>initialize</phase>
+            <goals><goal>run</goal></goals>
+            <configuration>
+              <target>
+                <exec executable="git" failifexecutionfails="false" outputproperty="git.head" discardError="true">
+                  <arg line="--git-dir=.git rev-parse --verify --quiet HEAD"/>
+                </exec>
+                <property name="git.head" value=""/>
+                <echo file="${quorate.commit.folder}/dev/quorate/admin/commit.properties" message="commit=${git.head}"/>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>

@@ -9,7 +9,7 @@
     <version>0.3.0</version>
   </parent>
   <artifactId>admin-api</artifactId>
-  <description>The records of a member's admin HTTP API, and a typed client for it.</description>
+  <description>The records of a member's admin HTTP API, a typed client for it, and the version of this build.</description>
 
   <dependencies>
     <dependency>
@@ -22,4 +22,13 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+        <filtering>true</filtering>
+      </resource>
+    </resources>
+  </build>
 </project>

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  * The response to {@code GET /v1/status}: the state of one member at one moment.
  *
  * @param apiVersion {@link #API_VERSION} in this release
- * @param version the release that the member runs
+ * @param version the release that the member runs; releases 0.1.0 and 0.2.0 both report {@code 0.1.0-SNAPSHOT}
+ * @param commit the Git commit of the member's build; null if it is unknown, and before release 0.3.0
  * @param clusterId empty if the member is not bootstrapped and has no configured cluster id
  * @param incarnation the random id of the member's data directory, in hexadecimal
  * @param boot the number of starts with this data directory
@@ -44,6 +45,7 @@ import org.jspecify.annotations.Nullable;
 public record MemberStatus(
         String apiVersion,
         String version,
+        @MayBeAbsent @Nullable String commit,
         int id,
         String clusterId,
         String incarnation,

@@ -34,6 +34,7 @@ class AdminJsonTest {
         assertThat(status.lastLoggedZxid()).isEqualTo(0x8000000200000009L);
         assertThat(AdminJson.write(status))
                 .isEqualTo(RELEASED_STATUS
+                        .replace("\"version\":\"0.1.0\",", "\"version\":\"0.1.0\",\"commit\":null,")
                         .replace("\"stayOutReason\":null,", "\"stayOutReason\":null,\"stayOutCode\":null,")
                         .replace(
                                 "\"settings\":",

@@ -1,5 +1,6 @@
 package dev.quorate.cli;
 
+import dev.quorate.admin.BuildInfo;
 import dev.quorate.cli.command.CliCommand;
 import dev.quorate.cli.command.Connects;
 import dev.quorate.cli.command.Examples;
@@ -8,7 +9,6 @@ import dev.quorate.cli.connect.DirectTarget;
 import dev.quorate.cli.connect.Target;
 import dev.quorate.cli.kube.KubeTarget;
 import dev.quorate.cli.terminal.Terminal;
-import dev.quorate.ensemble.BuildInfo;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -31,7 +31,7 @@ public final class CommandTree {
     public static CommandLine build(Terminal terminal, boolean plugin) {
         var root = new CommandLine(new RootCommand()).setCommandName(plugin ? "kubectl quorate" : "quorate");
         root.getCommandSpec().versionProvider(() ->
-                new String[] {"quorate " + BuildInfo.load().version()});
+                new String[] {"quorate " + BuildInfo.load().text()});
         for (CliCommand command : plugin ? Commands.plugin() : Commands.standalone()) {
             root.addSubcommand(plugin ? forPlugin(command, terminal) : standalone(command, terminal));
         }

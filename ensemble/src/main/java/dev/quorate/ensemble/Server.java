@@ -1,5 +1,6 @@
 package dev.quorate.ensemble;
 
+import dev.quorate.admin.BuildInfo;
 import dev.quorate.admin.Routes;
 import dev.quorate.admin.TlsStatus;
 import dev.quorate.ensemble.admin.AdminCommands;
@@ -218,7 +219,7 @@ public final class Server implements AutoCloseable {
         LOG.info(
                 "Started member {}: version={}, {}",
                 MemberIds.number(config.identity().id()),
-                server.build.version(),
+                server.build.text(),
                 config.summary());
         return server;
     }
@@ -328,7 +329,7 @@ public final class Server implements AutoCloseable {
                 live::overrides,
                 this::tlsStatus,
                 transport::keyIds,
-                build.version(),
+                build,
                 FeatureLevels.SUPPORTED.highest());
     }
 

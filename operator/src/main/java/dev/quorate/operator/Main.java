@@ -1,5 +1,6 @@
 package dev.quorate.operator;
 
+import dev.quorate.admin.BuildInfo;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import java.util.Objects;
@@ -17,6 +18,7 @@ public final class Main {
     /** Takes no arguments. See {@link Settings#fromEnvironment} and {@link LogSettings#fromEnvironment}. */
     public static void main(String[] args) throws InterruptedException {
         configureLogging();
+        log().info("Starting the operator: version={}", BuildInfo.load().text());
         KubernetesClient client = new KubernetesClientBuilder().build();
         Operator operator = start(client);
         var stopped = new CountDownLatch(1);

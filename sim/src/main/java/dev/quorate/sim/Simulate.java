@@ -1,5 +1,6 @@
 package dev.quorate.sim;
 
+import dev.quorate.admin.BuildInfo;
 import dev.quorate.sim.fault.Fault;
 import java.io.PrintStream;
 import java.util.ArrayList;
@@ -104,8 +105,9 @@ public final class Simulate implements Callable<Integer> {
 
     /** Runs the command and returns its exit code. */
     public static int run(PrintStream out, String... arguments) {
-        return new CommandLine(new Simulate(out))
-                .setExecutionExceptionHandler((thrown, command, parsed) -> {
+        var parser = new CommandLine(new Simulate(out));
+        parser.getCommandSpec().version("simulate " + BuildInfo.load().text());
+        return parser.setExecutionExceptionHandler((thrown, command, parsed) -> {
                     if (thrown instanceof IllegalArgumentException) {
                         command.getErr().println(thrown.getMessage());
                         return 2;

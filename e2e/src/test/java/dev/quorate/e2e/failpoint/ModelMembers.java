@@ -171,6 +171,7 @@ final class ModelMembers {
         return AdminJson.write(new MemberStatus(
                 MemberStatus.API_VERSION,
                 "model",
+                null,
                 id,
                 cluster,
                 "0",

@@ -75,6 +75,9 @@ class TarballTest {
 
         quorate("create", "/greeting", "hello", "-s", servers.getFirst());
         assertThat(quorate("get", "/greeting", "-s", servers.getFirst())).startsWith("hello");
+        // Only CI is sure to build with Git.
+        String commit = "( \\(commit \\p{XDigit}+\\))" + (Boolean.getBoolean("quorate.test.requireTools") ? "" : "?");
+        assertThat(quorate("--version").strip()).matches("quorate \\d\\S+" + commit);
         assertThat(home.resolve("completion/quorate.bash")).content().contains("complete ");
         assertThat(home.resolve("systemd/quorate.service")).content().contains("bin/quorate-server");
         try (Stream<Path> jars = Files.list(home.resolve("lib/ensemble"))) {

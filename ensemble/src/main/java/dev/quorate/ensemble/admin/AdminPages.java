@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.admin;
 
+import dev.quorate.admin.BuildInfo;
 import dev.quorate.admin.Routes;
 import dev.quorate.admin.TlsStatus;
 import java.util.List;
@@ -26,7 +27,6 @@ public final class AdminPages {
      * @param settings the runtime settings that are set, by zoo.cfg key; called from any thread
      * @param tls called from any thread
      * @param peerKeyIds called from any thread
-     * @param version the release that this member runs
      * @param supportedLevel the highest feature level that this release supports
      */
     public AdminPages(
@@ -35,11 +35,11 @@ public final class AdminPages {
             Supplier<SortedMap<String, String>> settings,
             Supplier<TlsStatus> tls,
             Supplier<List<String>> peerKeyIds,
-            String version,
+            BuildInfo build,
             int supportedLevel) {
         this.loop = loop;
         this.metricsPage = metricsPage;
-        this.statusPage = new StatusPage(version, supportedLevel, settings, tls, peerKeyIds);
+        this.statusPage = new StatusPage(build, supportedLevel, settings, tls, peerKeyIds);
     }
 
     /** Handles one request. The reply may be sent later and from another thread. */

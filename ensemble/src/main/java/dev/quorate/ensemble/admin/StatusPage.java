@@ -1,6 +1,7 @@
 package dev.quorate.ensemble.admin;
 
 import dev.quorate.admin.AdminJson;
+import dev.quorate.admin.BuildInfo;
 import dev.quorate.admin.MemberStatus;
 import dev.quorate.admin.TlsStatus;
 import dev.quorate.ensemble.member.ExclusionReason;
@@ -16,21 +17,21 @@ import org.jspecify.annotations.Nullable;
 
 /** Renders the response to {@code GET /v1/status}. */
 final class StatusPage {
-    private final String version;
+    private final BuildInfo build;
     private final int supportedLevel;
     private final Supplier<SortedMap<String, String>> settings;
     private final Supplier<TlsStatus> tls;
     private final Supplier<List<String>> peerKeyIds;
 
     StatusPage(
-            String version,
+            BuildInfo build,
             int supportedLevel,
             Supplier<SortedMap<String, String>> settings,
             Supplier<TlsStatus> tls,
             Supplier<List<String>> peerKeyIds) {
         this.peerKeyIds = peerKeyIds;
         this.tls = tls;
-        this.version = version;
+        this.build = build;
         this.supportedLevel = supportedLevel;
         this.settings = settings;
     }
@@ -50,7 +51,8 @@ final class StatusPage {
         var reason = exclusion == null ? null : ExclusionReason.of(exclusion);
         return new MemberStatus(
                 MemberStatus.API_VERSION,
-                version,
+                build.version(),
+                build.commit(),
                 MemberIds.number(identity.id()),
                 identity.clusterId(),
                 Long.toHexString(identity.incarnation()),

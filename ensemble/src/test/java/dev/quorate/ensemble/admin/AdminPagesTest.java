@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonToken;
+import dev.quorate.admin.BuildInfo;
 import dev.quorate.admin.TlsStatus;
 import dev.quorate.ensemble.TlsMetrics;
 import dev.quorate.ensemble.member.Status;
@@ -45,7 +46,7 @@ class AdminPagesTest {
         var page = get(Runnable::run, leader(), "/v1/status");
         assertThat(page).startsWith("200 application/json ");
         assertThat(page.substring(page.indexOf('{')).replaceFirst("\"usedBytes\":[1-9]\\d*,\"maxBytes\":[1-9]\\d*", ""))
-                .isEqualTo("{\"apiVersion\":\"v1\",\"version\":\"1.2.3\",\"id\":1,"
+                .isEqualTo("{\"apiVersion\":\"v1\",\"version\":\"1.2.3\",\"commit\":\"abc123\",\"id\":1,"
                         + "\"clusterId\":\"c\",\"incarnation\":\"ff\",\"boot\":3,\"level\":1,\"supportedLevel\":2,"
                         + "\"role\":\"leader\",\"epoch\":2,\"leader\":1,\"lastLoggedZxid\":\"0x200000009\",\"committedZxid\":\"0x200000008\","
                         + "\"appliedZxid\":\"0x200000007\",\"configVersion\":\"0x100000001\",\"highestId\":9,\"voters\":[1,2,3],"
@@ -247,7 +248,7 @@ class AdminPagesTest {
                         () -> new TreeMap<>(Map.of("snapCount", "500")),
                         () -> new TlsStatus(0, "plain", "plain", "plain", false, 1, 0, null, null),
                         List::of,
-                        "1.2.3",
+                        new BuildInfo("1.2.3", "abc123", ""),
                         2)
                 .get(path, (code, type, body) -> response.complete(code + " " + type + " " + body));
         return response.get(10, TimeUnit.SECONDS);

@@ -1,5 +1,6 @@
 package dev.quorate.localcluster.quickstart;
 
+import dev.quorate.admin.BuildInfo;
 import dev.quorate.admin.MalformedBodyException;
 import dev.quorate.crds.Condition;
 import dev.quorate.crds.Ensemble;
@@ -55,7 +56,9 @@ public final class Quickstart implements Callable<Integer> {
 
     /** Runs until it is interrupted; exits with 2 when the file can't be applied. */
     public static void main(String[] args) {
-        System.exit(new CommandLine(new Quickstart()).execute(args));
+        var parser = new CommandLine(new Quickstart());
+        parser.getCommandSpec().version("quickstart " + BuildInfo.load().text());
+        System.exit(parser.execute(args));
     }
 
     @Override
