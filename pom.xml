@@ -440,7 +440,7 @@
              wrong commit in a linked worktree. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
-        <version>3.1.0</version>
+        <version>3.2.0</version>
         <inherited>false</inherited>
         <executions>
           <execution>

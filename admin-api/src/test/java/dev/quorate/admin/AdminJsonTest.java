@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks the JSON of the records against the released format. */
 class AdminJsonTest {
-    /** A status as the first release writes it. */
+    /** A status as release 0.1.0 writes it. */
     static final String RELEASED_STATUS = """
             {"apiVersion":"v1","version":"0.1.0","id":1,"clusterId":"c","incarnation":"ff","boot":3,"level":1,\
             "supportedLevel":2,"role":"founding","epoch":2,"leader":1,"lastLoggedZxid":"0x8000000200000009",\

@@ -37,14 +37,14 @@ public record EnsembleSpec(
                 message = "maxVoters must be from 1 to 7, because each write waits for a majority of the " + "voters")
         Integer maxVoters,
 
-        @JsonPropertyDescription("The members' container image, for example quorate/ensemble:0.1.0. If omitted, a new "
+        @JsonPropertyDescription("The members' container image, for example quorate/ensemble:0.3.0. If omitted, a new "
                 + "ensemble gets the server image of the operator's release, and an existing one keeps the image that "
                 + "its members last ran. An operator upgrade never changes it: set this field to upgrade the members.")
         @JsonInclude(JsonInclude.Include.NON_EMPTY)
         @ValidationRule(
                 value = "self.size() > 0 && self.size() <= 1024",
                 message = "image must name a container image of at most 1024 characters, for example "
-                        + "quorate/ensemble:0.1.0")
+                        + "quorate/ensemble:0.3.0")
         String image,
 
         @JsonPropertyDescription("The persistent volume of each member. It holds all of the member's durable state.")
@@ -192,7 +192,7 @@ public record EnsembleSpec(
         heal = heal == null ? HealSpec.defaults() : heal;
     }
 
-    /** Creates a spec with the fields of the first release. {@link #toBuilder} sets the others. */
+    /** Creates a spec with the fields of release 0.1.0. {@link #toBuilder} sets the others. */
     public EnsembleSpec(
             Integer replicas,
             Integer maxVoters,

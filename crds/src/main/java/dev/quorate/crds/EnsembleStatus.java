@@ -64,7 +64,7 @@ public record EnsembleStatus(
         conditions = conditions == null ? List.of() : List.copyOf(conditions);
     }
 
-    /** Creates a status with the fields of the first release. */
+    /** Creates a status with the fields of release 0.1.0. */
     public EnsembleStatus(
             long observedGeneration,
             @Nullable String clusterId,

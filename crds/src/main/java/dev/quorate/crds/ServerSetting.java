@@ -17,7 +17,7 @@ import java.util.TreeMap;
  * @param accepted describes the accepted values in words
  * @param pattern the regular expression that a value must match
  * @param live whether a running member applies a change
- * @param supportedLevel the feature level of the first release that offers the setting
+ * @param supportedLevel the feature level of the release that introduced the setting
  * @param activeLevel the feature level that must be active for the setting to have an effect
  */
 public record ServerSetting(

@@ -2,6 +2,9 @@
  * The Java model of the {@code Ensemble} and {@code EnsembleBackup} resources, {@code quorate.dev/v1alpha1}. A test
  * generates the CustomResourceDefinitions in this jar from these classes, so other programs can use the classes or the
  * definitions.
+ *
+ * <p>The constructors of releases 0.1.0 and 0.2.0 stay. Set later fields through {@code toBuilder()}: a record's
+ * canonical constructor changes whenever a field is added.
  */
 @NullMarked
 package dev.quorate.crds;

@@ -418,7 +418,7 @@ spec:
                   \ or remove it to start them again."
                 type: "boolean"
               image:
-                description: "The members' container image, for example quorate/ensemble:0.1.0.\
+                description: "The members' container image, for example quorate/ensemble:0.3.0.\
                   \ If omitted, a new ensemble gets the server image of the operator's\
                   \ release, and an existing one keeps the image that its members\
                   \ last ran. An operator upgrade never changes it: set this field\
@@ -426,7 +426,7 @@ spec:
                 type: "string"
                 x-kubernetes-validations:
                 - message: "image must name a container image of at most 1024 characters,\
-                    \ for example quorate/ensemble:0.1.0"
+                    \ for example quorate/ensemble:0.3.0"
                   rule: "self.size() > 0 && self.size() <= 1024"
               jvm:
                 description: "The heap size and other options of the members' JVM."

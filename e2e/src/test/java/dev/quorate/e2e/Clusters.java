@@ -66,7 +66,7 @@ public final class Clusters {
                 .toList();
     }
 
-    /** The CRD without upper bounds on numbers, as the first release had it. */
+    /** The CRD without upper bounds on numbers, as release 0.1.0 had it. */
     public static CustomResourceDefinition definitionWithoutBounds() {
         return Serialization.unmarshal(
                 Ensemble.definitionYaml().replaceAll("(?m)^ +maximum: \\d+\n", ""), CustomResourceDefinition.class);

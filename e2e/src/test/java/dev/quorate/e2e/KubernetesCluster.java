@@ -201,6 +201,7 @@ final class KubernetesCluster implements Cluster {
         int colon = image.lastIndexOf(':');
         if (!ownsCrd) {
             applyCrd(Ensemble.definitionYaml());
+            applyCrd(EnsembleBackup.definitionYaml());
         }
         new Helm(CHART)
                 .upgrade()
@@ -217,24 +218,16 @@ final class KubernetesCluster implements Cluster {
                 .call();
     }
 
-    /**
-     * Installs the previous release from {@code -Dquorate.test.before=FOLDER}, which holds its chart {@code
-     * quorate-operator} and its images {@code operator.tar} and {@code ensemble.tar}. The images may have the same
-     * names as this build's, so this build's are loaded again afterward.
-     */
     @Override
-    public boolean startOlderOperator() {
-        var before = System.getProperty("quorate.test.before");
-        if (before == null) {
-            return false;
-        }
-        var chart = Path.of(before, "quorate-operator");
-        nodes.load(Path.of(before, "ensemble.tar"));
-        nodes.tag(image(), olderImage());
-        nodes.loadBuilt("ensemble.tar");
-        nodes.load(Path.of(before, "operator.tar"));
-        try {
-            applyCrd(Files.readString(chart.resolve("files").resolve("ensembles.quorate.dev.yaml")));
+    public void startOlderOperator(String version) {
+        Path folder = new Release(version).folder();
+        Path chart = folder.resolve("quorate-operator");
+        nodes.load(folder.resolve("ensemble.tar"));
+        nodes.load(folder.resolve("operator.tar"));
+        try (var definitions = Files.newDirectoryStream(chart.resolve("files"), "*.quorate.dev.yaml")) {
+            for (Path definition : definitions) {
+                applyCrd(Files.readString(definition));
+            }
         } catch (IOException unreadable) {
             throw new UncheckedIOException(unreadable);
         }
@@ -245,12 +238,10 @@ final class KubernetesCluster implements Cluster {
                 .withKubeConfig(nodes.kubeconfig())
                 .resetThenReuseValues()
                 .set("replicaCount", REPLICAS)
-                .set("image.tag", "")
+                .set("image.tag", version) // The charts of 0.1.0 and 0.2.0 default to 0.1.0-SNAPSHOT.
                 .waitReady()
                 .withTimeout((int) LIMIT.toSeconds())
                 .call();
-        nodes.loadBuilt("operator.tar");
-        return true;
     }
 
     private void applyCrd(String definition) {

@@ -163,7 +163,7 @@ final class KubernetesNodes {
     }
 
     /** Loads an image of this build into every node. */
-    void loadBuilt(String name) {
+    private void loadBuilt(String name) {
         load(Path.of("..", "images", "target", name));
     }
 
@@ -181,8 +181,8 @@ final class KubernetesNodes {
         });
     }
 
-    /** Adds a tag to a loaded image. An earlier test may have added the same one. */
-    void tag(String image, String other) {
+    /** Adds a tag to a loaded image. */
+    private void tag(String image, String other) {
         if (server != null) {
             Stream.concat(Stream.of(server), agents.values().stream())
                     .forEach(node -> run(

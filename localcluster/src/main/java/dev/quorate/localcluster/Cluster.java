@@ -27,11 +27,6 @@ public interface Cluster extends AutoCloseable {
         return image() + "-next";
     }
 
-    /** The previous release's server image, available after {@link #startOlderOperator}. */
-    default String olderImage() {
-        return image() + "-before";
-    }
-
     /** Sends SIGKILL to the process of a Pod's container. The Pod stays. */
     void killProcess(String pod);
 
@@ -65,12 +60,8 @@ public interface Cluster extends AutoCloseable {
     /** Replaces the operator by this build's with a changed setting, and waits until it runs. */
     void upgradeOperator();
 
-    /**
-     * Starts the previous release's operator, which {@link #upgradeOperator()} can then replace.
-     *
-     * @return false if this cluster has no previous release
-     */
-    boolean startOlderOperator();
+    /** Starts the operator of a release, and provides its server image under the tag {@code version}. */
+    void startOlderOperator(String version);
 
     /** Starts a second, independent operator. Both are active, as can happen when a Lease changes hands. */
     void startSecondOperator();

@@ -157,10 +157,9 @@ public final class LocalCluster implements Cluster {
                         before.settledPoll()));
     }
 
-    /** Only this build is on the class path. */
     @Override
-    public boolean startOlderOperator() {
-        return false;
+    public void startOlderOperator(String version) {
+        throw new UnsupportedOperationException("Only this build is on the class path");
     }
 
     @Override

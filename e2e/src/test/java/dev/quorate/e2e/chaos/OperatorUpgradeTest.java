@@ -1,10 +1,11 @@
 package dev.quorate.e2e.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.quorate.admin.BuildInfo;
 import dev.quorate.crds.Condition;
 import dev.quorate.e2e.Clusters;
+import dev.quorate.e2e.Release;
 import dev.quorate.localcluster.Cluster;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
@@ -14,32 +15,31 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Tests an upgrade of the operator's chart from the previous release, while an Ensemble that the previous release
- * created is under load. The upgrade must restart no member, and must finish a replacement that was stuck on
- * anti-affinity.
+ * Tests an upgrade of the operator's chart from each release, while an Ensemble that the release created is under
+ * load. The upgrade must restart no member, and must finish a replacement that was stuck on anti-affinity.
  */
 @Tag("cluster")
 @Tag("timed")
 @EnabledIfSystemProperty(named = "quorate.cluster", matches = "kubernetes")
-@EnabledIfSystemProperty(
-        named = "quorate.test.before",
-        matches = ".+",
-        disabledReason = "-Dquorate.test.before names no previous release")
+@EnabledIfSystemProperty(named = Release.PROPERTY, matches = ".+", disabledReason = "see .ci/build-releases")
 @Tag("lifecycle")
 class OperatorUpgradeTest {
     private static final int CLIENTS = 4;
 
-    @Test
-    void chartUpgradeRestartsNoMember(@TempDir Path folder) throws Exception {
+    @ParameterizedTest
+    @MethodSource("dev.quorate.e2e.Release#all")
+    void chartUpgradeRestartsNoMember(Release release, @TempDir Path folder) throws Exception {
         try (var cluster = Clusters.open(folder);
                 var ensemble = new LoadedEnsemble(cluster, "zk")) {
-            assumeTrue(cluster.startOlderOperator(), "skipped: this cluster has no chart to upgrade");
-            create(cluster);
+            cluster.startOlderOperator(release.version());
+            create(cluster, serverImage(cluster, release));
             ensemble.start(3, CLIENTS);
             var before = ensemble.uids();
-            ensemble.scenario("the chart upgraded from the previous release", () -> {
+            ensemble.scenario("the chart upgraded from " + release.version(), () -> {
                 cluster.upgradeOperator();
                 ensemble.change("{\"readyTimeoutSeconds\":301}"); // Affects no member.
                 ensemble.awaitSettled(3);
@@ -49,33 +49,37 @@ class OperatorUpgradeTest {
                 ensemble.change("{\"image\":null,\"podTemplate\":null}");
                 ensemble.awaitSettled(3);
             });
-            ensemble.scenario("a setting that the previous release lacks", () -> {
-                ensemble.change("{\"config\":{\"quorate.logFormat\":\"json\"}}");
-                ensemble.awaitStatus(
-                        status -> LoadedEnsemble.is(status, "Ready", Condition.Status.False, "UpgradeRequired"));
-            });
+            if (release.equals(Release.V0_1_0)) {
+                ensemble.scenario("a setting that release 0.1.0 lacks", () -> {
+                    ensemble.change("{\"config\":{\"quorate.logFormat\":\"json\"}}");
+                    ensemble.awaitStatus(
+                            status -> LoadedEnsemble.is(status, "Ready", Condition.Status.False, "UpgradeRequired"));
+                });
+            }
             assertThat(ensemble.uids()).isEqualTo(before);
 
-            ensemble.scenario("members upgraded from the previous release", () -> {
+            ensemble.scenario("members upgraded from " + release.version(), () -> {
                 // The ensemble settles only after the operator has raised its feature level.
                 ensemble.change("{\"image\":\"" + cluster.image() + "\",\"levelSettleSeconds\":0}");
                 ensemble.awaitSettled(3);
             });
             assertThat(ensemble.uids()).hasSize(3).doesNotContainAnyElementsOf(before);
+            String version = BuildInfo.load().version();
+            ensemble.awaitStatus(status -> version.equals(status.version()));
             ensemble.finish();
         }
     }
 
-    /** The previous release's Pods repel their successors, and a Pod's anti-affinity cannot change. */
+    /** The Pods of release 0.1.0 repel their successors, and a Pod's anti-affinity cannot change. */
     @Test
     @Tag("full")
     void replacementThatHungUnderRequiredAntiAffinityFinishes(@TempDir Path folder) throws Exception {
         try (var cluster = Clusters.open(folder);
                 var ensemble = new LoadedEnsemble(cluster, "aa")) {
-            assumeTrue(cluster.startOlderOperator(), "skipped: this cluster has no chart to upgrade");
+            cluster.startOlderOperator(Release.V0_1_0.version());
             cluster.client()
                     .resource(OneMemberPerZoneTest.manifest(
-                            "replace-under-required-anti-affinity.yaml", cluster.olderImage()))
+                            "replace-under-required-anti-affinity.yaml", serverImage(cluster, Release.V0_1_0)))
                     .inNamespace(cluster.namespace())
                     .create();
             ensemble.start(3, CLIENTS);
@@ -92,8 +96,12 @@ class OperatorUpgradeTest {
         }
     }
 
-    /** Sets only fields that the previous release's CRD has. */
-    private static void create(Cluster cluster) {
+    private static String serverImage(Cluster cluster, Release release) {
+        return cluster.image().substring(0, cluster.image().lastIndexOf(':') + 1) + release.version();
+    }
+
+    /** Sets only fields that the CRD of release 0.1.0 has. */
+    private static void create(Cluster cluster, String image) {
         var ensemble = new GenericKubernetesResource();
         ensemble.setApiVersion("quorate.dev/v1alpha1");
         ensemble.setKind("Ensemble");
@@ -101,8 +109,7 @@ class OperatorUpgradeTest {
                 .withName("zk")
                 .withNamespace(cluster.namespace())
                 .build());
-        ensemble.setAdditionalProperty(
-                "spec", Map.of("replicas", 3, "image", cluster.olderImage(), "podTemplate", Map.of()));
+        ensemble.setAdditionalProperty("spec", Map.of("replicas", 3, "image", image, "podTemplate", Map.of()));
         cluster.client().resource(ensemble).create();
     }
 }

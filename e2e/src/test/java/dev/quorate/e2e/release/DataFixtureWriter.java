@@ -3,6 +3,7 @@ package dev.quorate.e2e.release;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.e2e.Release;
 import dev.quorate.e2e.process.DataFolders;
 import dev.quorate.e2e.process.EnsembleProcesses;
 import dev.quorate.e2e.process.MemberProcess;
@@ -22,7 +23,7 @@ import org.apache.zookeeper.admin.ZooKeeperAdmin;
 import org.apache.zookeeper.server.auth.DigestAuthenticationProvider;
 
 /**
- * Writes a fixture for {@link ReleasedDataTest} with the server in {@code -Dquorate.test.before}. It runs once for each
+ * Writes a fixture for {@link ReleasedDataTest} with the server of a {@link Release}. It runs once for each
  * released feature level; an existing fixture is never written again. The stored configuration fixes the member's
  * ports, so {@code -Dquorate.test.firstPort=2000} must keep them apart from those of other tests.
  *
@@ -36,7 +37,7 @@ final class DataFixtureWriter {
 
     private DataFixtureWriter() {}
 
-    /** @param args the zip file to write */
+    /** @param args the zip file to write, and the release */
     public static void main(String[] args) throws Exception {
         Path work = Files.createTempDirectory("fixture");
         var options = new EnsembleProcesses.Options(ServerKind.QUORATE, work, 3)
@@ -47,7 +48,7 @@ final class DataFixtureWriter {
                         "true",
                         "DigestAuthenticationProvider.superDigest",
                         DigestAuthenticationProvider.generateDigest(SUPER_USER)));
-        try (var ensemble = EnsembleProcesses.start(options.runFrom(PreviousRelease.serverClassPath()));
+        try (var ensemble = EnsembleProcesses.start(options.runFrom(new Release(args[1]).serverClassPath()));
                 var zip = FileSystems.newFileSystem(Path.of(args[0]), Map.of("create", "true"))) {
             MemberProcess member = ensemble.member(1);
             Path data = member.folder().resolve("data");
@@ -87,7 +88,7 @@ final class DataFixtureWriter {
                 .until(() -> client.setData(path, new byte[0], -1).getMzxid(), zxid -> zxid > 0);
     }
 
-    static long newestSnapshotZxid(Path data) throws IOException {
+    private static long newestSnapshotZxid(Path data) throws IOException {
         try (var files = Files.walk(data)) {
             return files.map(file -> file.getFileName().toString())
                     .filter(name -> name.startsWith(SNAPSHOT))

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.quorate.admin.AdminClient;
 import dev.quorate.admin.LevelRequest;
 import dev.quorate.admin.MemberStatus;
+import dev.quorate.e2e.Release;
 import dev.quorate.e2e.process.DataFolders;
 import dev.quorate.e2e.process.EnsembleProcesses;
 import dev.quorate.e2e.process.MemberProcess;
@@ -26,16 +27,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Tests feature level 2 against the previous release, which supports only feature level 1. The level cannot be raised
- * while a member runs that release, and TTL znodes are refused until it is. Started in an ensemble at level 2, that
- * release exits and damages no data.
+ * Tests feature level 2 beside earlier releases. Release 0.1.0 supports only feature level 1: the level cannot be raised
+ * while a member runs it, and TTL znodes are refused until it is. Started in an ensemble at level 2, it exits and
+ * damages no data.
  */
-@EnabledIfSystemProperty(
-        named = PreviousRelease.PROPERTY,
-        matches = ".+",
-        disabledReason = "needs the previous release: see .ci/build-previous-release")
+@EnabledIfSystemProperty(named = Release.PROPERTY, matches = ".+", disabledReason = "see .ci/build-releases")
 class FeatureLevelTest {
     private static final Duration LIMIT = Duration.ofSeconds(90);
     private static final String TOKEN = "the token of this ensemble";
@@ -73,7 +73,7 @@ class FeatureLevelTest {
 
     @Test
     void requestOfLevelTwoIsUnimplementedUntilTheLevelIsRaised() throws Exception {
-        last.runFrom(PreviousRelease.serverClassPath());
+        last.runFrom(Release.V0_1_0.serverClassPath());
         startAll(1);
         try (var admin = new AdminClient();
                 ZooKeeper client = SampleData.connect(first.clientAddress())) {
@@ -96,10 +96,10 @@ class FeatureLevelTest {
             }
         }
         awaitAgreement(2);
-        // The previous release meets feature level 2 in a snapshot: first on its own disk, then in the leader's.
-        assertPreviousReleaseExitsAndDamagesNothing();
+        // Release 0.1.0 meets feature level 2 in a snapshot: first on its own disk, then in the leader's.
+        assertOldReleaseExitsAndDamagesNothing();
         emptyDiskOfLast();
-        assertPreviousReleaseExitsAndDamagesNothing();
+        assertOldReleaseExitsAndDamagesNothing();
     }
 
     @Test
@@ -109,7 +109,18 @@ class FeatureLevelTest {
             createWithTtl(client);
         }
         emptyDiskOfLast();
-        assertPreviousReleaseExitsAndDamagesNothing();
+        assertOldReleaseExitsAndDamagesNothing();
+    }
+
+    @ParameterizedTest
+    @MethodSource("dev.quorate.e2e.Release#withLevelTwo")
+    void newEnsembleStartsAtLevelTwoWithAReleaseThatSupportsIt(Release release) throws Exception {
+        last.runFrom(release.serverClassPath());
+        startAll(2);
+        try (ZooKeeper client = SampleData.connect(last.clientAddress())) {
+            createWithTtl(client);
+        }
+        awaitAgreement(2);
     }
 
     private void emptyDiskOfLast() throws Exception {
@@ -119,11 +130,11 @@ class FeatureLevelTest {
         Files.writeString(Files.createDirectory(data).resolve("myid"), last.id() + "\n");
     }
 
-    private void assertPreviousReleaseExitsAndDamagesNothing() throws Exception {
+    private void assertOldReleaseExitsAndDamagesNothing() throws Exception {
         last.kill();
-        last.runFrom(PreviousRelease.serverClassPath());
+        last.runFrom(Release.V0_1_0.serverClassPath());
         last.start();
-        await("the previous release exits").atMost(LIMIT).until(() -> !last.isAlive());
+        await("release 0.1.0 exits").atMost(LIMIT).until(() -> !last.isAlive());
         assertThat(last.stop(LIMIT)).as("exit code").isEqualTo(BUILD_TOO_OLD);
 
         last.runFrom(EnsembleProcesses.ownClassPath());

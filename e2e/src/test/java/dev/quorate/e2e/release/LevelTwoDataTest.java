@@ -7,13 +7,16 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.quorate.cli.Main;
 import dev.quorate.cli.terminal.Terminal;
+import dev.quorate.e2e.Release;
 import dev.quorate.e2e.process.DataFolders;
 import dev.quorate.e2e.process.EnsembleProcesses;
 import dev.quorate.e2e.process.MemberProcess;
 import dev.quorate.e2e.process.ServerKind;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,18 +28,23 @@ import java.util.stream.Stream;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests that this build opens a checked-in data directory of feature level 2, and restores checked-in backups of format
- * 1, without losing data. {@link LevelTwoFixtureWriter} wrote them.
+ * Tests that this build reads the data and the backups of release 0.2.0: feature level 2 and backup format 1.
+ *
+ * <p>The fixture is a single member's data directory after a SIGKILL, and two backups of it. The snapshot was taken
+ * during an import and has every record of feature level 2. The log after it has every command of that level. Its
+ * writer is {@code LevelTwoFixtureWriter} in release 0.2.0.
  */
 @Tag("smoke")
 class LevelTwoDataTest {
     /** With another limit than the fixture's, the member would announce it, and so change the digest. */
-    static final long TREE_BYTES_LIMIT = 10_000_000;
+    private static final long TREE_BYTES_LIMIT = 10_000_000;
 
     private static final Path FIXTURE = ReleasedDataTest.FIXTURES.resolve("feature-level-2.zip");
     private static final Duration LIMIT = Duration.ofMinutes(1);
@@ -46,7 +54,7 @@ class LevelTwoDataTest {
     Path folder;
 
     /** Runs the command-line tool, which must succeed. */
-    static void run(Object... arguments) {
+    private static void run(Object... arguments) {
         var output = new ByteArrayOutputStream();
         var pipes = new Terminal.Devices(Terminal.Device.PIPE, Terminal.Device.PIPE, Terminal.Device.PIPE);
         var terminal = new Terminal(InputStream.nullInputStream(), output, output, pipes, Map.of());
@@ -55,22 +63,32 @@ class LevelTwoDataTest {
         assertThat(exitCode).as(output.toString(StandardCharsets.UTF_8)).isZero();
     }
 
-    private EnsembleProcesses.Options options() {
-        return new EnsembleProcesses.Options(ServerKind.QUORATE, folder, 1)
+    /** Runs a release's command-line tool, which must succeed. */
+    private static void runOf(Release release, Object... arguments) throws Exception {
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        var command = Stream.concat(
+                Stream.of(java, "-XX:TieredStopAtLevel=1", "-cp", release.classPath("cli"), "dev.quorate.cli.Main"),
+                Stream.of(arguments).map(String::valueOf));
+        Process tool =
+                new ProcessBuilder(command.toList()).redirectErrorStream(true).start();
+        String output = new String(tool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(tool.waitFor()).as(output).isZero();
+    }
+
+    private EnsembleProcesses.Options options(String name) throws IOException {
+        Path token = Files.writeString(folder.resolve("token"), "the token of this ensemble");
+        return new EnsembleProcesses.Options(ServerKind.QUORATE, folder.resolve(name), 1)
                 .with(Map.of(
-                        "quorate.containerCheckMs", "100", "quorate.treeBytesLimit", Long.toString(TREE_BYTES_LIMIT)));
+                        "quorate.adminTokenFile", token.toString(),
+                        "quorate.containerCheckMs", "100",
+                        "quorate.treeBytesLimit", Long.toString(TREE_BYTES_LIMIT)));
     }
 
     @Test
     void dataDirectoryOpensWithAllItsData() throws Exception {
         try (var fixture = FileSystems.newFileSystem(FIXTURE);
-                var ensemble = EnsembleProcesses.prepare(options())) {
-            MemberProcess member = ensemble.member(1);
-            DataFolders.copy(fixture.getPath("data"), member.folder().resolve("data"));
-            JsonNode stored = JSON.readTree(Files.readString(fixture.getPath("status.json")));
-
-            member.start();
-            await().atMost(LIMIT).untilAsserted(() -> ReleasedDataTest.assertSameState(member, stored));
+                var ensemble = EnsembleProcesses.prepare(options("opened"))) {
+            MemberProcess member = startWithData(fixture, ensemble);
 
             try (ZooKeeper resumed = ReleasedDataTest.resumeSession(fixture, member.clientAddress())) {
                 assertThat(SampleData.dump(resumed, "/")).isEqualTo(Files.readAllLines(fixture.getPath("tree.txt")));
@@ -85,28 +103,68 @@ class LevelTwoDataTest {
     @ValueSource(strings = {"plain.qbk", "encrypted.qbk"})
     void backupRestores(String name) throws Exception {
         try (var fixture = FileSystems.newFileSystem(FIXTURE);
-                var ensemble = EnsembleProcesses.prepare(options())) {
-            MemberProcess member = ensemble.member(1);
+                var ensemble = EnsembleProcesses.prepare(options("restored"))) {
             Path backup = Files.copy(fixture.getPath(name), folder.resolve(name));
-            var restore = new ArrayList<Object>(
-                    List.of("restore", backup, "--data-dir", member.folder().resolve("data")));
+            var restore = new ArrayList<Object>(List.of("restore", backup, "--data-dir", data(ensemble)));
             if (name.startsWith("encrypted")) {
                 restore.addAll(List.of("--key-file", Files.copy(fixture.getPath("backup.key"), folder.resolve("key"))));
             }
 
             run(restore.toArray());
-            member.start();
-            ensemble.awaitServing(LIMIT);
 
-            try (ZooKeeper client = SampleData.connect(member.clientAddress())) {
-                // A restore deletes the ephemeral znodes and replaces the configuration, which changes these lines.
-                String changed = "(/zookeeper/config|/imported|/in-log|/in-log/queue|.*/ephemeral|.*/item-0+1) .*";
-                assertThat(SampleData.dump(client, "/").stream().filter(line -> !line.matches(changed)))
-                        .hasSizeGreaterThan(20)
-                        .containsExactlyElementsOf(Files.readAllLines(fixture.getPath("tree.txt")).stream()
-                                .filter(line -> !line.matches(changed))
-                                .toList());
-            }
+            assertRestored(fixture, ensemble);
+        }
+    }
+
+    /** The release's server opens the fixture. Each version of the tool restores the other's backup of it. */
+    @ParameterizedTest
+    @MethodSource("dev.quorate.e2e.Release#withLevelTwo")
+    @EnabledIfSystemProperty(named = Release.PROPERTY, matches = ".+", disabledReason = "see .ci/build-releases")
+    void releaseAndThisBuildRestoreEachOthersBackups(Release release) throws Exception {
+        try (var fixture = FileSystems.newFileSystem(FIXTURE);
+                var source = EnsembleProcesses.prepare(options("source").runFrom(release.serverClassPath()));
+                var upgraded = EnsembleProcesses.prepare(options("upgraded"));
+                var rolledBack = EnsembleProcesses.prepare(options("back").runFrom(release.serverClassPath()))) {
+            String endpoint = startWithData(fixture, source).adminAddress().getAuthority();
+            Path token = folder.resolve("token");
+            Path key = Files.copy(fixture.getPath("backup.key"), folder.resolve("key"));
+            Path older = folder.resolve("older.qbk");
+            Path newer = folder.resolve("newer.qbk");
+            runOf(release, "backup", older, "--endpoints", endpoint, "--token-file", token, "--key-file", key);
+            run("backup", newer, "--endpoints", endpoint, "--token-file", token, "--key-file", key);
+
+            run("restore", older, "--data-dir", data(upgraded), "--key-file", key);
+            runOf(release, "restore", newer, "--data-dir", data(rolledBack), "--key-file", key);
+
+            assertRestored(fixture, upgraded);
+            assertRestored(fixture, rolledBack);
+        }
+    }
+
+    private static Path data(EnsembleProcesses ensemble) {
+        return ensemble.member(1).folder().resolve("data");
+    }
+
+    private static MemberProcess startWithData(FileSystem fixture, EnsembleProcesses ensemble) throws IOException {
+        MemberProcess member = ensemble.member(1);
+        DataFolders.copy(fixture.getPath("data"), data(ensemble));
+        JsonNode stored = JSON.readTree(Files.readString(fixture.getPath("status.json")));
+        member.start();
+        await().atMost(LIMIT).untilAsserted(() -> ReleasedDataTest.assertSameState(member, stored));
+        return member;
+    }
+
+    private static void assertRestored(FileSystem fixture, EnsembleProcesses ensemble) throws Exception {
+        ensemble.member(1).start();
+        ensemble.awaitServing(LIMIT);
+        try (ZooKeeper client = SampleData.connect(ensemble.connectString())) {
+            // A restore deletes the ephemeral znodes and replaces the configuration, which changes these lines.
+            String changed = "(/zookeeper/config|/imported|/in-log|/in-log/queue|.*/ephemeral|.*/item-0+1) .*";
+            assertThat(SampleData.dump(client, "/").stream().filter(line -> !line.matches(changed)))
+                    .hasSizeGreaterThan(20)
+                    .containsExactlyElementsOf(Files.readAllLines(fixture.getPath("tree.txt")).stream()
+                            .filter(line -> !line.matches(changed))
+                            .toList());
         }
     }
 }

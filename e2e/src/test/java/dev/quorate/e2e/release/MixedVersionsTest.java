@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.admin.MemberStatus;
+import dev.quorate.e2e.Release;
 import dev.quorate.e2e.load.HistoryClient;
 import dev.quorate.e2e.process.DataFolders;
 import dev.quorate.e2e.process.EnsembleProcesses;
@@ -28,15 +29,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The previous release and today's server run in one ensemble under load: a rolling upgrade, then a rollback. Each
+ * A release and this build run in one ensemble under load: a rolling upgrade, then a rollback. Each
  * version leads the other, sends it a snapshot, and opens the data that the other wrote.
  */
-@EnabledIfSystemProperty(
-        named = PreviousRelease.PROPERTY,
-        matches = ".+",
-        disabledReason = "needs the previous release: see .ci/build-previous-release")
+@EnabledIfSystemProperty(named = Release.PROPERTY, matches = ".+", disabledReason = "see .ci/build-releases")
+@ParameterizedClass
+@MethodSource("dev.quorate.e2e.Release#all")
 class MixedVersionsTest {
     private static final Duration LIMIT = Duration.ofSeconds(90);
     private static final int CLIENTS = 4;
@@ -45,6 +47,7 @@ class MixedVersionsTest {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path folder;
 
+    private final Release release;
     private final List<HistoryClient> clients = new ArrayList<>();
     /** The dump of each sample subtree, taken when it was written. */
     private final Map<String, List<String>> samples = new LinkedHashMap<>();
@@ -52,11 +55,15 @@ class MixedVersionsTest {
     private EnsembleProcesses ensemble;
     private ZooKeeper sampleOwner;
 
+    MixedVersionsTest(Release release) {
+        this.release = release;
+    }
+
     @BeforeEach
-    void startPreviousRelease() throws Exception {
+    void startRelease() throws Exception {
         ensemble = EnsembleProcesses.start(new EnsembleProcesses.Options(ServerKind.QUORATE, folder, 3)
                 .with(Map.of("snapCount", Integer.toString(SNAP_COUNT)))
-                .runFrom(PreviousRelease.serverClassPath()));
+                .runFrom(release.serverClassPath()));
         sampleOwner = SampleData.connect(ensemble.connectString());
         List<InetSocketAddress> addresses = ensemble.members().stream()
                 .map(member -> new InetSocketAddress(InetAddress.getLoopbackAddress(), member.clientPort()))
@@ -79,8 +86,8 @@ class MixedVersionsTest {
     @Test
     void upgradeAndRollbackLoseNoWriteAndNoSession() throws Exception {
         writeAndVerify();
-        switchVersion(PreviousRelease.serverClassPath(), EnsembleProcesses.ownClassPath());
-        switchVersion(EnsembleProcesses.ownClassPath(), PreviousRelease.serverClassPath());
+        switchVersion(release.serverClassPath(), EnsembleProcesses.ownClassPath());
+        switchVersion(EnsembleProcesses.ownClassPath(), release.serverClassPath());
 
         List<Op> ops = new ArrayList<>();
         List<FiredWatch> events = new ArrayList<>();

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Today's server opens a data directory that a release wrote, and loses nothing. See {@link DataFixtureWriter}. */
+/** This build opens a data directory that release 0.1.0 wrote, and loses nothing. See {@link DataFixtureWriter}. */
 @Tag("smoke")
 class ReleasedDataTest {
     static final Path FIXTURES = Path.of("src", "test", "fixtures");

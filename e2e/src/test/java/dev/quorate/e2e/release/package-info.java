@@ -1,5 +1,5 @@
 /**
- * Compatibility tests: this build must open released data, run in one ensemble with the previous release, and keep the
+ * Compatibility tests: this build must open released data, run in one ensemble with each release, and keep the
  * released public names.
  */
 @org.jspecify.annotations.NullMarked

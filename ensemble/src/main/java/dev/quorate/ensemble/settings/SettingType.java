@@ -58,7 +58,7 @@ record SettingType<T>(
         return new SettingType<>(BOOLEAN.accepted(), BOOLEAN.parser(), text -> defaultValue && !meansOff(text));
     }
 
-    /** Substitutes {@code off} for a word such as {@code no}, with which the first release starts. */
+    /** Substitutes {@code off} for a word such as {@code no}, with which release 0.1.0 starts. */
     SettingType<T> whenOff(T off) {
         return substituting(text -> meansOff(text) ? off : null);
     }

@@ -338,7 +338,7 @@ class ConfigTest {
                 """).ignoredKeys()).hasSize(2);
     }
 
-    /** The first release starts with each of these lines. */
+    /** Release 0.1.0 starts with each of these lines. */
     @ParameterizedTest
     @CsvSource(textBlock = """
             enforce.auth.enabled=no, false

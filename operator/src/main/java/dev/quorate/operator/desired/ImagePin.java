@@ -42,7 +42,7 @@ public final class ImagePin {
         return spec.toBuilder().image(image).build();
     }
 
-    /** The first release wrote the image only as part of the inputs, and an operator rollback updates only those. */
+    /** Release 0.1.0 wrote the image only as part of the inputs, and an operator rollback updates only those. */
     private static Optional<String> image(Map<String, String> annotations) {
         return PodInputs.parse(annotations.get(Labels.INPUTS))
                 .map(PodInputs::image)

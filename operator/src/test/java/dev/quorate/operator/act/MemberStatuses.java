@@ -17,7 +17,7 @@ public final class MemberStatuses {
 
     private MemberStatuses() {}
 
-    /** Returns the status of an idle member in the first release's format, overridden by the given JSON object. */
+    /** Returns the status of an idle member in the format of release 0.1.0, overridden by the given JSON object. */
     public static String with(String overrides) {
         try {
             var status = (ObjectNode) JSON.readTree(DEFAULTS);

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Tests that the operator creates a Pod without its default user and group ids if OpenShift rejects them and the spec
- * has its own security context. A spec that worked under the first release thus still starts its members.
+ * has its own security context. A spec that worked under release 0.1.0 thus still starts its members.
  */
 class OpenShiftFallbackTest {
     private static final String OWN = "podTemplate: {securityContext: {runAsNonRoot: true}}";

@@ -39,7 +39,7 @@ final class ModelAntiAffinity {
                 .build();
     }
 
-    /** Makes the Pod look as if release 35336d4 had created it, which copied the spec's terms unchanged. */
+    /** Makes the Pod look as if release 0.1.0 had created it, which copied the spec's terms unchanged. */
     static void removeExemptions(Pod pod) {
         pod.getSpec().setAffinity(onePerZone());
         pod.getMetadata().getLabels().keySet().removeIf(key -> key.startsWith(Labels.REPLACES));

@@ -2,7 +2,7 @@ package dev.quorate.ensemble.tree.model;
 
 /** The numbers of the feature levels. A level includes everything that the lower ones can express. */
 public final class FeatureLevel {
-    /** The feature level of the first release. Its bytes, outcomes and digests never change. */
+    /** The feature level of release 0.1.0. Its bytes, outcomes and digests never change. */
     public static final int ONE = 1;
 
     /** Adds {@link TxnFlags}, and the commands and snapshot records that declare this level. */

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class InputHash {
     private static final int BYTES = 5;
-    private static final List<String> FIRST_RELEASE_FIELDS = List.of("image", "resources", "config", "podTemplate");
+    private static final List<String> RELEASE_0_1_FIELDS = List.of("image", "resources", "config", "podTemplate");
 
     private static final ObjectMapper CANONICAL = JsonMapper.builder()
             .enable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY)
@@ -38,9 +38,9 @@ public final class InputHash {
     public static String of(EnsembleSpec spec) {
         var inputs = new ArrayList<@Nullable Object>(
                 Arrays.asList(spec.image(), spec.resources(), ServerSettings.atStart(spec), spec.podTemplate()));
-        // Fields that were added after the first release count only if they are set.
+        // Fields that were added after release 0.1.0 count only if they are set.
         ObjectNode later = CANONICAL.valueToTree(PodInputs.of(spec));
-        if (!later.remove(FIRST_RELEASE_FIELDS).isEmpty()) {
+        if (!later.remove(RELEASE_0_1_FIELDS).isEmpty()) {
             inputs.add(later);
         }
         try {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * copies no password, and a changed Secret restarts no member.
  */
 public final class MemberAuth implements PodFeature {
-    /** The feature level of the first release that offers SASL. */
+    /** The feature level of the release that introduced SASL. */
     private static final int RELEASE_LEVEL = 2;
 
     /**

@@ -22,7 +22,7 @@ final class MemberTls implements PodFeature {
     private static final String DIRECTORY = "/etc/quorate/tls";
     private static final String VOLUME = "member-certs";
 
-    /** The feature level of the first release that offers TLS. */
+    /** The feature level of the release that introduced TLS. */
     private static final int RELEASE_LEVEL = 2;
 
     @Override

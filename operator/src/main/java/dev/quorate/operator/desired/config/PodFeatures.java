@@ -10,7 +10,7 @@ public final class PodFeatures {
 
     private PodFeatures() {}
 
-    /** Returns what a valid spec needs from the members. It is empty if the first release can run the spec. */
+    /** Returns what a valid spec needs from the members. It is empty if release 0.1.0 can run the spec. */
     public static List<Requirement> requirements(EnsembleSpec spec) {
         return Stream.concat(
                         ServerSettings.requirements(spec).stream(),

@@ -6,7 +6,7 @@ package dev.quorate.operator.desired.config;
  * setting to no member until all of them meet the requirement.
  *
  * @param field the field's path, such as {@code spec.tls}
- * @param supportedLevel the feature level of the first release that offers the field
+ * @param supportedLevel the feature level of the release that introduced the field
  * @param activeLevel the feature level that must be active in the ensemble
  */
 public record Requirement(String field, int supportedLevel, int activeLevel) {

@@ -39,8 +39,8 @@ public final class ServerSettings {
     private static final int MIN_SESSION_TICKS = 2;
     private static final int MAX_SESSION_TICKS = 20;
 
-    /** The ranges that are narrower in the first release, whose members exit at startup on any other value. */
-    private static final Map<String, Range> FIRST_RELEASE_RANGES = Map.ofEntries(
+    /** The ranges that are narrower in release 0.1.0, whose members exit at startup on any other value. */
+    private static final Map<String, Range> RELEASE_0_1_RANGES = Map.ofEntries(
             Map.entry(TICK_TIME, new Range(1, 3_600_000, "ms")),
             Map.entry(MIN_SESSION_TIMEOUT, new Range(-1, 86_400_000, "ms")),
             Map.entry(MAX_SESSION_TIMEOUT, new Range(-1, 86_400_000, "ms")),
@@ -54,11 +54,11 @@ public final class ServerSettings {
 
     private static SortedMap<String, Range> ranges() {
         var ranges = new TreeMap<>(ServerSetting.ranges());
-        ranges.putAll(FIRST_RELEASE_RANGES);
+        ranges.putAll(RELEASE_0_1_RANGES);
         return Collections.unmodifiableSortedMap(ranges);
     }
 
-    /** Returns what the settings in the spec need beyond the first release. */
+    /** Returns what the settings in the spec need beyond release 0.1.0. */
     static List<Requirement> requirements(EnsembleSpec spec) {
         Map<String, String> config = Objects.requireNonNullElse(spec.config(), Map.of());
         return config.keySet().stream()

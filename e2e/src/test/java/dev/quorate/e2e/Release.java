@@ -1,0 +1,48 @@
+package dev.quorate.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.testkit.Tether;
+import java.io.File;
+import java.io.IOException;
+import java.net.URISyntaxException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/** An earlier release, as {@code .ci/build-releases} builds it. */
+public record Release(String version) {
+    /** The system property that names the folder of all releases. */
+    public static final String PROPERTY = "quorate.test.releases";
+
+    /** The only release that lacks feature level 2 and the command-line tool. */
+    public static final Release V0_1_0 = new Release("0.1.0");
+
+    public static List<Release> all() throws IOException {
+        try (var folders = Files.list(Path.of(System.getProperty(PROPERTY)))) {
+            return folders.sorted()
+                    .map(folder -> new Release(folder.getFileName().toString()))
+                    .toList();
+        }
+    }
+
+    public static List<Release> withLevelTwo() throws IOException {
+        return all().stream().filter(release -> !release.equals(V0_1_0)).toList();
+    }
+
+    public Path folder() {
+        return Path.of(System.getProperty(PROPERTY), version).toAbsolutePath();
+    }
+
+    /** The class path that runs its server under the process harness. */
+    public String serverClassPath() throws URISyntaxException {
+        Path tether = Path.of(
+                Tether.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+        return classPath("ensemble") + File.pathSeparator + tether;
+    }
+
+    public String classPath(String module) {
+        assertThat(folder().resolve(module)).isNotEmptyDirectory();
+        return folder().resolve(module) + File.separator + "*";
+    }
+}
