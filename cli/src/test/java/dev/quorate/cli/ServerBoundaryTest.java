@@ -10,7 +10,6 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import dev.quorate.ensemble.BuildInfo;
 import dev.quorate.ensemble.config.ConfigException;
 import dev.quorate.ensemble.config.ConfigReview;
 import dev.quorate.ensemble.logging.Logging;
@@ -52,10 +51,10 @@ class ServerBoundaryTest {
                 .check(CLASSES);
     }
 
-    /** The CLI is released with the server, and shares its version and its log format. */
+    /** The CLI is released with the server, and shares its log format. */
     @Test
-    void otherPackagesUseOnlyTheVersionAndTheLogSetUp() {
-        var allowed = belongToAnyOf(BuildInfo.class, Logging.class, Logging.Level.class, Logging.Format.class);
+    void otherPackagesUseOnlyTheLogSetUp() {
+        var allowed = belongToAnyOf(Logging.class, Logging.Level.class, Logging.Format.class);
         noClasses()
                 .that()
                 .resideOutsideOfPackages(DATA_COMMANDS)

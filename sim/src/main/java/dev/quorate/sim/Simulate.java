@@ -3,6 +3,8 @@ package dev.quorate.sim;
 import dev.quorate.admin.BuildInfo;
 import dev.quorate.sim.fault.Fault;
 import java.io.PrintStream;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -105,7 +107,7 @@ public final class Simulate implements Callable<Integer> {
 
     /** Runs the command and returns its exit code. */
     public static int run(PrintStream out, String... arguments) {
-        var parser = new CommandLine(new Simulate(out));
+        var parser = new CommandLine(new Simulate(out)).setOut(new PrintWriter(out, true, StandardCharsets.UTF_8));
         parser.getCommandSpec().version("simulate " + BuildInfo.load().text());
         return parser.setExecutionExceptionHandler((thrown, command, parsed) -> {
                     if (thrown instanceof IllegalArgumentException) {

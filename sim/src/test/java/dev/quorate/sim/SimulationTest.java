@@ -232,6 +232,14 @@ class SimulationTest {
         assertThat(Simulate.run(out, "--seeds", "1", "--without", "gremlins")).isEqualTo(2);
     }
 
+    @Test
+    void commandPrintsItsVersion() {
+        var bytes = new ByteArrayOutputStream();
+        assertThat(Simulate.run(new PrintStream(bytes, true, StandardCharsets.UTF_8), "--version"))
+                .isZero();
+        assertThat(bytes.toString(StandardCharsets.UTF_8)).matches("simulate \\d\\S+\\R");
+    }
+
     private static Restriction only(Fault kept) {
         Restriction others = Restriction.NONE;
         for (Fault fault : Fault.values()) {
