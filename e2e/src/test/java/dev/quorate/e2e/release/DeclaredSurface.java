@@ -155,7 +155,7 @@ final class DeclaredSurface {
         for (String sources : List.of("operator/src/main/java", "crds/src/main/java")) {
             addMatches("label-or-annotation", "String \\w+ = \"(quorate\\.dev/[^\"]+)\"", sources);
         }
-        addMatches("planner-rule", "(?:[rR]ule|Blocker|Decision)\\(\"([a-z-]+)\"", "operator/src/main/java");
+        addMatches("planner-rule", "(?:[rR]ule|Blocker|Decision)\\(\\s*\"([a-z-]+)\"", "operator/src/main/java");
         addMatches("operator-environment", "\"(QUORATE_[A-Z_]+)\"", "operator/src/main/java");
         addMatches("operator-exit-code", "int (EXIT_\\w+ = \\d+)", "operator/src/main/java");
     }
