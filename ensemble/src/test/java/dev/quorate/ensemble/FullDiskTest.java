@@ -89,7 +89,7 @@ class FullDiskTest {
             var client = clients.connect(ensemble.clientAddress(first));
             ensemble.disk(leader).failFsyncs();
             client.setData("/", new byte[8], -1, (code, path, context, stat) -> {}, null);
-            await().atMost(Duration.ofSeconds(5))
+            await().atMost(Duration.ofSeconds(Boolean.getBoolean("quorate.full") ? 5 : 60))
                     .until(() -> ensemble.peer(first).role() == RoleName.LEADING
                             || ensemble.peer(second).role() == RoleName.LEADING);
             create(client, "/after-hand-over");

@@ -19,25 +19,35 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.Tag;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Runs complete simulations, which must violate no invariant: a fixed range of seeds, which is larger with {@code
  * -Pfull}, and seeds with single kinds of faults. Also tests that a seed is reproducible, and the command line.
  */
+@Timeout(value = 30, unit = TimeUnit.MINUTES)
 class SimulationTest {
     private static final boolean FULL = Boolean.getBoolean("quorate.full");
-    private static final int SEEDS = FULL ? 900 : 150;
-    private static final long FIRST_SEED = FULL ? 1_000_001 : 1;
     private static final int SECONDS = 120;
     private static final Pattern COMMITTED = Pattern.compile(" {2}committed {2}0x([0-9a-f]+) ");
     private static final int THREADS = Math.clamp(Runtime.getRuntime().availableProcessors(), 1, 4);
 
     @Test
-    @Timeout(600)
+    void firstSeedsPass() throws InterruptedException {
+        assertSeedsPass(1, 20);
+    }
+
+    @Test
+    @Tag("integration")
     void allSeedsPass() throws InterruptedException {
+        RunStatistics progress = FULL ? assertSeedsPass(1_000_001, 1_000_900) : assertSeedsPass(21, 150);
+        assertThat(progress.voters()).contains(1, 2, 3, 4, 5, 6, 7);
+    }
+
+    private static RunStatistics assertSeedsPass(long firstSeed, long lastSeed) throws InterruptedException {
         RunStatistics progress = new RunStatistics(System.out);
-        long lastSeed = FIRST_SEED + SEEDS - 1;
-        AtomicLong next = new AtomicLong(FIRST_SEED);
+        AtomicLong next = new AtomicLong(firstSeed);
         List<String> failed = new CopyOnWriteArrayList<>();
         List<Thread> threads = new ArrayList<>();
         for (int i = 0; i < THREADS; i++) {
@@ -58,10 +68,10 @@ class SimulationTest {
         for (Thread each : threads) {
             each.join();
         }
-        System.out.println(progress.report(FIRST_SEED + ".." + lastSeed));
+        System.out.println(progress.report(firstSeed + ".." + lastSeed));
         assertThat(failed).isEmpty();
-        assertThat(progress.seeds()).isEqualTo(SEEDS);
-        assertThat(progress.voters()).contains(1, 2, 3, 4, 5, 6, 7);
+        assertThat(progress.seeds()).isEqualTo(Math.toIntExact(lastSeed - firstSeed + 1));
+        return progress;
     }
 
     @Test

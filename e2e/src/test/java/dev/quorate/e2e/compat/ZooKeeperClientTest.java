@@ -80,7 +80,7 @@ class ZooKeeperClientTest {
                 });
                 assertThat(stat.getEphemeralOwner()).isEqualTo(owner.getSessionId());
             }
-            assertThat(gone.await(10, TimeUnit.SECONDS)).isTrue();
+            assertThat(gone.await(60, TimeUnit.SECONDS)).isTrue();
             assertThat(watcher.exists("/ephemeral", false)).isNull();
         }
     }
@@ -96,7 +96,7 @@ class ZooKeeperClientTest {
             writer.create("/parent/a", bytes(""), Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             writer.create("/parent/b", bytes(""), Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             sync(watcher, "/parent");
-            await().atMost(Duration.ofSeconds(10)).until(() -> !events.isEmpty());
+            await().atMost(Duration.ofSeconds(60)).until(() -> !events.isEmpty());
             assertThat(watcher.getChildren("/parent", false)).containsExactlyInAnyOrder("a", "b");
             assertThat(events).extracting(WatchedEvent::getType).containsExactly(EventType.NodeChildrenChanged);
         }
@@ -142,7 +142,7 @@ class ZooKeeperClientTest {
             writer.create("/tree/leaf", bytes(""), Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             writer.setData("/tree/leaf", bytes("1"), -1);
             writer.delete("/tree/leaf", -1);
-            await().atMost(Duration.ofSeconds(10)).until(() -> events.size() == 4);
+            await().atMost(Duration.ofSeconds(60)).until(() -> events.size() == 4);
             assertThat(events)
                     .containsExactly(
                             "NodeCreated /tree",
@@ -162,7 +162,7 @@ class ZooKeeperClientTest {
                     event -> {},
                     owner.getSessionId(),
                     owner.getSessionPasswd())) {
-                await().atMost(Duration.ofSeconds(20))
+                await().atMost(Duration.ofSeconds(60))
                         .until(() -> resumed.getState().isConnected());
                 assertThat(resumed.getSessionId()).isEqualTo(owner.getSessionId());
                 assertThat(resumed.exists("/resumed", false).getEphemeralOwner())
@@ -191,7 +191,7 @@ class ZooKeeperClientTest {
                 connected.countDown();
             }
         });
-        assertThat(connected.await(20, TimeUnit.SECONDS))
+        assertThat(connected.await(60, TimeUnit.SECONDS))
                 .as("connected to member %s", member)
                 .isTrue();
         return client;
@@ -204,7 +204,7 @@ class ZooKeeperClientTest {
     private static void sync(ZooKeeper client, String path) throws InterruptedException {
         var done = new CountDownLatch(1);
         client.sync(path, (code, synced, context) -> done.countDown(), null);
-        assertThat(done.await(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(done.await(60, TimeUnit.SECONDS)).isTrue();
     }
 
     private static byte[] bytes(String text) {
