@@ -92,9 +92,10 @@ class PublicSurfaceTest {
     /** Only the operator writes a status, so its records need no builder. */
     @Test
     void newSpecFieldsAreSetThroughBuilders() throws Exception {
-        assertThat(listed.stream().filter(line -> !released.contains(line)))
-                .as("new positional constructors")
-                .noneMatch(line -> line.matches("crds-jar \\S+\\(.+\\)"));
+        assertThat(listed)
+                .filteredOn(line -> !released.contains(line) && line.matches("crds-jar \\S+\\(.+\\)"))
+                .as("new positional constructors: list no canonical one, and add no other")
+                .isEmpty();
         for (Class<?> type : DeclaredSurface.crdsClasses()) {
             if (hasUnreleasedFields(type)
                     && type.isAnnotationPresent(JsonInclude.class)
