@@ -223,13 +223,17 @@ class RenderingTest {
                 .contains("-" + version + ".tar");
     }
 
-    /** Omits the CRD, which {@link CopiesTest} checks and which would dominate the golden file. */
+    /**
+     * Omits the CRD, which {@link CopiesTest} checks. The dashboard must equal its file, whose name stands for it. Both
+     * would dominate the golden file.
+     */
     private static void golden(String name, String rendered) throws IOException {
         List<GenericKubernetesResource> objects = Chart.objects(rendered);
         var text = objects.stream()
                 .filter(object -> !object.getKind().equals("CustomResourceDefinition"))
                 .map(Serialization::asYaml)
-                .collect(Collectors.joining());
+                .collect(Collectors.joining())
+                .replace(Chart.file("files/dashboard.json").indent(4), "    (files/dashboard.json)\n");
         var file = GOLDEN.resolve(name + ".yaml");
         if (Boolean.getBoolean("quorate.update")) {
             Files.createDirectories(GOLDEN);

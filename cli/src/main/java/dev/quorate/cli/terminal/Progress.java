@@ -51,13 +51,6 @@ public final class Progress implements AutoCloseable {
         }
     }
 
-    /** Sets the total, once it is known. */
-    public void setTotal(long total) {
-        if (bar != null) {
-            bar.maxHint(total);
-        }
-    }
-
     private synchronized void draw(String line) {
         if (!closed && System.nanoTime() - visibleFromNs >= 0) {
             drawn = true;

@@ -11,9 +11,6 @@ package dev.quorate.ensemble.wire.history;
 public record HistoryRange(long toZxid, long toTimeMs, long fromTimeMs) {
     public static final long NO_LIMIT = Long.MAX_VALUE;
 
-    /** The shortest range that leads to the current tree. */
-    public static final HistoryRange LATEST = new HistoryRange(NO_LIMIT, NO_LIMIT, NO_LIMIT);
-
     public boolean includes(long zxid, long timeMs) {
         return zxid <= toZxid && timeMs <= toTimeMs;
     }
