@@ -147,7 +147,8 @@
     <profile>
       <id>ci</id>
       <properties>
-        <e2e.tier>any() | none()</e2e.tier>
+        <!-- CI runs the life cycle on Kubernetes instead. -->
+        <e2e.tier>!lifecycle</e2e.tier>
       </properties>
     </profile>
     <profile>

@@ -11,6 +11,10 @@
   <artifactId>operator</artifactId>
   <description>The Kubernetes operator.</description>
 
+  <properties>
+    <!-- The property tests run long enough to gain from the optimizing compiler. -->
+    <test.jit.level>4</test.jit.level>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>dev.quorate</groupId>

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("cluster")
 @Tag("timed")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("full")
 class RolesAndSettingsTest {
     private static final boolean FULL = Boolean.getBoolean("quorate.full");
     private static final Duration LIMIT = Duration.ofMinutes(3);

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Leadership moves between real processes many times. Clients of the other members notice only a short pause. */
 @Tag("timed")
+@Tag("full")
 class FailoverTest {
     private static final boolean FULL = Boolean.getBoolean("quorate.full");
     private static final int SHORT_ROUNDS = 3;

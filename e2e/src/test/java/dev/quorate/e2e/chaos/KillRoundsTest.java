@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Kills and pauses members while eight clients write. Every acknowledged write must exist on every member with the
  * acknowledged zxid, and no session may expire.
  */
+@Tag("full")
 class KillRoundsTest {
     private static final int ROUNDS = Boolean.getBoolean("quorate.full") ? 25 : 3;
     private static final int WRITERS = 8;

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * every write, but disturbs every operator.
  */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("full")
 class LifeCycleFailpointTest {
     /** Gives each test its own range of Pod addresses. */
     private static final AtomicInteger NETWORKS = new AtomicInteger();
@@ -88,7 +89,6 @@ class LifeCycleFailpointTest {
     }
 
     @Test
-    @Tag("full")
     void replacementSurvivesAnOperatorCrash() throws Exception {
         int replaced = 1;
         boolean died = true;
@@ -107,7 +107,6 @@ class LifeCycleFailpointTest {
     }
 
     @Test
-    @Tag("full")
     void recoverySurvivesAnOperatorCrash() throws Exception {
         boolean died = true;
         for (int calls = 1; died; calls += STEP) {
@@ -122,7 +121,6 @@ class LifeCycleFailpointTest {
     }
 
     @Test
-    @Tag("full")
     void volumeExpansionSurvivesAnOperatorCrash() throws Exception {
         boolean died = true;
         for (int calls = 1; died; calls += STEP) {
@@ -135,7 +133,6 @@ class LifeCycleFailpointTest {
     }
 
     @Test
-    @Tag("full")
     void storageClassMoveSurvivesAnOperatorCrash() throws Exception {
         boolean died = true;
         for (int calls = 1; died; calls += STEP) {
@@ -149,7 +146,6 @@ class LifeCycleFailpointTest {
     }
 
     @Test
-    @Tag("full")
     void recreationSurvivesAnOperatorCrash() throws Exception {
         boolean died = true;
         for (int calls = 1; died; calls += STEP) {

@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Wherever the operator is killed during a bootstrap, its successor finishes it and exactly one ensemble results. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("full")
 class OperatorFailpointTest {
     private static final boolean FULL = Boolean.getBoolean("quorate.full");
     private static final Settings SETTINGS = Settings.forNamespaces("default");
@@ -54,7 +55,6 @@ class OperatorFailpointTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
-    @Tag("full")
     void restartWithStaleListsBootstrapsOneEnsemble(int first) throws Exception {
         killedAfterEachCall(first, true);
     }

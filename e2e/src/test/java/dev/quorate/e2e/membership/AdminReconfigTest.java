@@ -9,6 +9,7 @@ import dev.quorate.admin.RequestRefusedException;
 import dev.quorate.e2e.process.MemberProcess;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
         named = "quorate.test.server",
         matches = "zookeeper",
         disabledReason = "ZooKeeper has no such API")
+@Tag("full")
 class AdminReconfigTest extends MembershipTestBase {
     @Test
     void removedLeaderHandsOver() throws Exception {

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
         named = "quorate.test.server",
         matches = "zookeeper",
         disabledReason = "ZooKeeper does not detect this")
+@Tag("full")
 class RevertTest extends MembershipTestBase {
     @TempDir
     private Path snapshots;
@@ -48,7 +49,6 @@ class RevertTest extends MembershipTestBase {
     }
 
     @Test
-    @Tag("full")
     void twoRevertedMembersDoNotOverwriteTheThird() throws Exception {
         revertTwoBehindTheThird();
         ensemble.member(3).start();
@@ -59,7 +59,6 @@ class RevertTest extends MembershipTestBase {
     }
 
     @Test
-    @Tag("full")
     void rollbackReportFromARemovedMemberIsIgnored() throws Exception {
         revertTwoBehindTheThird();
         reconfig(ensemble.member(1), removing(3));

@@ -32,6 +32,7 @@ import org.apache.zookeeper.OpResult;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -43,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>With {@code -Dquorate.full=true} the tree has 1,000,000 znodes, the tool always runs as a process, and the times
  * are printed.
  */
+@Tag("full")
 class BackupProcessesTest {
     private static final boolean FULL = Boolean.getBoolean("quorate.full");
     private static final String JIT = FULL ? "-XX:+TieredCompilation" : "-XX:TieredStopAtLevel=1";

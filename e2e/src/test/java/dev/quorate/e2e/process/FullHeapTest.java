@@ -22,6 +22,7 @@ import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * limit fail with QUOTAEXCEEDED, no member exits, a restarted follower still catches up, and deleting znodes allows
  * writes again.
  */
+@Tag("full")
 class FullHeapTest {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final long TREE_LIMIT_BYTES = 32 << 20;

@@ -15,6 +15,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
  * that any two running members can connect, and {@link ModelActuator} that no step costs the quorum. The planner has no
  * memory, so every round is also a restart of the operator.
  */
+@Tag("integration")
 class TlsPropertyTest {
     private static final int SEEDS = Boolean.getBoolean("quorate.full") ? 60 : 12;
     private static final int ROUNDS = 150;
