@@ -426,6 +426,10 @@
           <configuration>
             <!-- Every JDK HTTP client completes its responses on the common pool, which has one thread on two cores. -->
             <argLine>-XX:+UseSerialGC -Djava.util.concurrent.ForkJoinPool.common.parallelism=8 -XX:TieredStopAtLevel=${test.jit.level} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dquorate.full=${quorate.full} -Dquorate.test.requireTools=${quorate.test.requireTools} ${test.jvm.args}</argLine>
+            <systemPropertyVariables>
+              <!-- The architecture rules need only the names of the libraries' classes, not their content. -->
+              <archunit.resolveMissingDependenciesFromClassPath>false</archunit.resolveMissingDependenciesFromClassPath>
+            </systemPropertyVariables>
             <groups>${test.tier}</groups>
             <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
             <trimStackTrace>false</trimStackTrace>
