@@ -91,6 +91,8 @@
     <quorate.test.requireTools>false</quorate.test.requireTools>
     <!-- Most test code runs briefly, so the optimizing compiler would cost more CPU than it saves. -->
     <test.jit.level>1</test.jit.level>
+    <!-- For the modules whose tests start servers. While one test waits for a timeout, another can use the CPU. -->
+    <test.forks>1</test.forks>
     <test.jvm.args></test.jvm.args>
   </properties>
   <dependencyManagement>
@@ -440,6 +442,23 @@
     </pluginManagement>
     <plugins>
       <plugin>
+        <!-- After a change of version, the scripts, the tarball and the images would otherwise get both jars. -->
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>stale-libraries</id>
+            <phase>prepare-package</phase>
+            <goals><goal>clean</goal></goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset><directory>${project.build.directory}/lib</directory></fileset>
+              </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <!-- Records the commit for BuildInfo, or nothing without .git or git. git-commit-id-maven-plugin reports the
              wrong commit in a linked worktree. -->
         <groupId>org.apache.maven.plugins</groupId>
@@ -606,6 +625,7 @@
       <id>ci</id>
       <properties>
         <test.tier>!full</test.tier>
+        <test.forks>2</test.forks>
         <quorate.test.requireTools>true</quorate.test.requireTools>
       </properties>
     </profile>
@@ -625,6 +645,7 @@
       <properties>
         <test.tier>any() | none()</test.tier>
         <test.jit.level>4</test.jit.level>
+        <test.forks>1</test.forks>
         <quorate.full>true</quorate.full>
       </properties>
     </profile>

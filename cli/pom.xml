@@ -11,6 +11,9 @@
   <artifactId>cli</artifactId>
   <description>The command-line tool quorate, which is also the plugin kubectl quorate.</description>
 
+  <properties>
+    <forkCount>${test.forks}</forkCount>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>dev.quorate</groupId>

@@ -14,7 +14,7 @@
   <properties>
     <!-- While one test waits for an election or a timeout, another can use the CPU. -->
     <forkCount>2</forkCount>
-    <!-- Most code runs briefly, so the optimizing compiler would cost more CPU than it saves. -->
+    <!-- Also with -Pfull, where the optimizing compiler would take CPU from the members that are timed. -->
     <test.jit.level>1</test.jit.level>
     <!-- All tests here start processes, so plain `mvn verify` runs only those tagged as smoke tests. -->
     <e2e.tier>smoke</e2e.tier>

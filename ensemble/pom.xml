@@ -11,6 +11,9 @@
   <artifactId>ensemble</artifactId>
   <description>The server: ZAB, the znode tree, storage, the client protocol, admin HTTP.</description>
 
+  <properties>
+    <forkCount>${test.forks}</forkCount>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>dev.quorate</groupId>

@@ -44,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("cluster")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("full")
 class ApiConformanceTest {
     private final Cluster cluster;
     private final KubernetesClient client;

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("cluster")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("full")
 class EvictionTest {
     private static final Map<String, String> LABELS = Map.of("conformance", "eviction");
 

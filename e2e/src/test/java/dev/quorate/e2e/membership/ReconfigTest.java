@@ -22,9 +22,11 @@ import org.apache.zookeeper.WatchedEvent;
 import org.apache.zookeeper.Watcher.Event.EventType;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.data.Stat;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** ZooKeeper's {@code reconfig} operation, sent by ZooKeeper's own client. */
+@Tag("full")
 class ReconfigTest extends MembershipTestBase {
     private static final boolean QUORATE = ServerKind.chosen() == ServerKind.QUORATE;
 

@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Moves three real ZooKeeper servers to Quorate while clients write, watch and hold locks. The history of the clients
  * must be that of one service, and no session may expire, whatever fails at whichever step.
  */
+@Tag("full")
 class LiveMigrationTest {
     private static final boolean FULL = Boolean.getBoolean("quorate.full");
     private static final int CLIENTS = 4;

@@ -1,5 +1,6 @@
 package dev.quorate.operator.plan.membership;
 
+import dev.quorate.crds.EnsembleNames;
 import dev.quorate.operator.plan.state.Explanation;
 import dev.quorate.operator.plan.state.IdentityResolver;
 import dev.quorate.operator.plan.state.Membership;
@@ -25,7 +26,7 @@ public final class ReplacementAdvice {
         }
         Integer limitSeconds = observed.spec().heal().replaceAfterSeconds();
         String command = observed.names().kubectl() + "annotate ensemble "
-                + observed.names().ensemble() + " --overwrite quorate.dev/replace=" + id;
+                + observed.names().ensemble() + " --overwrite " + EnsembleNames.REPLACE_ANNOTATION + "=" + id;
         String lead = limitSeconds == null
                 ? "If the member is permanently lost, replace it: "
                 : "The operator replaces the member when it has not served for " + limitSeconds

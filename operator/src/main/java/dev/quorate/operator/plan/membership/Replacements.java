@@ -1,5 +1,6 @@
 package dev.quorate.operator.plan.membership;
 
+import dev.quorate.crds.EnsembleNames;
 import dev.quorate.operator.plan.rollout.RollingUpdate;
 import dev.quorate.operator.plan.state.MaintenanceWindows;
 import dev.quorate.operator.plan.state.Membership;
@@ -163,7 +164,7 @@ public final class Replacements {
 
     private static Optional<String> requestReason(ObservedState observed, int id) {
         if (observed.planningInputs().replace().contains(id)) {
-            return Optional.of("the annotation quorate.dev/replace requests it");
+            return Optional.of("the annotation " + EnsembleNames.REPLACE_ANNOTATION + " requests it");
         }
         ObservedPvc pvc = observed.pvcs().get(id);
         if (observed.losesVolume(id)) {

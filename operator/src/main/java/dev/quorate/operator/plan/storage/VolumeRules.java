@@ -1,5 +1,6 @@
 package dev.quorate.operator.plan.storage;
 
+import dev.quorate.crds.EnsembleNames;
 import dev.quorate.crds.StorageSpec;
 import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.plan.rollout.RollingUpdate;
@@ -218,7 +219,7 @@ public final class VolumeRules {
                                         + "PVC: ")
                                 .thenCommand(observed.names().kubectl() + "annotate ensemble "
                                         + observed.names().ensemble()
-                                        + " --overwrite quorate.dev/replace="
+                                        + " --overwrite " + EnsembleNames.REPLACE_ANNOTATION + "="
                                         + larger.getFirst().id())));
     }
 
