@@ -77,6 +77,31 @@ class ImportTest {
     }
 
     @Test
+    void logWithAHalfWrittenHeaderHoldsNoTransaction() throws IOException {
+        var server = server("zk").create("/a").stop();
+        byte[] complete = Files.readAllBytes(server.file(FIRST_LOG));
+        for (int written = 1; written < FIRST_LENGTH_AT; written++) {
+            for (int size : List.of(written, 4096)) {
+                Files.write(server.file("log.100000003"), Arrays.copyOf(Arrays.copyOf(complete, written), size));
+                assertThat(znodes(server)).isEqualTo(1);
+            }
+        }
+        server.overwrite("log.100000003", 7, 0);
+        assertThat(refusal(server, ExitCode.DAMAGED)).contains("log.100000003");
+    }
+
+    @Test
+    void snapshotWhoseEndNeverReachedTheDiskIsSkipped() throws IOException {
+        var server = server("zk").create("/a").snapshot(0x100000002L).stop();
+        Path snapshot = server.file("snapshot.100000002");
+        byte[] complete = Files.readAllBytes(snapshot);
+        for (int written : List.of(0, 6, 100, complete.length - 12)) {
+            Files.write(snapshot, Arrays.copyOf(Arrays.copyOf(complete, written), complete.length));
+            assertThat(znodes(server)).isEqualTo(1);
+        }
+    }
+
+    @Test
     void tornRecordBeforeTheEndIsRefused() throws IOException {
         var server = server("zk").create("/a").beginEpoch(2).create("/b").stop();
         server.overwrite(FIRST_LOG, server.endOf(FIRST_LOG), 0);

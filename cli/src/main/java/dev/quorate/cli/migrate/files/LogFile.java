@@ -24,6 +24,10 @@ final class LogFile implements Closeable {
     private static final int FILE_HEADER_BYTES = 16;
     private static final int RECORD_HEADER_BYTES = 12;
     private static final byte END_MARKER = 0x42;
+    private static final byte[] SIGNATURE = ByteBuffer.allocate(2 * Integer.BYTES)
+            .putInt(FileTxnLog.TXNLOG_MAGIC)
+            .putInt(SnapshotFile.FORMAT)
+            .array();
 
     private final Path file;
     private final InputStream in;
@@ -76,16 +80,16 @@ final class LogFile implements Closeable {
         return torn;
     }
 
-    /** Returns false if the server created the file but never wrote to it. */
+    /** Returns false if the server created the file but never completed its header, so it has no transaction. */
     private boolean readFileHeader() throws IOException {
-        var header = ByteBuffer.wrap(Arrays.copyOf(in.readNBytes(FILE_HEADER_BYTES), FILE_HEADER_BYTES));
-        int magic = header.getInt();
-        if (magic == 0) {
-            requireOnlyZeros("an empty header");
+        byte[] header = Arrays.copyOf(in.readNBytes(FILE_HEADER_BYTES), FILE_HEADER_BYTES);
+        int written = Arrays.mismatch(header, 0, SIGNATURE.length, SIGNATURE, 0, SIGNATURE.length);
+        if (written >= 0) {
+            if (!Arrays.equals(header, Arrays.copyOf(Arrays.copyOf(SIGNATURE, written), FILE_HEADER_BYTES))) {
+                throw ServerFiles.damaged(file + " is not a log of ZooKeeper 3.4 to 3.9");
+            }
+            requireOnlyZeros(written == 0 ? "an empty header" : "an incomplete header");
             return false;
-        }
-        if (magic != FileTxnLog.TXNLOG_MAGIC || header.getInt() != SnapshotFile.FORMAT) {
-            throw ServerFiles.damaged(file + " is not a log of ZooKeeper 3.4 to 3.9");
         }
         offset = FILE_HEADER_BYTES;
         return true;

@@ -83,7 +83,9 @@ public record ServerFiles(Path dataDir, Path dataLogDir, List<DataFile> snapshot
                 .replace("\uFEFF", "")
                 .strip();
         if (!text.matches("[0-9]{1,10}")) {
-            throw damaged(file + " does not hold a number");
+            throw damaged(file + " does not hold a number"
+                    + (text.replace("\0", "").isEmpty() ? ": it is empty, as after a crash" : "")
+                    + ". Use another server's files, or a copy without this one, which takes the epoch from the log");
         }
         return Long.parseLong(text);
     }

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.zip.Adler32;
 import java.util.zip.CheckedInputStream;
@@ -47,8 +48,19 @@ record SnapshotFile(
         } catch (EOFException e) {
             return null;
         } catch (IOException | RuntimeException e) {
+            if (endsWithZeros(file)) {
+                return null;
+            }
             throw ServerFiles.damaged(file + " is damaged: " + CliException.describe(e) + ". Use another server's"
                     + " files, or a copy without this snapshot, which is then rebuilt from an older one and the logs");
+        }
+    }
+
+    /** After a power failure, a file can have its full size and zeros in place of what never reached the disk. */
+    private static boolean endsWithZeros(Path file) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            in.skipNBytes(Files.size(file) - Long.BYTES);
+            return Arrays.equals(in.readNBytes(Long.BYTES), new byte[Long.BYTES]);
         }
     }
 
