@@ -31,6 +31,6 @@ final class IncarnationMismatch {
         return inSync
                 ? new Exclusion.AwaitingReadmission(context.id(), dataLoss)
                 : new Exclusion.AwaitingResync(
-                        context.id(), dataLoss, context.configuration().voters());
+                        context.id(), dataLoss, context.membership().presumedVoters());
     }
 }

@@ -61,6 +61,16 @@ final class MembershipState {
                 .toList();
     }
 
+    /**
+     * Returns the voters to name in a message. A member without a history knows only the initial members, which the
+     * ensemble may have outgrown long ago: a restored ensemble starts with one. Its static configuration is newer.
+     */
+    List<Integer> presumedVoters() {
+        return log.history().configuration() == null
+                ? configuredVoters()
+                : configuration().voters();
+    }
+
     /** Returns the voters that bootstrapped the ensemble, or an empty list until they are durable on this disk. */
     List<InitialMember> initialMembers() {
         return initialMembers;
