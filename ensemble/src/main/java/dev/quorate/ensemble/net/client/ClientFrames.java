@@ -15,17 +15,19 @@ final class ClientFrames extends LengthFieldBasedFrameDecoder {
     private static final int LENGTH_BYTES = 4;
     static final int MAX_CONNECT_BYTES = 1024;
 
+    private final int maxPacketBytes;
     private boolean first = true;
 
     ClientFrames(int maxPacketBytes) {
         super(Math.max(maxPacketBytes, MAX_CONNECT_BYTES) + LENGTH_BYTES, 0, LENGTH_BYTES, 0, LENGTH_BYTES);
+        this.maxPacketBytes = maxPacketBytes;
     }
 
     /** Returns a {@code String} for a four-letter word, or a {@code ByteBuf} with a packet without its length. */
     @Override
     protected @Nullable Object decode(ChannelHandlerContext context, ByteBuf in) throws Exception {
         if (!first) {
-            return super.decode(context, in);
+            return decodeRequest(context, in);
         }
         if (in.readableBytes() < LENGTH_BYTES) {
             return null;
@@ -52,6 +54,16 @@ final class ClientFrames extends LengthFieldBasedFrameDecoder {
         var connect = super.decode(context, in);
         first = connect == null;
         return connect;
+    }
+
+    /** The superclass also admits the largest connect request, which may exceed the limit of other requests. */
+    private @Nullable Object decodeRequest(ChannelHandlerContext context, ByteBuf in) throws Exception {
+        var packet = (ByteBuf) super.decode(context, in);
+        if (packet != null && packet.readableBytes() > maxPacketBytes) {
+            packet.release();
+            throw new TooLongFrameException("Request of more than " + maxPacketBytes + " bytes");
+        }
+        return packet;
     }
 
     private static boolean startsWithWord(ByteBuf in) {

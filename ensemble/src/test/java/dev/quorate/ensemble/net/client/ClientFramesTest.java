@@ -1,0 +1,29 @@
+package dev.quorate.ensemble.net.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.codec.TooLongFrameException;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests the size limit of a client's packets. */
+class ClientFramesTest {
+    @ParameterizedTest
+    @ValueSource(ints = {64, 1023, 4096})
+    void limitIsExactAndSparesTheConnectRequest(int limitBytes) {
+        var channel = new EmbeddedChannel(new ClientFrames(limitBytes));
+        channel.writeInbound(packet(ClientFrames.MAX_CONNECT_BYTES), packet(limitBytes));
+        assertThatThrownBy(() -> channel.writeInbound(packet(limitBytes + 1)))
+                .isInstanceOf(TooLongFrameException.class);
+        assertThat(channel.inboundMessages()).hasSize(2);
+        channel.finishAndReleaseAll();
+    }
+
+    private static ByteBuf packet(int bytes) {
+        return Unpooled.buffer().writeInt(bytes).writeZero(bytes);
+    }
+}
