@@ -158,7 +158,8 @@ public final class Member implements Loop.Handler {
 
     /** Submits a command to the leader on behalf of the ensemble itself, not of a client. */
     public void submit(Command command, OutcomeCallback callback) {
-        forwarder.submit(Caller.ENSEMBLE, command, callback);
+        var submission = replica.tree().submission(Caller.ENSEMBLE, command);
+        forwarder.submit(submission.caller(), submission.command(), callback);
     }
 
     /**

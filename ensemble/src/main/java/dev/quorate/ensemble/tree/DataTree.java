@@ -2,6 +2,7 @@ package dev.quorate.ensemble.tree;
 
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Caller;
+import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.ErrorCode;
 import dev.quorate.ensemble.tree.model.Membership;
 import dev.quorate.ensemble.tree.model.Migration;
@@ -152,6 +153,11 @@ public final class DataTree {
     /** Frees up to {@code atMost} data watches and as many child watches of removed sessions. */
     public void purgeRemovedWatches(int atMost) {
         watches.purgeRemoved(atMost);
+    }
+
+    /** Returns the form in which this member submits a request. */
+    public Submission submission(Caller caller, Command command) {
+        return Submission.of(state, caller, command);
     }
 
     /** Returns the last applied zxid, which replies report as the server's zxid. */

@@ -28,7 +28,11 @@ public final class ReconfigParser {
     public static List<ConfigMember> requestedMembers(Command.Reconfig reconfig, Configuration configuration)
             throws InvalidServerLineException {
         List<ConfigMember> requested = new ArrayList<>();
-        for (ServerLine line : lines(reconfig, configuration)) {
+        List<ServerLine> lines = lines(reconfig, configuration);
+        if (SharedLoopback.occursIn(lines)) {
+            throw new InvalidServerLineException("two members have the same client address: each needs its own");
+        }
+        for (ServerLine line : lines) {
             if (configuration.member(line.id()) == null) {
                 checkNewId(line.id(), configuration.highestId());
             }
@@ -44,7 +48,7 @@ public final class ReconfigParser {
         }
     }
 
-    private static List<ServerLine> lines(Command.Reconfig reconfig, Configuration configuration)
+    static List<ServerLine> lines(Command.Reconfig reconfig, Configuration configuration)
             throws InvalidServerLineException {
         // A connection to a wildcard address reaches the local host, which is right only if all members run there.
         boolean wildcardIsLoopback = configuration.level() >= FeatureLevel.TWO

@@ -303,7 +303,8 @@ final class RequestPipeline {
         // Feature level 1 has neither the flags nor the rules that they select.
         boolean hasFlags = services.replica().tree().hasLevel(FeatureLevel.TWO);
         int flags = hasFlags ? services.settings().txnFlags() : TxnFlags.NONE;
-        services.forwarder().submit(write.caller, command, flags, write);
+        var submission = services.replica().tree().submission(write.caller, command);
+        services.forwarder().submit(submission.caller(), submission.command(), flags, write);
     }
 
     private void submitHeldWrites() {

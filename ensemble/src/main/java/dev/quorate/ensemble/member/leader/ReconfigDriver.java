@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.member.leader;
 
+import dev.quorate.ensemble.tree.SharedLoopback;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.ErrorCode;
 import dev.quorate.ensemble.tree.model.Membership;
@@ -113,7 +114,8 @@ final class ReconfigDriver {
     private @Nullable Command enterJoint(PendingChange change, Configuration current, PeerView view, long nowMs) {
         List<ConfigMember> next = new ArrayList<>();
         boolean ready = true;
-        for (ConfigMember wanted : change.members()) {
+        for (ConfigMember accepted : change.members()) {
+            ConfigMember wanted = SharedLoopback.unmark(accepted);
             ConfigMember before = current.member(wanted.id());
             if (!wanted.voter()) {
                 next.add(wanted);

@@ -75,6 +75,36 @@ public record ServerLine(
         return MemberIds.number(id);
     }
 
+    /**
+     * Parses a line of a ZooKeeper configuration, which may also have tabs, a final semicolon, and several addresses
+     * separated by {@code |}. The first address is kept. As in ZooKeeper, any of them may carry the role.
+     *
+     * @throws InvalidServerLineException if an address is invalid, or two have different roles
+     */
+    public static ServerLine parseFirstAddress(String key, String value) throws InvalidServerLineException {
+        String text = value.replace("\t", "").replaceFirst("[; ]+$", "");
+        int semicolon = text.indexOf(';');
+        String client = semicolon < 0 ? "" : text.substring(semicolon);
+        String[] addresses = text.substring(0, text.length() - client.length()).split("\\|", -1);
+        ServerLine line = parse(key, addresses[0] + client);
+        boolean hasRole = false;
+        for (String address : addresses) {
+            if (address.isBlank()) {
+                continue;
+            }
+            boolean observer = parse(key, address).observer();
+            if (parts(address.replace(" ", "")).size() == 4) {
+                if (hasRole && observer != line.observer) {
+                    throw new InvalidServerLineException(
+                            key + "=" + value + ": its addresses have different roles: keep one");
+                }
+                hasRole = true;
+                line = line.withVote(!observer);
+            }
+        }
+        return line;
+    }
+
     /** Returns {@code server.N} for a member id. */
     public static String key(int id) {
         return "server." + MemberIds.number(id);
@@ -88,6 +118,11 @@ public record ServerLine(
     /** Returns a copy with another host. The client address follows, unless it has its own host. */
     public ServerLine withHost(String other) {
         return new ServerLine(id, other, peerPort, electionPort, observer, clientHost, clientPort);
+    }
+
+    /** Returns a copy with another host for the client port. */
+    public ServerLine withClientHost(String other) {
+        return new ServerLine(id, host, peerPort, electionPort, observer, other, clientPort);
     }
 
     /** Returns the text after {@code server.N=}, with a client address that clients can connect to. */

@@ -125,8 +125,10 @@ public final class ServerLines {
         boolean voter = false;
         for (ServerLine member : members) {
             voter |= !member.observer();
-            boolean unique = addresses.add(member.peerAddress())
-                    && (member.clientPort() == 0 || addresses.add(member.clientAddress()));
+            // Each host has its own loopback interface.
+            boolean local = ServerLine.isLoopback(member.clientHost()) && !member.isLoopback();
+            String client = (local ? member.host() + " " : "") + member.clientAddress();
+            boolean unique = addresses.add(member.peerAddress()) && (member.clientPort() == 0 || addresses.add(client));
             if (!unique) {
                 throw new InvalidServerLineException(ServerLine.key(member.id()) + "=" + member.text()
                         + " has the address of another member: each needs its own");

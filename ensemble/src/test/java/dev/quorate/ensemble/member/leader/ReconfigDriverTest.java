@@ -93,6 +93,14 @@ class ReconfigDriverTest {
                 .containsExactly(pair(1, 11), pair(2, 12), pair(4, 14), pair(5, 0));
     }
 
+    @Test
+    void sharedLoopbackAddressIsProposedAsItWasRequested() {
+        Membership membership = pending(new ConfigMember(1, 0, true, "h1:1:2;127.0.0.1.member-1.localhost:3"));
+        assertThat(joint(next(membership, view(), 0)).configuration().next())
+                .extracting(ConfigMember::address)
+                .containsExactly("h1:1:2;127.0.0.1:3");
+    }
+
     private static Tuple pair(int id, long disk) {
         return Tuple.tuple(id, disk);
     }
