@@ -164,7 +164,8 @@ public final class Server implements AutoCloseable {
                 latencies,
                 new ClientMetrics(),
                 member.inspector().metrics(),
-                member.inspector().sessionMetrics());
+                member.inspector().sessionMetrics(),
+                new ZooKeeperMetrics.Handshakes(tls::outstandingClientHandshakes, tls::failedClientHandshakes));
         var diagnostics = new Diagnostics(
                 ask,
                 member.inspector(),

@@ -55,6 +55,12 @@ public final class TestCa {
         certificate = request.sign(keys);
     }
 
+    private TestCa(Request request) {
+        name = new X500Principal(request.subject);
+        request.authority = true;
+        certificate = request.sign(keys);
+    }
+
     public X509Certificate certificate() {
         return certificate;
     }
@@ -186,6 +192,11 @@ public final class TestCa {
         public Request crlAt(URI address) {
             crlAddress = address;
             return this;
+        }
+
+        /** Issues the certificate of an intermediate authority. */
+        public TestCa issueAuthority() {
+            return new TestCa(this);
         }
 
         public Credential issue() {

@@ -5,9 +5,15 @@ import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.PrivateKey;
 import java.security.Signature;
+import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertPathValidatorException;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.RSAKey;
+import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
@@ -56,6 +62,50 @@ public final class Certificates {
     public static List<String> hosts(X509Certificate certificate) {
         return Stream.concat(dnsNames(certificate).stream(), names(certificate, IP_ADDRESS).stream())
                 .toList();
+    }
+
+    /** Completes a sentence about a certificate that does not fit a host: it says which hosts it has. */
+    public static String describeHosts(X509Certificate certificate) {
+        var hosts = hosts(certificate);
+        return hosts.isEmpty()
+                ? "has no subject alternative name, and its common name does not count"
+                : "is valid for " + hosts;
+    }
+
+    /** Returns "expired at ..." or "is not valid before ...", or null if the certificate is valid now. */
+    public static @Nullable String validityProblem(X509Certificate certificate) {
+        var now = Instant.now();
+        var from = certificate.getNotBefore().toInstant();
+        var until = certificate.getNotAfter().toInstant();
+        if (now.isBefore(from)) {
+            return "is not valid before " + from;
+        }
+        return now.isAfter(until) ? "expired at " + until : null;
+    }
+
+    /** Returns why a chain was refused, or null if the failure has another cause. The text may quote a subject. */
+    public static @Nullable String refusal(Throwable failure) {
+        String refusal = null;
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof CertPathValidatorException invalid && invalid.getIndex() > 0) {
+                // The JDK's text is the same as for the certificate itself, which the administrator would find valid.
+                var authority = (X509Certificate)
+                        invalid.getCertPath().getCertificates().get(invalid.getIndex());
+                var problem = validityProblem(authority);
+                if (problem != null) {
+                    return "the intermediate CA " + authority.getSubjectX500Principal() + " " + problem;
+                }
+            }
+            refusal = switch (cause) {
+                case CertificateExpiredException expired -> "the certificate has expired: " + cause.getMessage();
+                case CertificateNotYetValidException early -> "the certificate is not valid yet: " + cause.getMessage();
+                case CertPathBuilderException untrusted -> "no trusted CA has issued the certificate";
+                case CertificateException other -> cause.getMessage();
+                case CertPathValidatorException other -> cause.getMessage();
+                default -> refusal;
+            };
+        }
+        return refusal;
     }
 
     /** Returns whether the certificate verifies a signature of the key. */

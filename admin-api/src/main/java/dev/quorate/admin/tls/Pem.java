@@ -59,12 +59,15 @@ public final class Pem {
     }
 
     /**
-     * Returns the certificates in the order of the file.
+     * Returns the certificates in the order of the file, or the single one of a DER file.
      *
      * @throws GeneralSecurityException if there is none, or one is damaged
      */
     public static List<X509Certificate> certificates(byte[] file) throws GeneralSecurityException {
         var factory = CertificateFactory.getInstance("X.509");
+        if (isDerCertificate(file)) {
+            return List.of((X509Certificate) factory.generateCertificate(new ByteArrayInputStream(file)));
+        }
         var certificates = new ArrayList<X509Certificate>();
         for (var block : blocks(file)) {
             if (block.label().endsWith("CERTIFICATE")) {
@@ -73,9 +76,30 @@ public final class Pem {
             }
         }
         if (certificates.isEmpty()) {
-            throw new CertificateException("there is no PEM block BEGIN CERTIFICATE");
+            throw new CertificateException(noBlock("CERTIFICATE", file));
         }
         return List.copyOf(certificates);
+    }
+
+    /** A certificate starts with two nested sequences. In a PKCS12 store or a key, an integer follows the first. */
+    static boolean isDerCertificate(byte[] file) {
+        return file.length > 4 && file[0] == DER_SEQUENCE && file[1] == (byte) 0x82 && file[4] == DER_SEQUENCE;
+    }
+
+    private static String noBlock(String label, byte[] file) {
+        var missing = "there is no PEM block BEGIN " + label;
+        if (StoreFiles.isJks(file)) {
+            return missing + ", because it is a JKS store: convert it with keytool -importkeystore and openssl pkcs12";
+        }
+        if (StoreFiles.isPkcs12(file)) {
+            return missing + ", because it is a PKCS12 store: convert it with openssl pkcs12 -nodes -in FILE";
+        }
+        return isEncodedTwice(file) ? missing + ", because it is encoded in base64: decode it first" : missing;
+    }
+
+    /** Recognizes PEM in base64, as it appears in the manifest of a Secret. */
+    static boolean isEncodedTwice(byte[] file) {
+        return text(file).startsWith("LS0tLS1CRUdJTi");
     }
 
     /** Returns the revocation lists of a PEM file, or the single one of a DER file. */
@@ -127,7 +151,7 @@ public final class Pem {
         var block = blocks(file).stream()
                 .filter(each -> each.label().endsWith("PRIVATE KEY"))
                 .findFirst()
-                .orElseThrow(() -> new KeyException("there is no PEM block BEGIN PRIVATE KEY"));
+                .orElseThrow(() -> new KeyException(noBlock("PRIVATE KEY", file)));
         if (block.body().contains("Proc-Type:")) {
             throw new KeyException("the key has OpenSSL's legacy encryption: convert it with openssl pkcs8 -topk8");
         }
@@ -146,7 +170,10 @@ public final class Pem {
                     SecretKeyFactory.getInstance(info.getAlgName()).generateSecret(new PBEKeySpec(password)));
         } catch (IOException | GeneralSecurityException failed) {
             throw new KeyException(
-                    "the private key cannot be decrypted: the password is wrong, or the cipher is not AES", failed);
+                    password.length == 0
+                            ? "the private key is encrypted, and no password is given: decrypt it with openssl pkey"
+                            : "the private key cannot be decrypted: the password is wrong, or the cipher is not AES",
+                    failed);
         }
     }
 

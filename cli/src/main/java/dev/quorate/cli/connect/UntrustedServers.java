@@ -1,11 +1,11 @@
 package dev.quorate.cli.connect;
 
+import dev.quorate.admin.tls.Certificates;
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.cert.CertPathBuilderException;
-import java.security.cert.CertPathValidatorException;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 import org.apache.zookeeper.client.ConnectStringParser;
@@ -22,11 +22,10 @@ final class UntrustedServers {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof CertPathBuilderException) {
                 return "its certificate is not from a trusted CA; check --cacert";
-            } else if (cause instanceof CertPathValidatorException) {
-                return "its certificate is not valid: " + CliException.describe(cause);
             }
         }
-        return null;
+        String refusal = Certificates.refusal(failure);
+        return refusal == null ? null : "its certificate is not valid: " + refusal;
     }
 
     /** Fails if every server is untrusted. ZooKeeper's client only logs a failed handshake, and retries forever. */

@@ -13,13 +13,21 @@ import dev.quorate.ensemble.metrics.SessionMetrics;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 
 /**
  * ZooKeeper's metrics that {@code mntr} and the Prometheus page report alike. The metrics of ZooKeeper's request
  * processors, caches and throttles are absent, because this server has no such stages.
  */
 public record ZooKeeperMetrics(
-        Latencies latencies, ClientMetrics clients, ReplicationMetrics replication, SessionMetrics sessions) {
+        Latencies latencies,
+        ClientMetrics clients,
+        ReplicationMetrics replication,
+        SessionMetrics sessions,
+        Handshakes handshakes) {
+    /** The TLS handshakes of the client ports. */
+    public record Handshakes(LongSupplier outstanding, LongSupplier failed) {}
+
     List<Metric> list(MemberView view) {
         var metrics = new ArrayList<Metric>();
         addClientMetrics(metrics);
@@ -63,6 +71,18 @@ public record ZooKeeperMetrics(
                 "Number of connections closed because they sent no connect request.",
                 clients.handshakeTimeouts.sum()));
         metrics.add(new Counter("auth_failed_count", "Number of failed authentications.", clients.authFailures.sum()));
+        metrics.add(new Counter(
+                "revalidate_count",
+                "The same as connection_revalidate_count, because every resumed session is validated by the leader.",
+                clients.resumeRequests.sum()));
+        metrics.add(new Gauge(
+                "outstanding_tls_handshake",
+                "Number of TLS handshakes of clients that are in progress.",
+                handshakes.outstanding().getAsLong()));
+        metrics.add(new Counter(
+                "unsuccessful_handshake",
+                "Number of TLS handshakes of clients that failed or timed out.",
+                handshakes.failed().getAsLong()));
     }
 
     private void addSessionMetrics(List<Metric> metrics) {

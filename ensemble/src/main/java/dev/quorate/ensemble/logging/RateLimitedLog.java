@@ -41,6 +41,11 @@ public final class RateLimitedLog {
         this.intervalMs = intervalMs;
     }
 
+    /** Logs at ERROR. {@code format} and {@code arguments} are as in SLF4J. */
+    public void error(long nowMs, Object key, String format, Object... arguments) {
+        write(Level.ERROR, nowMs, key, format, arguments);
+    }
+
     /** Logs at WARN. {@code format} and {@code arguments} are as in SLF4J. */
     public void warn(long nowMs, Object key, String format, Object... arguments) {
         write(Level.WARN, nowMs, key, format, arguments);
@@ -57,10 +62,10 @@ public final class RateLimitedLog {
             return;
         }
         String line = suppressed == 0 ? format : format + " (similar messages suppressed: " + suppressed + ")";
-        if (level == Level.WARN) {
-            log.warn(line, arguments);
-        } else {
-            log.info(line, arguments);
+        switch (level) {
+            case ERROR -> log.error(line, arguments);
+            case WARN -> log.warn(line, arguments);
+            default -> log.info(line, arguments);
         }
     }
 

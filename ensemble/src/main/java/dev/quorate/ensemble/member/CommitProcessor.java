@@ -58,7 +58,7 @@ final class CommitProcessor {
         }
         if (txn.command() instanceof Command.Reconfig reconfig && outcome instanceof Outcome.Failed failed) {
             reconfigLog.onRefused(
-                    entry.zxid(), reconfig, failed.error(), replica.tree().configuration());
+                    entry.zxid(), reconfig, failed.error(), replica.tree().configuration(), clock.monotonicMs());
         }
         reconfigLog.onApplied(entry, outcome, replica.tree().membership());
         requests.onApplied(entry.zxid(), txn, outcome);

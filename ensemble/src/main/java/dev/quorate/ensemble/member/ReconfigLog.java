@@ -1,6 +1,7 @@
 package dev.quorate.ensemble.member;
 
 import dev.quorate.ensemble.logging.LogText;
+import dev.quorate.ensemble.logging.RateLimitedLog;
 import dev.quorate.ensemble.tree.ReconfigParser;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.ErrorCode;
@@ -20,11 +21,13 @@ import org.slf4j.Logger;
  */
 final class ReconfigLog {
     private final Logger log;
+    private final RateLimitedLog refusals;
     /** The first transaction of the reconfig in progress, or null if this process has not applied it. */
     private @Nullable Entry first;
 
     ReconfigLog(Logger log) {
         this.log = log;
+        this.refusals = new RateLimitedLog(log);
     }
 
     /** @param membership the membership after the transaction */
@@ -42,7 +45,8 @@ final class ReconfigLog {
     }
 
     /** Logs why a request failed. It has changed nothing, so the reason follows from the current configuration. */
-    void onRefused(long zxid, Command.Reconfig reconfig, ErrorCode error, @Nullable Configuration configuration) {
+    void onRefused(
+            long zxid, Command.Reconfig reconfig, ErrorCode error, @Nullable Configuration configuration, long nowMs) {
         if (configuration == null) {
             return;
         }
@@ -55,7 +59,7 @@ final class ReconfigLog {
             case NO_AUTH -> "the client may not write /zookeeper/config";
             default -> "the client's session has expired or moved";
         };
-        log.warn("Reconfig refused at zxid {} with {}: {}", Zxid.text(zxid), error, reason);
+        refusals.warn(nowMs, error, "Reconfig refused at zxid {} with {}: {}", Zxid.text(zxid), error, reason);
     }
 
     private static String invalidReason(Command.Reconfig reconfig, Configuration configuration) {

@@ -26,9 +26,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import org.apache.zookeeper.metrics.impl.DefaultMetricsProvider;
+import org.apache.zookeeper.server.ServerMetrics;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -197,6 +200,21 @@ class AdminPagesTest {
         }
     }
 
+    /** An alert on a missing series never fires, so the manual names each absent metric in full. */
+    @Test
+    void manualNamesEveryMetricOfZooKeeper() throws Exception {
+        var manual = Files.readString(Path.of("..", "docs", "reference", "metrics.md"));
+        var provider = new DefaultMetricsProvider();
+        var original = ServerMetrics.getMetrics().getMetricsProvider();
+        ServerMetrics.metricsProviderInitialized(provider);
+        ServerMetrics.metricsProviderInitialized(original);
+        var names = new TreeSet<String>();
+        provider.dump((key, value) -> names.add(key.replaceFirst("^(avg|min|max|cnt|sum|p\\d+)_", "")));
+
+        assertThat(names).hasSizeGreaterThan(80);
+        assertThat(names).filteredOn(name -> !manual.contains("`" + name + "`")).isEmpty();
+    }
+
     /**
      * With {@code -Dquorate.update=true}, this test regenerates the table of member metrics in
      * docs/reference/metrics.md.
@@ -234,8 +252,12 @@ class AdminPagesTest {
     }
 
     private String get(Executor loop, Status status, String path) throws Exception {
-        var metrics = new MetricsPage(
-                new ZooKeeperMetrics(latencies, new ClientMetrics(), new ReplicationMetrics(), new SessionMetrics()));
+        var metrics = new MetricsPage(new ZooKeeperMetrics(
+                latencies,
+                new ClientMetrics(),
+                new ReplicationMetrics(),
+                new SessionMetrics(),
+                new ZooKeeperMetrics.Handshakes(() -> 0, () -> 0)));
         metrics.addCounter(
                 "peer_messages_unwritable",
                 "Messages to other members that could not be encoded. Each one closed its connection.",

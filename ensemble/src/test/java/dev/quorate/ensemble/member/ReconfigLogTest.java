@@ -69,11 +69,20 @@ class ReconfigLogTest {
             """)
     void refusedReconfigIsLoggedWithItsReason(ErrorCode error, String joining, String reason) {
         var configuration = new Configuration(8, 2, 5, List.of(new ConfigMember(1, 11, true, "a:1:2;3")), null);
-        reconfigs.onRefused(0x10, new Command.Reconfig(joining, "", null, 7), error, configuration);
+        reconfigs.onRefused(0x10, new Command.Reconfig(joining, "", null, 7), error, configuration, 0);
         assertThat(log.lines())
                 .singleElement()
                 .asString()
                 .startsWith("WARN Reconfig refused at zxid 0x10 with " + error)
                 .contains(reason);
+    }
+
+    @Test
+    void repeatedRefusalIsLoggedOnce() {
+        var configuration = new Configuration(8, 2, 5, List.of(new ConfigMember(1, 11, true, "a:1:2;3")), null);
+        for (int zxid = 1; zxid <= 20; zxid++) {
+            reconfigs.onRefused(zxid, new Command.Reconfig("", "1", null, -1), ErrorCode.NO_AUTH, configuration, zxid);
+        }
+        assertThat(log.lines()).hasSize(1);
     }
 }

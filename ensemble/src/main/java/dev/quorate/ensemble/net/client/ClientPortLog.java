@@ -70,6 +70,11 @@ final class ClientPortLog {
     }
 
     void onInternalError(String address, Throwable cause) {
-        log.error("Disconnected client {} because of an internal error", address, cause);
+        warnings.error(
+                System.nanoTime() / 1_000_000,
+                cause.getClass(),
+                "Disconnected client {} because of an internal error",
+                address,
+                cause);
     }
 }

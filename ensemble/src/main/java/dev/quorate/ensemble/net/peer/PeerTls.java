@@ -88,7 +88,8 @@ public final class PeerTls {
         }
         return "the certificate of member " + MemberIds.number(id) + " has no subject alternative name for "
                 + LogText.quote(hosts.getFirst()) + ". It is valid for "
-                + LogText.quote(Certificates.hosts(chain.getFirst()).toString());
+                + LogText.quote(Certificates.hosts(chain.getFirst()).toString())
+                + ". Issue one that has, or set ssl.quorum.hostnameVerification=false";
     }
 
     private void checkCaller(X509Certificate certificate, InetAddress from) throws CertificateException {

@@ -24,8 +24,10 @@ public interface HostCheck {
     static void requireAddress(X509Certificate certificate, InetAddress from) throws CertificateException {
         if (!Certificates.isValidFor(certificate, from.getHostAddress())
                 && Certificates.dnsNames(certificate).stream().noneMatch(name -> resolvesTo(name, from))) {
-            throw new CertificateException("the certificate is valid for " + Certificates.hosts(certificate)
-                    + ", and none of these has the address " + from.getHostAddress());
+            throw new CertificateException("the certificate " + Certificates.describeHosts(certificate)
+                    + (Certificates.hosts(certificate).isEmpty()
+                            ? ": issue one that has, or turn hostnameVerification off"
+                            : ", and none of these has the address " + from.getHostAddress()));
         }
     }
 

@@ -42,6 +42,14 @@ public final class MemberTls implements AutoCloseable {
         return Stream.of(client, quorum).filter(Objects::nonNull).toList();
     }
 
+    public long outstandingClientHandshakes() {
+        return client == null ? 0 : client.outstandingHandshakes();
+    }
+
+    public long failedClientHandshakes() {
+        return client == null ? 0 : client.failedHandshakes();
+    }
+
     public PortTls clientPort() {
         if (client == null) {
             return PortTls.PLAIN;

@@ -42,6 +42,7 @@ public final class TlsContext {
     private final TlsFiles files;
     private final TlsOptions options;
     private final ThreadPoolExecutor handshakes;
+    private final LongAdder outstandingHandshakes = new LongAdder();
     private final LongAdder failedHandshakes = new LongAdder();
 
     private volatile TlsMaterial material;
@@ -83,6 +84,10 @@ public final class TlsContext {
         return reloadError;
     }
 
+    long outstandingHandshakes() {
+        return outstandingHandshakes.sum();
+    }
+
     public long failedHandshakes() {
         return failedHandshakes.sum();
     }
@@ -95,6 +100,7 @@ public final class TlsContext {
             if (!material.isFrom(contents) && contents.equals(files.read())) {
                 material = parseValid(contents);
                 logLoaded();
+                material.authorityProblems().forEach(problem -> LOG.warn("The {} TLS certificates: {}", name, problem));
             }
             if (material.isFrom(contents)) {
                 reloadError = null;
@@ -159,6 +165,14 @@ public final class TlsContext {
 
     Executor handshakeThreads() {
         return handshakes;
+    }
+
+    void onHandshakeStarted() {
+        outstandingHandshakes.increment();
+    }
+
+    void onHandshakeEnded() {
+        outstandingHandshakes.decrement();
     }
 
     void onHandshakeFailed() {

@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.net.tls;
 
+import dev.quorate.admin.tls.Certificates;
 import dev.quorate.ensemble.logging.LogText;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -14,8 +15,6 @@ import io.netty.util.ReferenceCountUtil;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.GeneralSecurityException;
-import java.security.cert.CertPathBuilderException;
-import java.security.cert.CertificateExpiredException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -85,7 +84,18 @@ final class TlsGate extends ChannelInboundHandlerAdapter {
 
     void startHandshake(SSLEngine started) {
         engine = started;
-        var handler = new SslHandler(new OffloadingEngine(started), tls.handshakeThreads());
+        if (!decided) {
+            tls.onHandshakeStarted();
+        }
+        var handler = new SslHandler(new OffloadingEngine(started), tls.handshakeThreads()) {
+            // A handshake task can fail after the close. No handler is left then, and Netty logs a stack trace.
+            @Override
+            public void exceptionCaught(ChannelHandlerContext failed, Throwable cause) throws Exception {
+                if (failed.channel().isOpen()) {
+                    super.exceptionCaught(failed, cause);
+                }
+            }
+        };
         handler.setHandshakeTimeoutMillis(0); // the gate's timeout also covers the checks that follow
         handler.setCloseNotifyFlushTimeoutMillis(CLOSE_NOTIFY_TIMEOUT_MS);
         context()
@@ -222,22 +232,20 @@ final class TlsGate extends ChannelInboundHandlerAdapter {
             timeout.cancel(false);
         }
         boolean first = !decided;
+        if (first && engine != null) {
+            tls.onHandshakeEnded();
+        }
         decided = true;
         return first;
     }
 
-    /** The JDK gives the date of an expired certificate, for example, only in the innermost cause. */
     private static String describe(Throwable failure) {
         var root = failure;
         while (root.getCause() != null) {
             root = root.getCause();
         }
-        return LogText.quote(
-                switch (root) {
-                    case CertificateExpiredException expired -> "the certificate has expired: " + root.getMessage();
-                    case CertPathBuilderException untrusted -> "no trusted CA has issued the certificate";
-                    default -> root.getMessage();
-                });
+        var refusal = Certificates.refusal(failure);
+        return LogText.quote(refusal == null ? root.getMessage() : refusal);
     }
 
     private ChannelHandlerContext context() {

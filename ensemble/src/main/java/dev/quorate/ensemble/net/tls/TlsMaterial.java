@@ -1,20 +1,17 @@
 package dev.quorate.ensemble.net.tls;
 
+import dev.quorate.admin.tls.Certificates;
 import dev.quorate.admin.tls.KeyStores;
 import dev.quorate.admin.tls.Pem;
-import java.io.ByteArrayInputStream;
+import dev.quorate.admin.tls.StoreFiles;
+import dev.quorate.ensemble.logging.LogText;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
-import java.security.KeyException;
 import java.security.KeyStore;
-import java.security.UnrecoverableKeyException;
-import java.security.cert.CertificateException;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
@@ -49,7 +46,9 @@ public final class TlsMaterial {
                         .toList())
                 .toList();
         var trust = files.trust();
-        trusted = trust == null ? List.of() : parse(trust, () -> authorities(trust, contents));
+        trusted = trust == null
+                ? List.of()
+                : parse(trust, () -> StoreFiles.authorities(contents.of(trust.file()), contents.password(trust)));
         var lists = files.revocationLists();
         revocationLists = lists == null ? List.of() : parse(lists, () -> Pem.revocationLists(contents.of(lists)));
         context = parse(keyFiles, () -> newContext(keys, trusted));
@@ -77,13 +76,30 @@ public final class TlsMaterial {
 
     /** Returns why the member's certificate is not valid now, or null if it is. */
     public @Nullable String validityProblem() {
-        var now = Instant.now();
-        var from = certificate().getNotBefore().toInstant();
-        var until = certificate().getNotAfter().toInstant();
-        if (now.isBefore(from)) {
-            return "the certificate is not valid before " + from;
+        var problem = Certificates.validityProblem(certificate());
+        return problem == null ? null : "the certificate " + problem;
+    }
+
+    /**
+     * Describes the CAs that are not valid now: those of the member's own chain, and the trusted ones if none is valid.
+     * The files stay usable, because the other side may know another path to a root.
+     */
+    public List<String> authorityProblems() {
+        boolean trustsValid = trusted.stream().anyMatch(each -> Certificates.validityProblem(each) == null);
+        var problems = new ArrayList<String>();
+        var own = ownAndIssuers();
+        for (var authority : Stream.concat(own.stream(), trustsValid ? Stream.empty() : trusted.stream())
+                .distinct()
+                .toList()) {
+            var problem = Certificates.validityProblem(authority);
+            if (problem != null && !authority.equals(certificate())) {
+                problems.add("the certificate "
+                        + LogText.quote(authority.getSubjectX500Principal().getName())
+                        + (own.contains(authority) ? " in this member's chain " : " among the trusted CAs ") + problem
+                        + ": replace it");
+            }
         }
-        return now.isAfter(until) ? "the certificate expired at " + until : null;
+        return problems;
     }
 
     boolean isFrom(TlsFiles.Contents contents) {
@@ -126,56 +142,9 @@ public final class TlsMaterial {
         byte[] bytes = contents.of(files.key().file());
         char[] password = contents.password(files.key());
         var certificateFile = files.certificate();
-        if (certificateFile != null || Pem.isPem(bytes)) {
-            return List.of(
-                    Pem.keyEntry(certificateFile == null ? bytes : contents.of(certificateFile), bytes, password));
-        }
-        var store = openStore(bytes, password);
-        var keys = new ArrayList<KeyStore.PrivateKeyEntry>();
-        for (var alias : Collections.list(store.aliases())) {
-            if (store.entryInstanceOf(alias, KeyStore.PrivateKeyEntry.class)) {
-                keys.add((KeyStore.PrivateKeyEntry) store.getEntry(alias, new KeyStore.PasswordProtection(password)));
-            }
-        }
-        if (keys.isEmpty()) {
-            throw new KeyException("the key store has no private key");
-        }
-        return keys;
-    }
-
-    private static List<X509Certificate> authorities(TlsFiles.Store trust, TlsFiles.Contents contents)
-            throws GeneralSecurityException {
-        byte[] bytes = contents.of(trust.file());
-        if (Pem.isPem(bytes)) {
-            return Pem.certificates(bytes);
-        }
-        char[] password = contents.password(trust);
-        var store = openStore(bytes, password.length == 0 ? null : password);
-        var authorities = new ArrayList<X509Certificate>();
-        for (var alias : Collections.list(store.aliases())) {
-            if (store.getCertificate(alias) instanceof X509Certificate certificate) {
-                authorities.add(certificate);
-            }
-        }
-        if (authorities.isEmpty()) {
-            throw new CertificateException("the trust store has no certificate, or it needs a password");
-        }
-        return List.copyOf(authorities);
-    }
-
-    /** The JDK's PKCS12 store also reads JKS. */
-    private static KeyStore openStore(byte[] bytes, char @Nullable [] password) throws GeneralSecurityException {
-        var store = KeyStore.getInstance("PKCS12");
-        try {
-            store.load(new ByteArrayInputStream(bytes), password);
-            return store;
-        } catch (IOException unreadable) {
-            throw new GeneralSecurityException(
-                    unreadable.getCause() instanceof UnrecoverableKeyException
-                            ? "the password is wrong"
-                            : "it is damaged, or is not in PEM, PKCS12 or JKS format",
-                    unreadable);
-        }
+        return certificateFile == null
+                ? StoreFiles.keys(bytes, password)
+                : List.of(Pem.keyEntry(contents.of(certificateFile), bytes, password));
     }
 
     /** Each context has its own session cache, so no session is resumed under CAs that were removed since. */

@@ -1,0 +1,91 @@
+package dev.quorate.ensemble.net.tls;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import dev.quorate.ensemble.settings.ClientAuth;
+import dev.quorate.testkit.TestCa;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.DefaultChannelPipeline;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
+
+/** Tests what refused handshakes leave behind. The client, admin and peer ports all use the gate. */
+@Tag("integration")
+class TlsGateTest {
+    private static final int ATTEMPTS = 10;
+    private static final Duration LIMIT = Duration.ofMinutes(2);
+    /** A handshake record whose message is not a valid ClientHello. */
+    private static final byte[] BAD_HELLO = {0x16, 3, 3, 0, 5, 1, 0, 0, 1, 0};
+
+    @Test
+    void handshakeThatFailsAfterTheCloseLogsNoStackTrace(@TempDir Path folder) throws Exception {
+        var keys = new TestCa("ca").issue("CN=member").writeKeyStore(folder.resolve("keys"), "JKS", "");
+        var files = new TlsFiles(new TlsFiles.Store(keys, "", null), null, null, null);
+        var options = new TlsOptions(List.of("TLSv1.3"), List.of(), ClientAuth.NONE, false, false, false, false);
+        var context = new TlsContext("client", new TlsSettings.Profile(files, options, TlsMaterial.load(files)));
+        var tls = new PortTls(PortMode.TLS, context, ClientAuth.NONE, HostCheck.NONE, (int) LIMIT.toMillis());
+        var threads = (ThreadPoolExecutor) context.handshakeThreads();
+        var closed = new AtomicInteger();
+        var nettyLog = new ListAppender<ILoggingEvent>();
+        nettyLog.start();
+        var logger = (Logger) LoggerFactory.getLogger(DefaultChannelPipeline.class);
+        logger.addAppender(nettyLog);
+        var group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+        try {
+            var address = (InetSocketAddress) new ServerBootstrap()
+                    .group(group)
+                    .channel(NioServerSocketChannel.class)
+                    .childHandler(new ChannelInitializer<Channel>() {
+                        @Override
+                        protected void initChannel(Channel channel) {
+                            tls.accept(channel, reason -> {});
+                            channel.closeFuture().addListener(done -> closed.incrementAndGet());
+                        }
+                    })
+                    .bind(InetAddress.getLoopbackAddress(), 0)
+                    .sync()
+                    .channel()
+                    .localAddress();
+            for (int i = 0; i < ATTEMPTS; i++) {
+                try (var socket = new Socket(address.getAddress(), address.getPort())) {
+                    // The second record is still buffered when the first one fails.
+                    socket.getOutputStream()
+                            .write(ByteBuffer.allocate(2 * BAD_HELLO.length)
+                                    .put(BAD_HELLO)
+                                    .put(BAD_HELLO)
+                                    .array());
+                    socket.getInputStream().readAllBytes();
+                }
+            }
+            await().atMost(LIMIT).until(() -> closed.get() == ATTEMPTS);
+            await().atMost(LIMIT).until(() -> threads.getCompletedTaskCount() == threads.getTaskCount());
+        } finally {
+            group.shutdownGracefully(0, LIMIT.toSeconds(), TimeUnit.SECONDS).sync();
+            logger.detachAppender(nettyLog);
+        }
+        assertThat(nettyLog.list).isEmpty();
+        assertThat(context.failedHandshakes()).isEqualTo(ATTEMPTS);
+        assertThat(context.outstandingHandshakes()).isZero();
+    }
+}
