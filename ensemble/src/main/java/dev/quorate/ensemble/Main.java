@@ -2,6 +2,7 @@ package dev.quorate.ensemble;
 
 import dev.quorate.ensemble.config.Config;
 import dev.quorate.ensemble.config.ConfigException;
+import dev.quorate.ensemble.config.ScriptFlags;
 import dev.quorate.ensemble.logging.Logging;
 import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.storage.UnusableDataDirException;
@@ -94,6 +95,7 @@ public final class Main {
 
     /** Must run before the first DNS lookup and before the first thread starts. */
     private static void prepareProcess() {
+        ScriptFlags.addTo(System.getProperties(), System.getenv());
         // Members change their IP addresses, so DNS results must not be cached.
         Security.setProperty("networkaddress.cache.ttl", "0");
         Security.setProperty("networkaddress.cache.negative.ttl", "0");

@@ -5,10 +5,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.URIParameter;
+import java.util.regex.Pattern;
 import javax.security.auth.login.Configuration;
 
 /** Reads the JAAS file that an option names. */
 public final class JaasFiles {
+    private static final Pattern LINE = Pattern.compile("Line (\\d+):");
+
     private JaasFiles() {}
 
     /** Fails unless the file has this section. */
@@ -24,7 +27,9 @@ public final class JaasFiles {
             return jaas;
         } catch (GeneralSecurityException | SecurityException e) {
             // The parser's message may quote a password.
-            throw CliException.usage(option + " " + file + " is not a valid JAAS file");
+            var line = LINE.matcher(String.valueOf(e.getMessage()));
+            throw CliException.usage(option + " " + file + " is not a valid JAAS file"
+                    + (line.find() ? ": check line " + line.group(1) + ", and put values in double quotes" : ""));
         }
     }
 }

@@ -123,7 +123,7 @@ public record Config(
      * Reads and validates a configuration.
      *
      * @param file a zoo.cfg
-     * @param environment the environment of the process, of which the {@code QUORATE_*} variables are read
+     * @param environment the environment of the process, of which the {@code QUORATE_*} variables and the {@link ScriptFlags} are read
      * @param bind the listen address for every port, which overrides the file; null to use the file
      * @throws ConfigException listing all problems, if the configuration is invalid
      */
@@ -140,6 +140,10 @@ public record Config(
      */
     public static Config load(Path file, Map<String, String> environment, @Nullable String bind, Properties flags)
             throws ConfigException {
-        return new ConfigReader(new ConfigFile(file, flags), environment, bind).read();
+        var scripts = new ScriptFlags(environment);
+        var lines = new ConfigFile(file, scripts.below(flags));
+        var directory = environment.getOrDefault("ZOOCFGDIR", "");
+        scripts.check(lines, directory.isEmpty() ? file.resolveSibling("") : Path.of(directory), flags);
+        return new ConfigReader(lines, environment, bind).read();
     }
 }

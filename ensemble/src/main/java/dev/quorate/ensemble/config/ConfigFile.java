@@ -43,6 +43,8 @@ final class ConfigFile {
     private final Set<String> ignoredKeys = new TreeSet<>();
     /** Warnings that are also reported with the problems, because a misspelled key may be their cause. */
     private final List<String> spellingHints = new ArrayList<>();
+    /** The hints for misspelled keys that demand security, by the intended key. They are problems unless it is set. */
+    private final Map<String, String> unmetDemands = new TreeMap<>();
 
     /** @param flags the system properties, of which those that ZooKeeper reads are settings */
     ConfigFile(Path file, Properties flags) throws ConfigException {
@@ -54,10 +56,16 @@ final class ConfigFile {
             addDynamicConfig(dynamicFile);
         }
         lines.stringPropertyNames().stream().sorted().forEach(this::checkKey);
-        flags.stringPropertyNames().stream()
-                .sorted()
-                .filter(ZooKeeperKeys::isSettingFlag)
-                .forEach(flag -> addFlag(flag, flags));
+        var names = new TreeSet<>(flags.stringPropertyNames());
+        names.stream().filter(ZooKeeperKeys::isSettingFlag).forEach(flag -> addFlag(flag, flags));
+        names.stream().filter(flag -> !ZooKeeperKeys.isSettingFlag(flag)).forEach(flag -> checkBareFlag(flag, flags));
+        unmetDemands.forEach((key, hint) -> {
+            if (!lines.containsKey(key)) {
+                warnings.remove(hint);
+                spellingHints.remove(hint);
+                problem(hint);
+            }
+        });
     }
 
     /** Creates a configuration from the key-value pairs of a request, whose sender can correct a value at once. */
@@ -128,6 +136,11 @@ final class ConfigFile {
         return text(setting) != null;
     }
 
+    /** Returns whether the key is unset, although it would take effect or be refused. */
+    boolean lacks(String key) {
+        return (isRead(key) || UnsupportedSettings.isSecuritySetting(key)) && !lines.containsKey(key);
+    }
+
     /** Returns the configured value, or the default if it is unset or invalid. An invalid value is a problem. */
     <T> T parse(Setting<T> setting) {
         var text = text(setting);
@@ -191,7 +204,7 @@ final class ConfigFile {
         for (var key : lines.stringPropertyNames()) {
             if (key.startsWith(SERVER_PREFIX)) {
                 try {
-                    var server = ServerLine.parse(key, serverText(key));
+                    var server = serverLine(key);
                     if (servers.put(server.id(), server) != null) {
                         problem(SERVER_PREFIX + MemberIds.number(server.id()) + " is defined twice");
                     }
@@ -203,14 +216,15 @@ final class ConfigFile {
         return List.copyOf(servers.values());
     }
 
-    /** Reduces the forms that ZooKeeper accepts in a file to the one that {@link ServerLine} parses. */
-    private String serverText(String key) {
-        var text = lines.getProperty(key).replace("\t", "").replaceFirst(";+$", "");
-        if (text.contains("|") && parse(Settings.MULTI_ADDRESS)) {
+    private ServerLine serverLine(String key) throws InvalidServerLineException {
+        var text = lines.getProperty(key);
+        if (text.contains("|")) {
+            if (!parse(Settings.MULTI_ADDRESS)) {
+                return ServerLine.parse(key, text); // refuses it, as ZooKeeper does
+            }
             warning(key + " has several addresses: only the first is used");
-            return text.replaceFirst("\\|[^;]*", "");
         }
-        return text;
+        return ServerLine.parseFirstAddress(key, text);
     }
 
     void problem(String problem) {
@@ -269,6 +283,22 @@ final class ConfigFile {
         }
     }
 
+    /** ZooKeeper ignores a flag that lacks its prefix, but the administrator believes that it takes effect. */
+    private void checkBareFlag(String flag, Properties flags) {
+        if (!lacks(flag)) {
+            return;
+        }
+        var value = clean(flag, flags.getProperty(flag));
+        if (isRead(flag)) {
+            hint(
+                    flag,
+                    value,
+                    "The flag -D" + flag + " has no effect: write it as -D" + ZooKeeperKeys.FLAG_PREFIX + flag);
+        } else {
+            classify(flag, value, "-D" + flag, other -> lines.getProperty(other, flags.getProperty(other)));
+        }
+    }
+
     /**
      * Rejects, ignores or warns of a key that is not a declared setting.
      *
@@ -282,18 +312,24 @@ final class ConfigFile {
         } else if (ZooKeeperKeys.contains(key)) {
             ignoredKeys.add(key);
         } else {
-            warnOfUnknown(key, (source.equals(key) ? "The key " : "The flag ") + source);
+            warnOfUnknown(key, value, (source.equals(key) ? "The key " : "The flag ") + source);
         }
     }
 
-    private void warnOfUnknown(String key, String subject) {
+    private void warnOfUnknown(String key, String value, String subject) {
         var intended = ZooKeeperKeys.intendedKey(key);
         if (intended == null) {
             warning(subject + " is not known and has no effect");
         } else {
-            var hint = subject + " has no effect: write the key as " + intended;
-            warning(hint);
-            spellingHints.add(hint);
+            hint(intended, value, subject + " has no effect: write the key as " + intended);
+        }
+    }
+
+    private void hint(String intendedKey, String value, String hint) {
+        warning(hint);
+        spellingHints.add(hint);
+        if (UnsupportedSettings.demandsSecurity(intendedKey, value)) {
+            unmetDemands.put(intendedKey, hint);
         }
     }
 }

@@ -73,7 +73,11 @@ final class ConfigReader {
         ClientAuthChecks.check(file, values, sasl != null);
         var secure = secureClientAddress(own);
         boolean secureOnly = secure != null && hasNoPlainPort(own, secure.getPort());
-        var tls = new TlsConfigReader(file, values).read(secure, secureOnly);
+        var tlsReader = new TlsConfigReader(file, values);
+        var tls = tlsReader.read(secure, secureOnly);
+        if (own != null && members.size() > 1) {
+            tlsReader.checkOwnHost(tls, own);
+        }
         var config = new Config(
                 identity,
                 new Config.Live(values, file.liveTexts()),
@@ -86,6 +90,7 @@ final class ConfigReader {
                 sasl,
                 file.warnings(),
                 file.ignoredKeys());
+        ImageVariables.check(file, environment, config);
         file.throwProblems();
         return config;
     }
@@ -156,6 +161,12 @@ final class ConfigReader {
                     || Files.isSameFile(one, other);
         } catch (IOException missingOrInaccessible) {
             return false;
+        }
+    }
+
+    private void checkZeroSessionTimeout(Setting<Integer> setting) {
+        if (file.has(setting) && file.parse(setting) == 0) {
+            file.warning(setting + "=0 is not a timeout: using the default of " + values.get(setting) + " ms");
         }
     }
 
@@ -328,6 +339,8 @@ final class ConfigReader {
     }
 
     private void checkSessionTimeouts() {
+        checkZeroSessionTimeout(Settings.MIN_SESSION_TIMEOUT_MS);
+        checkZeroSessionTimeout(Settings.MAX_SESSION_TIMEOUT_MS);
         int minMs = values.get(Settings.MIN_SESSION_TIMEOUT_MS);
         int maxMs = values.get(Settings.MAX_SESSION_TIMEOUT_MS);
         if (minMs > maxMs) {

@@ -43,6 +43,9 @@ public record ConfigReview(
         List<ServerLine> servers = file.servers();
         // The review does not depend on a myid file.
         int id = servers.isEmpty() ? 1 : MemberIds.number(servers.getFirst().id());
+        ScriptFlags.missingSettings(file, path.resolveSibling(""))
+                .forEach((script, names) -> file.warning(script + " sets " + names + ", which this check does not"
+                        + " cover: copy that file next to the members' zoo.cfg, or move the settings into it"));
         List<String> problems = List.of();
         var reader = new ConfigReader(file, Map.of("QUORATE_ID", Integer.toString(id)), null);
         try {

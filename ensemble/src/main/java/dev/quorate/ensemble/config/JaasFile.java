@@ -14,14 +14,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Parses a JAAS login configuration. The JDK's parser is not used, because it rejects a byte order mark, and because
- * its error messages quote the text at fault, which may be a password.
+ * its error messages quote the text at fault, which may be a password. What the JDK accepts means the same here. In
+ * addition, a value without quotes may contain any punctuation that is not likely to be meant as syntax.
  *
  * <pre>
  * Section { module.Class required option="value" ...; ... };
  * </pre>
  */
 final class JaasFile {
-    private static final Pattern PROPERTY = Pattern.compile("\\$\\{([^}]+)}");
+    /** A reference to a system property. Double braces are literal text. */
+    private static final Pattern PROPERTY = Pattern.compile("(?s)\\$\\{\\{.*?(?:}}|\\z)|\\$\\{([^}]*)}");
 
     /** One login module of a section. */
     record Module(String className, Map<String, String> options) {}
@@ -35,8 +37,10 @@ final class JaasFile {
         tokens.resetSyntax();
         tokens.wordChars('!', 0xFF);
         tokens.whitespaceChars(0, ' ');
-        "{};=/".chars().forEach(tokens::ordinaryChar);
+        "{};=/,`".chars().forEach(tokens::ordinaryChar);
+        tokens.commentChar('/');
         tokens.quoteChar('"');
+        tokens.quoteChar('\'');
         tokens.slashSlashComments(true);
         tokens.slashStarComments(true);
     }
@@ -56,7 +60,7 @@ final class JaasFile {
         var sections = new HashMap<String, List<Module>>();
         while (!skip(StreamTokenizer.TT_EOF)) {
             var modules = new ArrayList<Module>();
-            if (sections.put(text("a section name"), modules) != null) {
+            if (sections.put(skip('\'') ? tokens.sval : text("a section name"), modules) != null) {
                 throw malformed("a section name that was not used before");
             }
             expect('{');
@@ -86,13 +90,22 @@ final class JaasFile {
         var expanded = new StringBuilder();
         Matcher reference = PROPERTY.matcher(value);
         while (reference.find()) {
-            String replacement = reference.group(1).equals("/") ? "/" : properties.apply(reference.group(1));
+            String name = reference.group(1);
+            String replacement = switch (name) {
+                case null -> reference.group();
+                case "" -> null;
+                case "/" -> "/";
+                default -> properties.apply(name);
+            };
             if (replacement == null) {
                 throw malformed("the name of a system property in ${...}");
             }
             reference.appendReplacement(expanded, Matcher.quoteReplacement(replacement));
         }
-        return reference.appendTail(expanded).toString();
+        if (reference.appendTail(expanded).isEmpty() && !value.isEmpty()) {
+            throw malformed("a system property in ${...} that is not empty");
+        }
+        return expanded.toString();
     }
 
     private String text(String expected) throws IOException {
@@ -118,6 +131,7 @@ final class JaasFile {
     }
 
     private IOException malformed(String expected) {
-        return new IOException("line " + tokens.lineno() + ": expected " + expected);
+        return new IOException("line " + tokens.lineno() + ": expected " + expected
+                + (tokens.ttype == '\'' ? ", but found single quotes" : ""));
     }
 }

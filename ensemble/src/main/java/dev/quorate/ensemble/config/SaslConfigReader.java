@@ -56,6 +56,9 @@ final class SaslConfigReader {
         if (!hasPasswords && kerberos == null) {
             return null;
         }
+        if (hasPasswords && Boolean.parseBoolean(file.lines().get("fips-mode"))) {
+            file.warning("fips-mode=true has no effect: this member offers DIGEST-MD5. To stop that, remove its users");
+        }
         if (file.has(Settings.SASL_SUPER_PASSWORD)) {
             // As in ZooKeeper, it replaces the password of a user that the JAAS file must list.
             jaasUsers.replace(AuthIdentity.SUPER_USER, values.get(Settings.SASL_SUPER_PASSWORD));
@@ -101,6 +104,10 @@ final class SaslConfigReader {
             module.options().forEach((key, password) -> {
                 if (key.startsWith(USER_PREFIX)) {
                     jaasUsers.put(key.substring(USER_PREFIX.length()), password);
+                    if (password.matches("[“‘].*[”’]")) {
+                        file.warning("The typographic quotes around " + key + " in the JAAS file are part of the"
+                                + " password: replace them with plain double quotes");
+                    }
                 }
             });
         } else if (module.className().equals(KERBEROS_MODULE)) {

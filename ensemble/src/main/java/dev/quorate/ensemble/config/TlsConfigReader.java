@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.config;
 
+import dev.quorate.admin.tls.Certificates;
 import dev.quorate.ensemble.net.tls.PortMode;
 import dev.quorate.ensemble.net.tls.TlsFileException;
 import dev.quorate.ensemble.net.tls.TlsFiles;
@@ -11,6 +12,7 @@ import dev.quorate.ensemble.settings.Setting;
 import dev.quorate.ensemble.settings.SettingValues;
 import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.settings.TlsKeys;
+import dev.quorate.ensemble.tree.model.ServerLine;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -79,6 +81,26 @@ final class TlsConfigReader {
                 values.get(Settings.HANDSHAKE_TIMEOUT_MS));
     }
 
+    /** Warns if other members, given the same settings, will refuse this member's certificate for its host. */
+    void checkOwnHost(TlsSettings tls, ServerLine own) {
+        var profile = tls.quorum();
+        if (profile == null
+                || tls.peerPort() == PortMode.PLAIN
+                || !profile.options().verifiesDialedHost()) {
+            return;
+        }
+        var certificate = profile.initial().certificate();
+        boolean fits = ServerLine.isWildcard(own.host())
+                ? !Certificates.hosts(certificate).isEmpty()
+                : Certificates.isValidFor(certificate, own.host());
+        if (!fits) {
+            file.warning("Other members will refuse this member's TLS certificate, which "
+                    + Certificates.describeHosts(certificate) + ": issue one with the subject alternative name of "
+                    + ServerLine.key(own.id()) + ", " + own.host() + ", or set "
+                    + Settings.QUORUM_TLS.hostnameVerification() + "=false on all members");
+        }
+    }
+
     /** Unification only offers TLS, so a member without any certificate still starts. */
     private boolean unifies(Setting<Boolean> unification, TlsKeys keys) {
         boolean hasCertificate = file.has(keys.certFile())
@@ -132,6 +154,8 @@ final class TlsConfigReader {
             if (invalid != null) {
                 file.warning("TLS handshakes for " + cause + " will fail: " + invalid);
             }
+            material.authorityProblems()
+                    .forEach(problem -> file.warning("TLS handshakes for " + cause + " may fail: " + problem));
             return new TlsSettings.Profile(files, options, material);
         } catch (TlsFileException unusable) {
             file.problem(cause + " needs its TLS files, but " + unusable.getMessage());

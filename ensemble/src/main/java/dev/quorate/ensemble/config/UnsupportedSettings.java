@@ -1,5 +1,7 @@
 package dev.quorate.ensemble.config;
 
+import dev.quorate.ensemble.settings.Setting;
+import dev.quorate.ensemble.settings.Settings;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -23,6 +25,14 @@ final class UnsupportedSettings {
             "group", "hierarchical quorums are not supported: remove the group lines",
             "weight", "weighted quorums are not supported: remove the weight lines",
             "oraclePath", "quorums with an oracle are not supported: remove it");
+
+    /** The supported settings that close a member to some clients or peers. */
+    private static final List<Setting<?>> DEMANDS = List.of(
+            Settings.REQUIRE_SASL,
+            Settings.ENFORCE_AUTH,
+            Settings.SSL_QUORUM,
+            Settings.ADMIN_FORCE_HTTPS,
+            Settings.ADMIN_NEED_CLIENT_AUTH);
 
     /** Values that turn a security setting off. */
     private static final Set<String> OFF = Set.of("", "false", "no", "none", "-1");
@@ -88,6 +98,18 @@ final class UnsupportedSettings {
             }
         }
         return null;
+    }
+
+    /** Returns whether the key belongs to a security feature that is not supported. */
+    static boolean isSecuritySetting(String key) {
+        return SECURITY_SETTINGS.stream().anyMatch(setting -> key.startsWith(setting.keyPrefix()));
+    }
+
+    /** Returns whether the member would be less protected than this setting asks for, if it were ignored. */
+    static boolean demandsSecurity(String key, String value) {
+        return !isOff(value)
+                && (isSecuritySetting(key)
+                        || DEMANDS.stream().anyMatch(setting -> setting.key().equals(key)));
     }
 
     private static boolean isOff(String value) {

@@ -8,9 +8,11 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.URIParameter;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
+import javax.security.auth.login.Configuration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -64,6 +66,45 @@ class SaslConfigTest {
         assertThatThrownBy(() -> load(text.replace("MODULE", MODULE), ""))
                 .hasMessageContaining(message)
                 .hasMessageNotContaining("hunter2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"'hunter2'", "`hunter2`", "hunter2,", "\"hunter2\","})
+    void punctuationThatTheJdkRefusesIsNotPartOfAPassword(String value) {
+        assertThatThrownBy(() -> load("Server {\n" + MODULE + " required\nuser_a=" + value + ";\n};", ""))
+                .hasMessageContaining("line 3")
+                .hasMessageNotContaining("hunter2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "'Server' { MODULE required user_a=\"b\"; };",
+                "/ a comment\n\"Server\" { \"MODULE\" \"Optional\" \"user_a\"=b.c-d_$*1; };",
+                "Server { MODULE required user_a=\"${{x}} ${/} ${\"; };",
+                "Server { MODULE required user_a=\"it's \\101\\t\\\\\" user_b=\"\"; }; Empty { };",
+                "Server { MODULE required user_a=“b”; };"
+            })
+    void fileMeansWhatItMeansToTheJdk(String text) throws Exception {
+        var passwords = Objects.requireNonNull(
+                sasl(load(text.replace("MODULE", MODULE), "")).passwords());
+        var jdk = Configuration.getInstance(
+                "JavaLoginConfig",
+                new URIParameter(folder.resolve("my jaas.conf").toUri()));
+        assertThat(passwords.find("a"))
+                .isEqualTo(
+                        jdk.getAppConfigurationEntry("Server")[0].getOptions().get("user_a"));
+    }
+
+    @Test
+    void typographicQuotesAndFipsModeAreWarnedOf() throws Exception {
+        assertThat(load("Server { " + MODULE + " required user_a=“hunter2”; };", "fips-mode=true")
+                        .warnings())
+                .satisfiesExactly(
+                        quotes -> assertThat(quotes)
+                                .contains("quotes around user_a")
+                                .doesNotContain("hunter2"),
+                        fips -> assertThat(fips).startsWith("fips-mode=true has no effect"));
     }
 
     @Test

@@ -25,6 +25,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ZooKeeperFilesTest {
     private static final String TWO = "server.0=127.0.0.1:2800:3800;2180\nserver.1=127.0.0.1:2801:3801;2181\n";
 
+    private static final String SEVERAL_ADDRESSES =
+            "clientPort=1\nmultiAddress.enabled=true\nquorate.peerAuth=none\nserver.1=a:1:2\nserver.2=";
+
     @TempDir
     private Path folder;
 
@@ -211,6 +214,25 @@ class ZooKeeperFilesTest {
                 """).warnings())
                 .satisfiesExactly(warning -> assertThat(warning)
                         .startsWith("client.portUnification has no effect without a TLS certificate"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"b:1:2:observer|c:1:2", "b:1:2|c:1:2:observer;3", "b:1:2|[::1]:1:2:OBSERVER|d:1:2;"})
+    void roleOfAnyAddressCounts(String line) throws Exception {
+        var config = load(SEVERAL_ADDRESSES + line, Map.of("QUORATE_ID", "1"), new Properties());
+        assertThat(config.servers().getLast().peerText()).isEqualTo("b:1:2:observer");
+    }
+
+    @Test
+    void addressesWithDifferentRolesAreRefused() {
+        assertThatThrownBy(() -> load(SEVERAL_ADDRESSES + "b:1:2:participant|c:1:2:observer"))
+                .hasMessageContaining("different roles");
+    }
+
+    @Test
+    void sessionTimeoutOfZeroIsReplacedWithAWarning() throws Exception {
+        assertThat(load("clientPort=1\nminSessionTimeout=0").warnings())
+                .containsExactly("minSessionTimeout=0 is not a timeout: using the default of 6000 ms");
     }
 
     private Config load(String lines) throws Exception {

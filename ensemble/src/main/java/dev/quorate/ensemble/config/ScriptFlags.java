@@ -1,0 +1,131 @@
+package dev.quorate.ensemble.config;
+
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/**
+ * The JVM flags that the start scripts of ZooKeeper and Kafka take from environment variables. Their {@code -D} flags
+ * count as if they were on the command line, however the member is started. Other flags were written for another JVM
+ * and are reported. No message quotes a value, which may be a password.
+ */
+public final class ScriptFlags {
+    /** In the order of the scripts' command lines, so a later one takes precedence. bin/quorate-server has a copy. */
+    static final List<String> VARIABLES = List.of(
+            "KAFKA_HEAP_OPTS",
+            "KAFKA_JVM_PERFORMANCE_OPTS",
+            "KAFKA_JMX_OPTS",
+            "KAFKA_OPTS",
+            "EXTRA_ARGS",
+            "JAVA_OPTS",
+            "SERVER_JVMFLAGS",
+            "JVMFLAGS");
+
+    /** The shell scripts that ZooKeeper's own sources. The first is Debian's. */
+    static final List<String> FILES = List.of("environment", "zookeeper-env.sh", "java.env");
+
+    /** Is set by bin/quorate-server, which has run the {@link #FILES}. */
+    private static final String FILES_SOURCED = "quorate.envFilesSourced";
+
+    private static final Pattern PROPERTY = Pattern.compile("(?<![\\w-])-D([\\w.-]+)");
+    /** A word that may hide a {@code -D} flag. */
+    private static final Pattern OPAQUE = Pattern.compile("@.*|-XX:VMOptionsFile=.*|[\"']+-D.*");
+
+    private static final Pattern JVM_OPTION = Pattern.compile("-(X|javaagent|agent).*");
+
+    private final Map<String, String> properties = new TreeMap<>();
+    private final List<String> problems = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
+
+    ScriptFlags(Map<String, String> environment) {
+        if (!environment.getOrDefault("ZOO_DATADIR_AUTOCREATE_DISABLE", "").isEmpty()) {
+            properties.put("zookeeper.datadir.autocreate", "false");
+        }
+        for (var variable : VARIABLES) {
+            var text = environment.getOrDefault(variable, "").strip();
+            if (!text.isEmpty()) {
+                parse(variable, TextFiles.unquote(text));
+            }
+        }
+    }
+
+    /** Adds the {@code -D} flags that are not set yet. The JDK reads some, such as krb5.conf, only from the process. */
+    public static void addTo(Properties target, Map<String, String> environment) {
+        new ScriptFlags(environment).properties.forEach(target::putIfAbsent);
+    }
+
+    /** Splits at whitespace only, as the scripts do. */
+    private void parse(String variable, String text) {
+        var unused = new ArrayList<String>();
+        for (var word : text.split("\\s+", -1)) {
+            if (word.startsWith("-D")) {
+                int equals = word.indexOf('=');
+                properties.put(
+                        word.substring(2, equals < 0 ? word.length() : equals),
+                        equals < 0 ? "" : word.substring(equals + 1));
+            } else if (OPAQUE.matcher(word).matches()) {
+                problems.add(variable + " has a flag in quotes, or names a file of flags, which would not take effect:"
+                        + " write each flag into the variable, without quotes");
+            } else if (JVM_OPTION.matcher(word).matches()
+                    && !ManagementFactory.getRuntimeMXBean().getInputArguments().contains(word)) {
+                unused.add(word.replaceFirst("=.*", ""));
+            }
+        }
+        if (!unused.isEmpty()) {
+            warnings.add(variable + ": " + String.join(", ", unused) + " has no effect: pass JVM options in"
+                    + " QUORATE_JVM_FLAGS, or in JAVA_TOOL_OPTIONS for the image");
+        }
+    }
+
+    /** Returns the flags of the command line, together with those of the variables that it does not override. */
+    Properties below(Properties commandLine) {
+        var flags = new Properties();
+        flags.putAll(properties);
+        commandLine.stringPropertyNames().forEach(name -> flags.setProperty(name, commandLine.getProperty(name)));
+        return flags;
+    }
+
+    /** Reports the flags that do not take effect, including those in a shell script that was not run. */
+    void check(ConfigFile file, Path directory, Properties flags) {
+        problems.forEach(file::problem);
+        warnings.forEach(file::warning);
+        if (!flags.containsKey(FILES_SOURCED)) {
+            missingSettings(file, directory)
+                    .forEach((script, names) -> file.problem(script + " sets " + names + ", but only bin/quorate-server"
+                            + " runs that file: move the settings to zoo.cfg, or pass them in SERVER_JVMFLAGS"));
+        }
+    }
+
+    /** Returns the flags of each script in the directory that would matter, and that the configuration lacks. */
+    static Map<Path, String> missingSettings(ConfigFile file, Path directory) {
+        var missing = new TreeMap<Path, String>();
+        for (var script : FILES.stream()
+                .map(directory::resolve)
+                .filter(Files::isRegularFile)
+                .toList()) {
+            try {
+                var names = TextFiles.read(script)
+                        .lines()
+                        .filter(line -> !line.matches("\\s*(#|(export\\s+)?CLIENT_JVMFLAGS=).*"))
+                        .flatMap(line -> PROPERTY.matcher(line).results())
+                        .map(match -> match.group(1))
+                        .filter(flag -> ZooKeeperKeys.isSettingFlag(flag) && file.lacks(ZooKeeperKeys.keyOfFlag(flag)))
+                        .distinct()
+                        .toList();
+                if (!names.isEmpty()) {
+                    missing.put(script, String.join(", ", names));
+                }
+            } catch (IOException unreadable) {
+                missing.put(script, "flags that cannot be read (" + TextFiles.describe(unreadable) + ")");
+            }
+        }
+        return missing;
+    }
+}

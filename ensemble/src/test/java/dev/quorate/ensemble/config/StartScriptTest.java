@@ -1,0 +1,90 @@
+package dev.quorate.ensemble.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Runs bin/quorate-server with a {@code java} that prints its arguments and its environment. */
+@Tag("integration")
+class StartScriptTest {
+    @TempDir
+    Path folder;
+
+    private record Result(int exitCode, List<String> lines) {}
+
+    /** Lays out a tarball, so that the script builds nothing. */
+    @BeforeEach
+    void install() throws Exception {
+        for (var directory : List.of("bin/lib", "lib/ensemble", "jdk/bin", "my conf")) {
+            Files.createDirectories(folder.resolve(directory));
+        }
+        for (var script : List.of("quorate-server", "lib/find-java", "lib/class-path", "lib/zookeeper-env")) {
+            Files.copy(Path.of("..", "bin", script), folder.resolve("bin").resolve(script));
+        }
+        Files.writeString(folder.resolve("jdk/release"), "JAVA_VERSION=\"25\"\n");
+        var java = Files.writeString(folder.resolve("jdk/bin/java"), "#!/bin/sh\nprintf '%s\\n' \"$@\"\nenv\n");
+        Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwx------"));
+        Files.writeString(folder.resolve("my conf/zoo.cfg"), "");
+    }
+
+    @Test
+    void environmentFilesPassTheirFlagsAndNothingElse() throws Exception {
+        Files.writeString(
+                folder.resolve("my conf/zookeeper-env.sh"),
+                "export JAVA_HOME=/java8\nZK_SERVER_HEAP=300\nSERVER_JVMFLAGS=\"$UNSET -Da=$ZOOCFGDIR\"\nfalse\n");
+        Files.writeString(
+                folder.resolve("my conf/java.env"), "JVMFLAGS=\"$JVMFLAGS -Xmx400m -XX:+UseConcMarkSweepGC\"\n");
+
+        var result = run(Map.of("JVMFLAGS", "-Db=c", "QUORATE_JVM_FLAGS", "-Xmx500m"));
+
+        assertThat(result.lines())
+                .containsSubsequence("-Dquorate.envFilesSourced=true", "-Xmx300m", "-Xmx400m", "-Xmx500m")
+                .contains("SERVER_JVMFLAGS= -Da=" + folder.resolve("my conf"))
+                .contains("JVMFLAGS=-Db=c -Xmx400m -XX:+UseConcMarkSweepGC")
+                .doesNotContain("-XX:+UseConcMarkSweepGC", "JAVA_HOME=/java8");
+    }
+
+    @Test
+    void everyVariableThatTheMemberReadsIsPassedFromZooCfgDir() throws Exception {
+        var lines = ScriptFlags.VARIABLES.stream().map(name -> name + "=-Da").toList();
+        for (var name : ScriptFlags.FILES) {
+            var script = Files.write(folder.resolve(name), lines);
+            assertThat(run(Map.of("ZOOCFGDIR", folder.toString())).lines()).containsAll(lines);
+            Files.delete(script);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"JVMFLAGS=\"-Da=b", "exit 0"})
+    void fileThatDoesNotRunToItsEndPreventsTheStart(String text) throws Exception {
+        Files.writeString(folder.resolve("my conf/java.env"), text + "\n");
+        var result = run(Map.of());
+        assertThat(result.exitCode()).isEqualTo(2);
+        assertThat(result.lines()).singleElement().asString().contains("java.env");
+    }
+
+    private Result run(Map<String, String> environment) throws Exception {
+        var builder = new ProcessBuilder(
+                        "bash",
+                        folder.resolve("bin/quorate-server").toString(),
+                        folder.resolve("my conf/zoo.cfg").toString())
+                .redirectErrorStream(true);
+        builder.environment().keySet().retainAll(List.of("PATH"));
+        builder.environment().put("JAVA_HOME", folder.resolve("jdk").toString());
+        builder.environment().putAll(environment);
+        var process = builder.start();
+        var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        return new Result(process.waitFor(), output.lines().toList());
+    }
+}
