@@ -69,8 +69,8 @@ public final class AdminTls {
             chains.checkServerTrusted(chain, authType);
             var host = serverName == null ? requestHost : serverName;
             if (host == null || !Certificates.isValidFor(chain[0], host)) {
-                throw new CertificateException("The member's certificate " + Certificates.describeHosts(chain[0])
-                        + ", so it is not valid for " + host);
+                throw new CertificateException(
+                        "The member's certificate " + Certificates.describeHosts(chain[0]) + ", not for " + host);
             }
         }
 

@@ -67,9 +67,7 @@ public final class Certificates {
     /** Completes a sentence about a certificate that does not fit a host: it says which hosts it has. */
     public static String describeHosts(X509Certificate certificate) {
         var hosts = hosts(certificate);
-        return hosts.isEmpty()
-                ? "has no subject alternative name, and its common name does not count"
-                : "is valid for " + hosts;
+        return hosts.isEmpty() ? "has no subject alternative name and is valid for no host" : "is valid for " + hosts;
     }
 
     /** Returns "expired at ..." or "is not valid before ...", or null if the certificate is valid now. */

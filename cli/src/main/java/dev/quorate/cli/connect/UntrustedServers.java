@@ -6,6 +6,7 @@ import dev.quorate.cli.terminal.ExitCode;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertPathValidatorException;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 import org.apache.zookeeper.client.ConnectStringParser;
@@ -22,10 +23,11 @@ final class UntrustedServers {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof CertPathBuilderException) {
                 return "its certificate is not from a trusted CA; check --cacert";
+            } else if (cause instanceof CertPathValidatorException) {
+                return "its certificate is not valid: " + Certificates.refusal(cause);
             }
         }
-        String refusal = Certificates.refusal(failure);
-        return refusal == null ? null : "its certificate is not valid: " + refusal;
+        return null;
     }
 
     /** Fails if every server is untrusted. ZooKeeper's client only logs a failed handshake, and retries forever. */

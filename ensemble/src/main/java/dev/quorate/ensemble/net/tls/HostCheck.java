@@ -26,7 +26,7 @@ public interface HostCheck {
                 && Certificates.dnsNames(certificate).stream().noneMatch(name -> resolvesTo(name, from))) {
             throw new CertificateException("the certificate " + Certificates.describeHosts(certificate)
                     + (Certificates.hosts(certificate).isEmpty()
-                            ? ": issue one that has, or turn hostnameVerification off"
+                            ? ": issue one with such a name, or turn hostnameVerification off"
                             : ", and none of these has the address " + from.getHostAddress()));
         }
     }
