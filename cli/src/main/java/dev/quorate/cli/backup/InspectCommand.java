@@ -18,6 +18,7 @@ import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Progress;
 import dev.quorate.ensemble.offline.DataConflictException;
+import dev.quorate.ensemble.offline.FileKind;
 import dev.quorate.ensemble.offline.HistoryReplay;
 import java.io.IOException;
 import java.io.InputStream;
@@ -58,8 +59,6 @@ import picocli.CommandLine.Parameters;
         examples = {"kubectl quorate inspect zk --since 10m", "kubectl quorate inspect zk --deletes --path /app"})
 @Connects(Connects.Port.ADMIN)
 public final class InspectCommand extends CliCommand {
-    private static final int MAGIC_BYTES = 8;
-
     @Parameters(
             paramLabel = "LOCATION",
             arity = "0..1",
@@ -133,22 +132,24 @@ public final class InspectCommand extends CliCommand {
             return MemberFiles.directory(
                     file, dataLogDir, sinceMs, terminal(), printer == null ? HistoryReplay.Listener.NONE : printer);
         }
-        String magic = Files.isRegularFile(file) ? magic(file) : "";
-        if (magic.equals("QUORLOG1")) {
+        byte[] start = Files.isRegularFile(file) ? start(file) : new byte[0];
+        FileKind kind = FileKind.of(start);
+        if (kind == FileKind.LOG_SEGMENT) {
             return MemberFiles.segment(file, printer);
         }
+        String magic = new String(start, StandardCharsets.ISO_8859_1);
         if (magic.startsWith("ZKLG") || magic.startsWith("ZKSN")) {
             throw new CliException(ExitCode.DAMAGED, text + " is a file of Apache ZooKeeper, not of Quorate");
         }
         if (printer != null) {
             throw CliException.usage(text + " is not a data directory or a log segment, so it has no transactions");
         }
-        return magic.equals("QUORSNAP") ? MemberFiles.snapshot(file) : backup(text);
+        return kind == FileKind.SNAPSHOT ? MemberFiles.snapshot(file) : backup(text);
     }
 
-    private static String magic(Path file) throws IOException {
+    private static byte[] start(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
-            return new String(in.readNBytes(MAGIC_BYTES), StandardCharsets.ISO_8859_1);
+            return in.readNBytes(FileKind.MAGIC_BYTES);
         }
     }
 

@@ -53,7 +53,7 @@ public final class LogFormat {
     private static final int ZXID = 16;
     private static final int TIME = 24;
 
-    private static final long SEGMENT_MAGIC = 0x5155_4F52_4C4F_4731L;
+    public static final long SEGMENT_MAGIC = 0x5155_4F52_4C4F_4731L;
     private static final int SEGMENT_CRC_SLOT = 8;
     private static final int BATCH_MAGIC = 0x5142_4154;
 

@@ -47,6 +47,11 @@ public final class SnapshotReader implements Closeable {
         }
     }
 
+    /** Returns whether a snapshot file starts with these eight bytes. */
+    public static boolean isMagic(long start) {
+        return start == SnapshotFormat.MAGIC;
+    }
+
     /** Opens a file of any name, for the zxid in its header. */
     public static SnapshotReader open(Disk disk, String path) throws IOException {
         ByteBuffer header = ByteBuffer.allocate(SnapshotFormat.HEADER_BYTES);
