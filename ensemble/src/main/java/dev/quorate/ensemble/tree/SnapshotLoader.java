@@ -112,6 +112,9 @@ public final class SnapshotLoader {
         if (root != (row.parent() == ZnodeTable.NONE) || row.parent() > MAX_ID || row.parent() < ZnodeTable.NONE) {
             throw damaged("znode " + row.id() + " has parent " + row.parent());
         }
+        if (row.name().length() > Znode.MAX_NAME_BYTES) {
+            throw damaged("znode " + row.id() + " has a name of " + row.name().length() + " bytes");
+        }
         int acl = state.acls.intern(row.state().acl());
         znodes.place(row.id(), row.parent(), Znode.load(row.name(), row.state(), acl));
     }

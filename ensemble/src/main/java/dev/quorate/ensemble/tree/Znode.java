@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * shared without copying.
  */
 final class Znode {
+    /** The most that the three bytes of a name's length can express. */
+    static final int MAX_NAME_BYTES = (1 << 21) - 1;
+
     /** Block: children ever created (int), current children (int), pzxid (long). Defaults: 0, 0, czxid. */
     private static final int CHILDREN = 1;
 

@@ -11,7 +11,7 @@ import dev.quorate.ensemble.tree.model.Session;
 import dev.quorate.ensemble.tree.model.SnapshotRecord;
 import dev.quorate.ensemble.tree.model.SnapshotSink;
 import dev.quorate.ensemble.tree.model.WatchSink;
-import java.util.Arrays;
+import java.io.ByteArrayOutputStream;
 
 /**
  * Encodes the content of a snapshot as a stream of records. The stream may be split into chunks at any byte, and has no
@@ -108,7 +108,12 @@ public final class SnapshotCodec {
     /** Decodes a snapshot chunk by chunk and builds its tree. */
     public static final class Reader {
         private final SnapshotLoader loader;
-        private byte[] partialRecord = new byte[0];
+
+        /** The start of a record that later chunks complete. It grows only with the bytes that arrive. */
+        private ByteArrayOutputStream partialRecord = new ByteArrayOutputStream();
+
+        /** The size that {@link #partialRecord} must reach; 0 if its length field is incomplete. */
+        private int awaitedBytes;
 
         public Reader(WatchSink watchSink, FeatureLevels levels) {
             loader = new SnapshotLoader(watchSink, levels);
@@ -117,10 +122,15 @@ public final class SnapshotCodec {
         /** @throws MalformedPacketException if the bytes are not a valid part of a snapshot */
         public void accept(byte[] chunk) throws MalformedPacketException {
             byte[] bytes = chunk;
-            if (partialRecord.length > 0) {
-                bytes = Arrays.copyOf(partialRecord, partialRecord.length + chunk.length);
-                System.arraycopy(chunk, 0, bytes, partialRecord.length, chunk.length);
+            if (partialRecord.size() > 0) {
+                partialRecord.writeBytes(chunk);
+                if (partialRecord.size() < awaitedBytes) {
+                    return;
+                }
+                bytes = partialRecord.toByteArray();
+                partialRecord = new ByteArrayOutputStream();
             }
+            awaitedBytes = 0;
             int at = 0;
             while (bytes.length - at >= 4) {
                 int length = new ByteReader(bytes, at, bytes.length).readInt();
@@ -128,12 +138,13 @@ public final class SnapshotCodec {
                     throw new MalformedPacketException("Invalid snapshot record length of " + length + " bytes");
                 }
                 if (bytes.length - at - 4 < length) {
+                    awaitedBytes = 4 + length;
                     break;
                 }
                 load(new ByteReader(bytes, at + 4, at + 4 + length));
                 at += 4 + length;
             }
-            partialRecord = Arrays.copyOfRange(bytes, at, bytes.length);
+            partialRecord.write(bytes, at, bytes.length - at);
         }
 
         /**
@@ -151,7 +162,7 @@ public final class SnapshotCodec {
 
         /** @throws MalformedPacketException if the snapshot is incomplete or its digest does not match */
         public DataTree finish() throws MalformedPacketException {
-            if (partialRecord.length > 0) {
+            if (partialRecord.size() > 0) {
                 throw new MalformedPacketException("The snapshot ends in the middle of a record");
             }
             try {

@@ -3,6 +3,7 @@ package dev.quorate.ensemble.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.management.ThreadMXBean;
 import dev.quorate.ensemble.tree.DataTree;
 import dev.quorate.ensemble.tree.FeatureLevels;
 import dev.quorate.ensemble.tree.model.Acl;
@@ -11,8 +12,10 @@ import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.CreateMode;
 import dev.quorate.ensemble.tree.model.Origin;
+import dev.quorate.ensemble.tree.model.SnapshotRecord;
 import dev.quorate.ensemble.tree.model.Txn;
 import dev.quorate.ensemble.zab.ConfigMember;
+import java.lang.management.ManagementFactory;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
@@ -82,6 +85,42 @@ class SnapshotCodecTest {
             reader.accept(Arrays.copyOf(bytes, length));
             assertThatThrownBy(reader::finish).isInstanceOf(MalformedPacketException.class);
         }
+    }
+
+    @Test
+    void largeRecordIsNotCopiedForEachChunk() throws MalformedPacketException {
+        int dataBytes = 4 << 20;
+        apply(new Command.Create("/large", new Bytes(new byte[dataBytes]), Acl.OPEN, CreateMode.PERSISTENT));
+        byte[] bytes = snapshot();
+        var reader = new SnapshotCodec.Reader(event -> {}, FeatureLevels.SUPPORTED);
+        var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+
+        long beforeBytes = threads.getCurrentThreadAllocatedBytes();
+        for (int at = 0; at < bytes.length; at += 1 << 16) {
+            reader.accept(Arrays.copyOfRange(bytes, at, Math.min(bytes.length, at + (1 << 16))));
+        }
+
+        assertThat(threads.getCurrentThreadAllocatedBytes() - beforeBytes).isLessThan(16L * dataBytes);
+        assertThat(reader.finish().digest()).isEqualTo(tree.digest());
+    }
+
+    @Test
+    void nameThatNoZnodeCanHoldIsRejected() {
+        var writer = new SnapshotCodec.Writer();
+        tree.startSnapshot(record -> writer.record(
+                record instanceof SnapshotRecord.Znode znode
+                        ? new SnapshotRecord.Znode(
+                                znode.id(),
+                                znode.parent(),
+                                new Bytes(new byte[znode.id() == 1 ? 1 << 21 : 0]),
+                                znode.state())
+                        : record));
+        tree.continueSnapshot(Integer.MAX_VALUE);
+        var reader = new SnapshotCodec.Reader(event -> {}, FeatureLevels.SUPPORTED);
+
+        assertThatThrownBy(() -> reader.accept(writer.take()))
+                .isInstanceOf(MalformedPacketException.class)
+                .hasMessageContaining("a name of 2097152 bytes");
     }
 
     private byte[] snapshot() {
