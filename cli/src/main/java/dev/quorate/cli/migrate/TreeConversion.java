@@ -1,6 +1,8 @@
 package dev.quorate.cli.migrate;
 
 import dev.quorate.cli.migrate.files.ZooKeeperState;
+import dev.quorate.cli.terminal.CliException;
+import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.ensemble.offline.OfflineTree;
 import dev.quorate.ensemble.offline.ZooKeeperTreeBuilder;
 import dev.quorate.ensemble.tree.model.Bytes;
@@ -17,8 +19,12 @@ public final class TreeConversion {
         source.forEach(
                 (path, node) -> lastTimeMs.accumulate(path.equals(ZooKeeperState.CONFIG) ? 0 : node.stat.getMtime()));
         var builder = new ZooKeeperTreeBuilder(lastZxid, lastTimeMs.get(), source.sessions());
-        source.forEach((path, node) -> builder.add(path, normalize(path, source.convert(node))));
-        return builder.build();
+        try {
+            source.forEach((path, node) -> builder.add(path, normalize(path, source.convert(node))));
+            return builder.build();
+        } catch (IllegalArgumentException e) {
+            throw new CliException(ExitCode.DAMAGED, "Cannot convert ZooKeeper's tree: " + e.getMessage(), e);
+        }
     }
 
     /** The configuration's stat differs between ZooKeeper's servers, and the new ensemble overwrites it. */

@@ -67,6 +67,8 @@ public final class BackupReader {
             return OfflineTree.read(content, name);
         } catch (DataConflictException e) {
             throw CliException.conflict(e);
+        } catch (StackOverflowError e) { // GZIPInputStream recurses at each empty member
+            throw new CliException(ExitCode.DAMAGED, name + " is damaged: it has too many empty blocks", e);
         } catch (IOException e) {
             if (key != null && !(e instanceof DamagedDataException)) {
                 throw new CliException(

@@ -43,11 +43,11 @@ record SnapshotFile(
                 return null;
             }
         }
-        try (var in = new BufferedInputStream(SnapStream.getInputStream(file.toFile()), 1 << 16)) {
+        try (var in = new BufferedInputStream(decompress(file), 1 << 16)) {
             return read(in);
         } catch (EOFException e) {
             return null;
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | StackOverflowError e) { // gunzip recurses at each empty member
             if (endsWithZeros(file)) {
                 return null;
             }
@@ -93,6 +93,12 @@ record SnapshotFile(
             checkSeal(in, archive);
         }
         return new SnapshotFile(state, highestZxid(state), digest);
+    }
+
+    private static InputStream decompress(Path file) throws IOException {
+        return file.toString().endsWith(".snappy")
+                ? new SnappyChunks(Files.newInputStream(file))
+                : SnapStream.getInputStream(file.toFile());
     }
 
     private static void checkSeal(CheckedInputStream in, BinaryInputArchive archive) throws IOException {

@@ -1,6 +1,5 @@
 package dev.quorate.cli.migrate.files;
 
-import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -31,7 +30,7 @@ public final class Transactions {
 
     /** Returns a reader of ZooKeeper's records that accepts large znodes. */
     public static BinaryInputArchive reader(InputStream in) {
-        return new BinaryInputArchive(new DataInputStream(in), MAX_RECORD_BYTES, 0);
+        return new BoundedArchive(in);
     }
 
     public static TxnLogEntry decode(byte[] payload) throws IOException {
@@ -41,6 +40,7 @@ public final class Transactions {
                 && fields.getInt(HEADER_BYTES - Integer.BYTES) == ZooDefs.OpCode.closeSession
                 && fields.getInt(HEADER_BYTES) == DIGEST_VERSION;
         if (!closeWithOnlyDigest) {
+            TransactionLengths.check(payload);
             return SerializeUtils.deserializeTxn(payload);
         }
         return new TxnLogEntry(

@@ -1,5 +1,6 @@
 package dev.quorate.cli.migrate.files;
 
+import dev.quorate.cli.terminal.CliException;
 import dev.quorate.ensemble.tree.model.Acl;
 import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Bytes;
@@ -81,6 +82,9 @@ public final class ZooKeeperState {
         while (!pending.isEmpty()) {
             String path = pending.pop();
             DataNode node = tree.getNode(path);
+            if (node == null || node.getChildren().contains("")) {
+                throw invalid("at " + path);
+            }
             visitor.accept(path, node);
             String prefix = path.equals("/") ? path : path + "/";
             node.getChildren().stream().sorted(Comparator.reverseOrder()).forEach(name -> pending.push(prefix + name));
@@ -117,6 +121,23 @@ public final class ZooKeeperState {
      * @return the number of deleted znodes
      */
     public int finishReplay(long lastZxid) {
+        if (!Objects.equals(tree.getNode("/"), tree.getNode(""))) { // ZooKeeper keeps the root under both paths
+            throw invalid("at its root");
+        }
+        try {
+            return deleteOrphans(lastZxid);
+        } catch (CliException e) {
+            throw e;
+        } catch (RuntimeException e) { // such as a quota that ZooKeeper's code cannot parse
+            throw invalid("(" + CliException.describe(e) + ")");
+        }
+    }
+
+    private static CliException invalid(String detail) {
+        return ServerFiles.damaged("ZooKeeper's tree is invalid " + detail + ". Use another server's data");
+    }
+
+    private int deleteOrphans(long lastZxid) {
         if (tree.getNode(CONFIG) == null) {
             tree.addConfigNode(); // 3.4 has none
         }

@@ -94,6 +94,17 @@ class BackupFormatTest {
                 "needs a feature level above");
     }
 
+    @Test
+    void longRunOfEmptyGzipMembersIsDamage() throws Exception {
+        byte[] member = BackupFuzzer.compress(new byte[0]);
+        var members = new ByteArrayOutputStream();
+        for (int i = 0; i < 200_000; i++) {
+            members.write(member);
+        }
+        byte[] header = BackupHeader.of(tree(), false, 0).encode(BackupHeader.VERSION);
+        assertRefused(BackupFuzzer.framed(header, null, members.toByteArray()), null, ExitCode.DAMAGED, "is damaged");
+    }
+
     /** Users keep backups for years, so these files are never regenerated. */
     @Test
     void backupsOfFormatOneStayReadable(@TempDir Path folder) throws Exception {
