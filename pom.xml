@@ -569,6 +569,18 @@
       </properties>
     </profile>
     <profile>
+      <!-- For bin/fuzz. The tests replay the corpus without Jazzer. -->
+      <id>fuzz</id>
+      <dependencies>
+        <dependency>
+          <groupId>com.code-intelligence</groupId>
+          <artifactId>jazzer</artifactId>
+          <version>${jazzer.version}</version>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
       <!-- The formatter, Error Prone and NullAway. The compiler checks only what it compiles, so use it with `clean`. -->
       <id>lint</id>
       <build>
