@@ -1,5 +1,6 @@
 package dev.quorate.admin;
 
+import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -7,11 +8,12 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandler;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.HttpResponse.BodySubscribers;
-import java.nio.charset.StandardCharsets;
+import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 
@@ -20,12 +22,23 @@ import javax.net.ssl.SSLContext;
  * by a base URI such as {@code http://host:8080}.
  *
  * <p>A future fails with {@link RequestRefusedException} if the status is not 2xx, with {@link MalformedBodyException}
- * if the response cannot be read, and with an {@code IOException} if no response arrives in time. A command without a
- * response may still take effect.
+ * if the response cannot be read, and with an {@code IOException} if it is too large or does not arrive whole in time. A
+ * command without a response may still take effect.
+ *
+ * <p>The client does not trust the member, whose image any author of an Ensemble can choose. The size and the time of
+ * each response are bounded, and so is the part of it that a failure quotes. The JDK limits the headers to 384 KiB.
  */
 public final class AdminClient implements AutoCloseable {
     private static final int OK = 200;
     private static final int ACCEPTED = 202;
+
+    /** Holds the status of an ensemble with the largest number of members, 500. */
+    private static final int MAX_BODY_BYTES = 512 << 10;
+
+    /** Holds {@link TopRequest#MAX_LIMIT} paths of the greatest length. */
+    private static final int MAX_TOP_BYTES = 64 << 20;
+
+    private static final int MAX_CODE_CHARS = 64;
 
     private final Duration statusTimeout;
     private final Duration commandTimeout;
@@ -70,10 +83,7 @@ public final class AdminClient implements AutoCloseable {
 
     /** Fetches the status of a member. */
     public CompletableFuture<MemberStatus> status(URI member) {
-        return send(HttpRequest.newBuilder(member.resolve(Routes.STATUS))
-                        .timeout(statusTimeout)
-                        .build())
-                .thenApply(response -> AdminJson.readResponse(response.body(), MemberStatus.class));
+        return get(member, Routes.STATUS, MemberStatus.class);
     }
 
     /** Changes the membership. Any member that is in sync accepts the request. */
@@ -106,15 +116,17 @@ public final class AdminClient implements AutoCloseable {
 
     /**
      * Requests a member's history. The future completes when the response begins. The caller must close the stream,
-     * whose reads have no timeout.
+     * whose reads fail if the member makes no real progress within the status timeout.
      */
     public CompletableFuture<InputStream> history(URI member, String token, HistoryRequest request) {
         BodyHandler<Supplier<InputStream>> handler = response -> response.statusCode() == OK
-                ? BodySubscribers.mapping(BodySubscribers.ofInputStream(), body -> () -> body)
-                : BodySubscribers.mapping(BodySubscribers.ofString(StandardCharsets.UTF_8), text -> () -> {
+                ? BodySubscribers.mapping(
+                        BodySubscribers.ofInputStream(),
+                        body -> () -> new ReplyStream(body, statusTimeout, Long.MAX_VALUE))
+                : BodySubscribers.mapping(new BoundedBody(MAX_BODY_BYTES), text -> () -> {
                     throw new RequestRefusedException(response.statusCode(), readError(text));
                 });
-        return http.sendAsync(command(member, Routes.HISTORY, token, AdminJson.write(request)), handler)
+        return exchange(command(member, Routes.HISTORY, token, AdminJson.write(request)), commandTimeout, handler)
                 .thenApply(response -> response.body().get());
     }
 
@@ -125,15 +137,18 @@ public final class AdminClient implements AutoCloseable {
 
     /** Counts the operations of one member's clients. The command timeout must exceed the request's duration. */
     public CompletableFuture<TopResponse> top(URI member, String token, TopRequest request) {
-        return post(member, Routes.TOP, token, AdminJson.write(request), TopResponse.class);
+        return send(command(member, Routes.TOP, token, AdminJson.write(request)), commandTimeout, MAX_TOP_BYTES)
+                .thenApply(response -> AdminJson.readResponse(response.body(), TopResponse.class));
     }
 
     /** Fetches the digests that a serving member has recorded lately. */
     public CompletableFuture<RecentDigests> recentDigests(URI member) {
-        return send(HttpRequest.newBuilder(member.resolve("/commands/hash"))
-                        .timeout(statusTimeout)
-                        .build())
-                .thenApply(response -> AdminJson.readResponse(response.body(), RecentDigests.class));
+        return get(member, "/commands/hash", RecentDigests.class);
+    }
+
+    private <T extends Record> CompletableFuture<T> get(URI member, String route, Class<T> responseType) {
+        return send(HttpRequest.newBuilder(member.resolve(route)).build(), statusTimeout, MAX_BODY_BYTES)
+                .thenApply(response -> AdminJson.readResponse(response.body(), responseType));
     }
 
     private <T extends Record> CompletableFuture<T> post(
@@ -143,19 +158,18 @@ public final class AdminClient implements AutoCloseable {
     }
 
     private CompletableFuture<HttpResponse<String>> post(URI member, String route, String token, String body) {
-        return send(command(member, route, token, body));
+        return send(command(member, route, token, body), commandTimeout, MAX_BODY_BYTES);
     }
 
-    private HttpRequest command(URI member, String route, String token, String body) {
+    private static HttpRequest command(URI member, String route, String token, String body) {
         return HttpRequest.newBuilder(member.resolve(route))
-                .timeout(commandTimeout)
                 .header("Authorization", "Bearer " + token)
                 .POST(BodyPublishers.ofString(body))
                 .build();
     }
 
-    private CompletableFuture<HttpResponse<String>> send(HttpRequest request) {
-        return http.sendAsync(request, BodyHandlers.ofString()).thenApply(response -> {
+    private CompletableFuture<HttpResponse<String>> send(HttpRequest request, Duration timeout, int maxBytes) {
+        return exchange(request, timeout, head -> new BoundedBody(maxBytes)).thenApply(response -> {
             if (response.statusCode() / 100 != 2) {
                 throw new RequestRefusedException(response.statusCode(), readError(response.body()));
             }
@@ -163,11 +177,40 @@ public final class AdminClient implements AutoCloseable {
         });
     }
 
+    /** Cancels the exchange at its deadline. The JDK's own request timeout ends when the headers have arrived. */
+    private <T> CompletableFuture<HttpResponse<T>> exchange(
+            HttpRequest request, Duration timeout, BodyHandler<T> handler) {
+        CompletableFuture<HttpResponse<T>> exchange = http.sendAsync(request, handler);
+        return exchange.copy()
+                .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+                .exceptionallyCompose(failure -> {
+                    exchange.cancel(true);
+                    return CompletableFuture.failedFuture(
+                            failure instanceof TimeoutException
+                                    ? new HttpTimeoutException("request timed out")
+                                    : withShortMessage(failure));
+                });
+    }
+
+    /** The JDK quotes an invalid status line or header in full. */
+    private static Throwable withShortMessage(Throwable failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            String message = String.valueOf(cause.getMessage());
+            if (message.length() > ReplyText.MAX_SENTENCE_CHARS) {
+                return new IOException(ReplyText.shorten(message));
+            }
+        }
+        return failure;
+    }
+
     private static ErrorResponse readError(String body) {
         try {
-            return AdminJson.readResponse(body, ErrorResponse.class);
+            ErrorResponse error = AdminJson.readResponse(body, ErrorResponse.class);
+            String code = error.code();
+            return new ErrorResponse(
+                    code == null ? null : ReplyText.shorten(code, MAX_CODE_CHARS), ReplyText.shorten(error.error()));
         } catch (MalformedBodyException plainText) {
-            return new ErrorResponse(null, body.strip());
+            return new ErrorResponse(null, ReplyText.shorten(body.strip()));
         }
     }
 

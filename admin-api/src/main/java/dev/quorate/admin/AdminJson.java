@@ -26,10 +26,14 @@ import java.util.List;
  * not call this class during start-up or on its event loop.
  */
 public final class AdminJson {
+    /** Jackson keeps thousands of field names from one document to the next. */
+    private static final int MAX_NAME_CHARS = 256;
+
     private static final ObjectMapper MAPPER = JsonMapper.builder(JsonFactory.builder()
                     // The admin port limits the body, and a batch of an import is one long string.
                     .streamReadConstraints(StreamReadConstraints.builder()
                             .maxStringLength(Integer.MAX_VALUE)
+                            .maxNameLength(MAX_NAME_CHARS)
                             .build())
                     .build())
             .annotationIntrospector(new RequiredByDefault())
@@ -60,7 +64,8 @@ public final class AdminJson {
         try {
             response = MAPPER.readValue(json, type);
         } catch (JsonProcessingException e) {
-            throw new MalformedBodyException("The response is malformed: " + e.getOriginalMessage(), e);
+            throw new MalformedBodyException(
+                    "The response is malformed: " + ReplyText.shorten(String.valueOf(e.getOriginalMessage())));
         }
         if (response == null) {
             throw new MalformedBodyException("The response is not a JSON object");

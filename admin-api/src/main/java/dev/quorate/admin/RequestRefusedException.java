@@ -16,7 +16,7 @@ public final class RequestRefusedException extends RuntimeException {
         return status;
     }
 
-    /** Returns the member's explanation. If the body was not an error object, {@code error} is the whole body. */
+    /** Returns the member's explanation. If the body was not an error object, {@code error} is its start. */
     public ErrorResponse response() {
         return response;
     }

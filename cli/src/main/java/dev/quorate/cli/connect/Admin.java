@@ -6,8 +6,10 @@ import dev.quorate.admin.MemberStatus;
 import dev.quorate.admin.RequestRefusedException;
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
+import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
+import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -32,6 +34,9 @@ import org.jspecify.annotations.Nullable;
 public final class Admin implements AutoCloseable {
     /** Longer than the 30 seconds after which a member itself reports that a command has no result. */
     private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(35);
+
+    /** No ensemble has more, and each may cost a connection. */
+    private static final int MAX_MEMBERS = 500;
 
     private final List<Endpoint> endpoints;
     private final boolean discover;
@@ -116,14 +121,27 @@ public final class Admin implements AutoCloseable {
 
     /** Returns the members that are part of a quorum, the leader first. It fails if there is none. */
     public List<Member> serving() {
+        return serving("");
+    }
+
+    /** @param alternative ends the message of the failure */
+    public List<Member> serving(String alternative) {
         List<Member> serving = members().stream()
                 .filter(member -> member.status().isServing())
                 .sorted(Comparator.comparing(member -> member.status().role() != MemberStatus.Role.LEADER))
                 .toList();
         if (serving.isEmpty()) {
-            throw new CliException(ExitCode.UNREACHABLE, "No member that responds is part of a quorum");
+            throw new CliException(ExitCode.UNREACHABLE, noQuorum() + alternative);
         }
         return serving;
+    }
+
+    /** Returns the problem of an ensemble without a quorum, and the next step. */
+    public String noQuorum() {
+        return "No member that responds is part of a quorum. "
+                + (discover
+                        ? "Start the members that 'quorate status' shows as unreachable. If a majority is lost for good, see 'quorate recover --help'"
+                        : "The Ensemble's conditions in 'kubectl quorate status' give the cause and the next step");
     }
 
     /** Fails unless at least one member has responded. */
@@ -135,7 +153,8 @@ public final class Admin implements AutoCloseable {
                             + reports.stream()
                                     .map(report -> Objects.requireNonNull(report.endpoint())
                                                     .name() + " (" + report.error() + ")")
-                                    .collect(Collectors.joining(", ")));
+                                    .collect(Collectors.joining(", "))
+                            + ". Check the addresses, and that the members run");
         }
     }
 
@@ -168,6 +187,14 @@ public final class Admin implements AutoCloseable {
                 if (refused.status() == 404) {
                     throw new CliException(
                             ExitCode.CONFLICT, endpoint.name() + " runs a release without this command: upgrade it", e);
+                }
+                if (refused.status() == 401) {
+                    throw new CliException(
+                            ExitCode.DENIED,
+                            endpoint.name()
+                                    + " got a wrong admin token. --token-file or QUORATE_TOKEN, or on Kubernetes"
+                                    + " the Ensemble's Secret, must hold the token in the member's quorate.adminTokenFile",
+                            e);
                 }
                 String code = refused.response().code();
                 throw new CliException(
@@ -225,15 +252,35 @@ public final class Admin implements AutoCloseable {
 
     private CompletableFuture<MemberReport> ask(Endpoint endpoint) {
         return client.status(endpoint.uri())
-                .handle((status, failure) -> failure == null
-                        ? new MemberReport(status.id(), endpoint, status, null)
-                        : new MemberReport(null, endpoint, null, describe(failure)));
+                .handleAsync(
+                        (status, failure) -> failure == null
+                                ? new MemberReport(status.id(), endpoint, status, null)
+                                : new MemberReport(null, endpoint, null, diagnose(endpoint, failure)),
+                        Thread::startVirtualThread);
+    }
+
+    /** Probes a port that has accepted the connection, but does not speak HTTP. */
+    private String diagnose(Endpoint endpoint, Throwable failure) {
+        Throwable cause = failure.getCause();
+        boolean accepted = cause instanceof IOException
+                && !(cause instanceof ConnectException || cause instanceof HttpTimeoutException);
+        if (discover && accepted && UntrustedServers.reason(failure) == null) {
+            URI uri = endpoint.uri();
+            PortProbe.Kind kind =
+                    PortProbe.of(uri.getHost(), uri.getPort(), null).kind();
+            if (kind == PortProbe.Kind.CLIENT_PORT) {
+                return "this is a client port; use the admin port, 8080 by default";
+            } else if (kind == PortProbe.Kind.UNKNOWN) {
+                return describe(failure) + "; is this the admin port, 8080 by default?";
+            }
+        }
+        return describe(failure);
     }
 
     /** Adds a report for each member of the configuration that has not responded yet. */
     private void addMissing(Member source, List<MemberReport> reports) {
         var lookups = new ArrayList<CompletableFuture<MemberReport>>();
-        for (var member : source.status().members()) {
+        for (var member : source.status().members().stream().limit(MAX_MEMBERS).toList()) {
             if (reports.stream().noneMatch(report -> Objects.equals(report.id(), member.id()))) {
                 lookups.add(lookUp(member, source, reports));
             }

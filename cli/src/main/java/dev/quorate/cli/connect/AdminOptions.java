@@ -59,7 +59,8 @@ final class AdminOptions {
                 ? terminal.environment().getOrDefault(TOKEN_VARIABLE, "").strip()
                 : SecretFiles.read("--token-file", tokenFile).strip();
         if (token.isEmpty()) {
-            throw CliException.usage("This command needs the admin token: use --token-file or set " + TOKEN_VARIABLE);
+            throw CliException.usage("This command needs the admin token: use --token-file or set " + TOKEN_VARIABLE
+                    + ". The members have it in their quorate.adminTokenFile");
         }
         // The HTTP client would quote an invalid header, and with it the token, in its exception.
         if (!token.matches("[ -~]+")) {

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.StringJoiner;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -33,11 +34,15 @@ public final class Session implements AutoCloseable {
     private static final int SESSION_TIMEOUT_MS = 30_000;
     private static final String JAAS_SECTION = "Client";
 
-    /** A TLS session that takes longer than this may be failing on the servers' certificates. */
-    private static final Duration TRUST_CHECK_DELAY = Duration.ofSeconds(1);
+    /** A session that takes longer than this may be failing for a reason that waiting does not cure. */
+    private static final Duration EARLY_CHECK_DELAY = Duration.ofSeconds(2);
 
-    /** The client's default of 1 MiB is too small for the names of some ten thousand children. */
-    private static final int MAX_RESPONSE_BYTES = 1 << 30;
+    /**
+     * The client's default of 1 MiB is too small for the names of some ten thousand children. It allocates whatever
+     * length a server announces, and needs several times as much to decode the response.
+     */
+    private static final int MAX_RESPONSE_BYTES =
+            (int) Math.min(1 << 30, Runtime.getRuntime().maxMemory() / 4);
 
     /** Exists only in this process, so a key store that is left in a temporary file is of no use. */
     private static final String STORE_PASSWORD = UUID.randomUUID().toString();
@@ -92,15 +97,14 @@ public final class Session implements AutoCloseable {
         long deadlineNs = System.nanoTime() + timeout.toNanos();
         KeeperState wanted = sasl ? KeeperState.SaslAuthenticated : KeeperState.SyncConnected;
         boolean connected = false;
-        boolean checkTrust = true;
+        boolean checked = false;
         while (true) {
             long waitNs = deadlineNs - System.nanoTime();
-            KeeperState state = states.poll(
-                    tls != null && checkTrust ? Math.min(waitNs, TRUST_CHECK_DELAY.toNanos()) : waitNs,
-                    TimeUnit.NANOSECONDS);
-            if (state == null && tls != null && checkTrust) {
-                checkTrust = false;
-                UntrustedServers.check(servers, tls);
+            KeeperState state =
+                    states.poll(checked ? waitNs : Math.min(waitNs, EARLY_CHECK_DELAY.toNanos()), TimeUnit.NANOSECONDS);
+            if (state == null && !checked) {
+                checked = true;
+                failIfHopeless(servers, tls);
                 continue;
             }
             if (state == wanted) {
@@ -110,14 +114,32 @@ public final class Session implements AutoCloseable {
                         ExitCode.DENIED,
                         "Authentication with " + servers + " failed: check the credentials, or use --verbose");
             } else if (state == null) {
-                throw new CliException(
-                        ExitCode.UNREACHABLE,
-                        "No session with " + servers + " after " + timeout.toMillis() + " ms: check the address, "
-                                + (tls != null ? "the certificates" : "whether the port needs TLS")
-                                + " and the quorum, or use --verbose");
+                throw noSession(servers + " after " + timeout.toMillis() + " ms", PortProbe.ofAll(servers, tls));
             }
             connected |= state == KeeperState.SyncConnected;
         }
+    }
+
+    /** An election or a migration's pause may end within the timeout, but a wrong CA or port stays wrong. */
+    private static void failIfHopeless(String servers, @Nullable Tls tls) {
+        if (tls != null) {
+            UntrustedServers.check(servers, tls);
+        }
+        Map<String, PortProbe> probes = PortProbe.ofAll(servers, tls);
+        if (probes.values().stream().allMatch(probe -> probe.kind() == PortProbe.Kind.HTTP_PORT)) {
+            throw noSession(servers, probes);
+        }
+    }
+
+    private static CliException noSession(String servers, Map<String, PortProbe> probes) {
+        var message = new StringJoiner(". ").add("No session with " + servers);
+        if (probes.values().stream().distinct().count() == 1) {
+            message.add((probes.size() == 1 ? "It " : "Each ")
+                    + probes.values().iterator().next().finding());
+        } else {
+            probes.forEach((address, probe) -> message.add(address + " " + probe.finding()));
+        }
+        return new CliException(ExitCode.UNREACHABLE, message.toString());
     }
 
     /** ZooKeeper's client reads its credentials only from the JAAS configuration of the whole process. */

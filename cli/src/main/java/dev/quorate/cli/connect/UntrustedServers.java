@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertPathValidatorException;
+import java.time.Duration;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 import org.apache.zookeeper.client.ConnectStringParser;
@@ -46,7 +47,7 @@ final class UntrustedServers {
     private static @Nullable String handshake(SSLSocketFactory sockets, InetSocketAddress server) {
         try (var socket = (SSLSocket) sockets.createSocket()) {
             socket.connect(new InetSocketAddress(server.getHostString(), server.getPort()), HANDSHAKE_TIMEOUT_MS);
-            socket.setSoTimeout(HANDSHAKE_TIMEOUT_MS);
+            Sockets.closeAfter(socket, Duration.ofMillis(HANDSHAKE_TIMEOUT_MS));
             socket.startHandshake();
             return null;
         } catch (IOException e) {

@@ -49,9 +49,10 @@ final class DigestComparison {
             if (failure == null) {
                 response.digests().forEach(digest -> byZxid.put(digest.zxid(), digest.digest()));
             }
-            byZxid.put(
-                    member.status().appliedZxid(),
-                    Long.parseUnsignedLong(member.status().digest(), 16));
+            String digest = member.status().digest();
+            if (digest.matches("\\p{XDigit}{1,16}")) {
+                byZxid.put(member.status().appliedZxid(), Long.parseUnsignedLong(digest, 16));
+            }
             return byZxid;
         });
     }

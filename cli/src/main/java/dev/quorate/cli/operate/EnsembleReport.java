@@ -52,7 +52,7 @@ public record EnsembleReport(boolean healthy, List<Row> members, List<String> pr
                 .max(Comparator.comparingLong(MemberStatus::epoch))
                 .orElse(null);
         if (responding.stream().noneMatch(member -> member.status().isServing())) {
-            problems.add("No member that responds is part of a quorum");
+            problems.add(admin.noQuorum());
         }
         if (responding.stream().anyMatch(member -> member.status().writesRefused())) {
             problems.add("Writes that add data are refused, because no quorum has free disk space");
@@ -121,7 +121,9 @@ public record EnsembleReport(boolean healthy, List<Row> members, List<String> pr
     }
 
     private static @Nullable String heapUse(MemberStatus.@Nullable Heap heap) {
-        return heap == null ? null : 100 * heap.usedBytes() / heap.maxBytes() + "% of " + Units.bytes(heap.maxBytes());
+        return heap == null || heap.maxBytes() <= 0
+                ? null
+                : 100 * heap.usedBytes() / heap.maxBytes() + "% of " + Units.bytes(heap.maxBytes());
     }
 
     /** Prints the table of members and the problems. */

@@ -11,6 +11,7 @@ import dev.quorate.cli.command.WatchOptions;
 import dev.quorate.cli.connect.Admin;
 import dev.quorate.cli.connect.MemberReport;
 import dev.quorate.cli.terminal.CliException;
+import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Table;
 import dev.quorate.cli.terminal.Units;
 import java.time.Duration;
@@ -107,6 +108,15 @@ public final class TopCommand extends CliCommand {
         if (responses.isEmpty()) {
             throw failures.getFirst();
         }
+        List<Admin.Member> outside = pending.keySet().stream()
+                .filter(member -> !member.status().isServing())
+                .toList();
+        // Members in read-only mode have load to show even without a quorum.
+        if (outside.size() == pending.size()
+                && responses.values().stream().allMatch(response -> response.reads() == 0)) {
+            throw new CliException(ExitCode.UNREACHABLE, admin.noQuorum());
+        }
+        outside.forEach(member -> remarks.add("Member " + member.status().id() + " is not part of a quorum"));
         return responses;
     }
 

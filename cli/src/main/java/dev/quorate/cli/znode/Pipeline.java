@@ -1,7 +1,9 @@
 package dev.quorate.cli.znode;
 
+import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.zookeeper.KeeperException;
 
@@ -12,6 +14,9 @@ import org.apache.zookeeper.KeeperException;
 final class Pipeline {
     /** Well below ZooKeeper's globalOutstandingLimit, so that other clients are not throttled. */
     private static final int WINDOW = 256;
+
+    /** ZooKeeper's client has no timeout for an asynchronous request to a server that still answers pings. */
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofMinutes(2);
 
     private final BlockingQueue<Handler> responses = new LinkedBlockingQueue<>();
     private int inFlight;
@@ -56,7 +61,11 @@ final class Pipeline {
 
     void handleNext() throws KeeperException, InterruptedException {
         inFlight--;
-        responses.take().handle();
+        Handler next = responses.poll(RESPONSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        if (next == null) {
+            throw new KeeperException.RequestTimeoutException();
+        }
+        next.handle();
     }
 
     void finish() throws KeeperException, InterruptedException {

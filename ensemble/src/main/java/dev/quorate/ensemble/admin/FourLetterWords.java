@@ -117,7 +117,8 @@ public final class FourLetterWords {
                 + (view.mode().equals("leader")
                         ? "Proposal sizes last/min/max: " + proposals.last() + "/" + proposals.min() + "/"
                                 + proposals.max() + "\n"
-                        : "");
+                        : "")
+                + (tree.migration().migration().isClosed() ? "Closed to clients: migration\n" : "");
     }
 
     private String renderConf(MemberView view) {

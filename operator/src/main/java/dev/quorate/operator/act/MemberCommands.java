@@ -2,6 +2,7 @@ package dev.quorate.operator.act;
 
 import dev.quorate.admin.AdminClient;
 import dev.quorate.admin.LevelRequest;
+import dev.quorate.admin.MalformedBodyException;
 import dev.quorate.admin.MemberStatus;
 import dev.quorate.admin.RecoverRequest;
 import dev.quorate.admin.RequestRefusedException;
@@ -160,7 +161,11 @@ final class MemberCommands {
     }
 
     private MemberReport fetchReport(Contact member) {
-        return MemberStatusMapper.toReport(fetchStatus(member), member.podUid(), 0);
+        try {
+            return MemberStatusMapper.toReport(fetchStatus(member), member.podUid(), 0);
+        } catch (MalformedBodyException e) {
+            throw noResponse(member, e);
+        }
     }
 
     private MemberStatus fetchStatus(Contact member) {

@@ -1,7 +1,9 @@
 package dev.quorate.operator.act;
 
+import dev.quorate.admin.MalformedBodyException;
 import dev.quorate.admin.MemberStatus;
 import dev.quorate.admin.MigrationStatus;
+import dev.quorate.admin.ReplyText;
 import dev.quorate.admin.TlsStatus;
 import dev.quorate.operator.plan.state.Flags;
 import dev.quorate.operator.plan.state.MemberReport;
@@ -10,15 +12,34 @@ import dev.quorate.operator.plan.state.MemberReport.Flag;
 import dev.quorate.operator.plan.state.MemberReport.QuarantinedData;
 import dev.quorate.operator.plan.state.MemberReport.Role;
 import dev.quorate.operator.plan.state.TlsReport;
+import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Reduces a member's status to the report that the planner uses. */
+/**
+ * Reduces a member's status to the report that the planner uses. Reports stay in memory, and are quoted in the
+ * Ensemble's status and Events, so their texts and lists are bounded here.
+ */
 public final class MemberStatusMapper {
+    /** An Ensemble has at most 99 members, and some more while it replaces members. */
+    private static final int MAX_MEMBERS = 128;
+
+    /** Leaves room for the ids of new members. */
+    private static final int MAX_ID = Integer.MAX_VALUE - 1_000_000;
+
+    private static final int MAX_VERSION_CHARS = 64;
+    private static final int MAX_CLUSTER_ID_CHARS = 256;
+
+    /** For the settings, and for each list of fingerprints. A member accepts no larger request to change settings. */
+    private static final int MAX_LIST_CHARS = 64 << 10;
+
+    private static final int MAX_LIST_ITEMS = 1000;
+
     private MemberStatusMapper() {}
 
     /**
@@ -27,8 +48,13 @@ public final class MemberStatusMapper {
      *
      * @param podUid the Pod that was polled
      * @param atMs the time of the poll, on the operator's monotonic clock
+     * @throws MalformedBodyException if no member of an Ensemble could have this status
      */
     public static MemberReport toReport(MemberStatus status, String podUid, long atMs) {
+        checkMembership(status);
+        checkSize("settings", status.settings().entrySet());
+        checkSize("peerKeyIds", Objects.requireNonNullElse(status.peerKeyIds(), List.of()));
+        String exclusion = status.stayOutReason();
         Set<Flag> flags = Flags.where(Flag.class, flag -> switch (flag) {
             case BOOTSTRAPPED -> status.founded();
             case IN_SYNC -> status.isServing();
@@ -42,15 +68,50 @@ public final class MemberStatusMapper {
                 atMs,
                 podUid,
                 flags,
-                new MemberReport.Release(status.apiVersion(), status.version(), status.supportedLevel()),
-                new MemberReport.Election(role(status.role()), status.leader(), status.stayOutReason()),
+                new MemberReport.Release(
+                        ReplyText.shorten(status.apiVersion(), MAX_VERSION_CHARS),
+                        ReplyText.shorten(status.version(), MAX_VERSION_CHARS),
+                        status.supportedLevel()),
+                new MemberReport.Election(
+                        role(status.role()), status.leader(), exclusion == null ? null : ReplyText.shorten(exclusion)),
                 new MemberReport.Data(
-                        status.clusterId(),
+                        ReplyText.shorten(status.clusterId(), MAX_CLUSTER_ID_CHARS),
                         status.epoch(),
                         status.lastLoggedZxid(),
                         quarantinedData(status.setAside())),
                 committed(status),
                 new MemberReport.Loaded(status.settings(), tls(status.tls()), status.peerKeyIds()));
+    }
+
+    private static void checkMembership(MemberStatus status) {
+        checkIds(Stream.concat(status.voters().stream(), status.observers().stream())
+                .toList());
+        checkIds(ids(status.members()));
+        checkIds(ids(status.change()));
+        if (status.highestId() < 0 || status.highestId() > MAX_ID) {
+            throw new MalformedBodyException("The status has the invalid highestId " + status.highestId());
+        }
+    }
+
+    private static void checkIds(List<Integer> ids) {
+        if (ids.size() > MAX_MEMBERS
+                || Set.copyOf(ids).size() < ids.size()
+                || ids.stream().anyMatch(id -> id < 1 || id > MAX_ID)) {
+            throw new MalformedBodyException("The status lists too many, repeated or invalid member ids");
+        }
+    }
+
+    private static void checkSize(String field, Collection<?> items) {
+        if (items.size() > MAX_LIST_ITEMS
+                || items.stream().mapToInt(item -> item.toString().length()).sum() > MAX_LIST_CHARS) {
+            throw new MalformedBodyException("The field " + field + " of the status is too large");
+        }
+    }
+
+    private static List<Integer> ids(@Nullable List<MemberStatus.Member> members) {
+        return members == null
+                ? List.of()
+                : members.stream().map(MemberStatus.Member::id).toList();
     }
 
     private static boolean isClosed(@Nullable MigrationStatus migration) {
@@ -60,18 +121,14 @@ public final class MemberStatusMapper {
     }
 
     private static Committed committed(MemberStatus status) {
-        var change = status.change();
-        List<Integer> nextIds = change == null
-                ? List.of()
-                : change.stream().map(MemberStatus.Member::id).toList();
         return new Committed(
                 status.configVersion(),
                 status.level(),
                 status.highestId(),
                 status.voters(),
                 status.observers(),
-                change != null,
-                nextIds,
+                status.change() != null,
+                ids(status.change()),
                 status.members().stream()
                         .filter(member -> !member.address().contains(";"))
                         .map(MemberStatus.Member::id)
@@ -90,6 +147,10 @@ public final class MemberStatusMapper {
         if (status == null || ports.isEmpty()) {
             return null;
         }
+        for (TlsStatus.Loaded port : ports) {
+            checkSize("sha256", List.of(port.sha256()));
+            checkSize("trustedSha256", port.trustedSha256());
+        }
         var authorities = new TreeSet<>(ports.getFirst().trustedSha256());
         ports.forEach(port -> authorities.retainAll(port.trustedSha256()));
         return new TlsReport(
@@ -98,6 +159,7 @@ public final class MemberStatusMapper {
                 ports.stream()
                         .flatMap(port -> Stream.ofNullable(port.reloadError()))
                         .findFirst()
+                        .map(ReplyText::shorten)
                         .orElse(null),
                 status.plainSessions() > 0,
                 status.tlsSessions() > 0);

@@ -1,18 +1,22 @@
 package dev.quorate.operator.act;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.admin.AdminJson;
+import dev.quorate.admin.MalformedBodyException;
 import dev.quorate.admin.MemberStatus;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.MemberReport.Committed;
 import dev.quorate.operator.plan.state.MemberReport.Flag;
 import dev.quorate.operator.plan.state.MemberReport.QuarantinedData;
 import dev.quorate.operator.plan.state.MemberReport.Role;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Tests the conversion of a member's status into the planner's report. */
@@ -68,5 +72,36 @@ class MemberStatusMapperTest {
     private static MemberReport report(String fields) {
         return MemberStatusMapper.toReport(
                 AdminJson.readResponse(MemberStatuses.with(fields), MemberStatus.class), "uid", 7);
+    }
+
+    @Test
+    void longTextsAreShortened() {
+        MemberReport report = report("""
+                {"apiVersion":"%1$s","version":"%1$s","clusterId":"%1$s","stayOutReason":"%1$s",
+                "tls":{"secureClientPort":0,"clientPort":"tls","peerPort":"tls","adminPort":"tls","dialsWithTls":true,
+                "plainSessions":0,"tlsSessions":0,"quorum":null,
+                "client":{"sha256":"a","subject":"","notAfter":"","trustedSha256":[],"reloadError":"%1$s"}}}""".formatted("a\\n\\ud800".repeat(10_000)));
+
+        assertThat(report.toString().length()).isLessThan(4000);
+        assertThat(report.toString()).doesNotContain("\n", "\ud800");
+    }
+
+    @Test
+    void impossibleStatusIsRefused() {
+        List<Integer> many = IntStream.rangeClosed(1, 2000).boxed().toList();
+        String member = "{\"id\":1,\"role\":\"voter\",\"address\":\"a\",\"incarnation\":\"1\"}";
+        for (String fields : List.of(
+                "\"voters\":" + many,
+                "\"observers\":" + many,
+                "\"voters\":[1,2],\"observers\":[2]",
+                "\"voters\":[-1]",
+                "\"highestId\":" + Integer.MAX_VALUE,
+                "\"change\":" + Collections.nCopies(2, member),
+                "\"peerKeyIds\":" + Collections.nCopies(2000, "\"\""),
+                "\"settings\":{\"a\":\"" + "x".repeat(100_000) + "\"}")) {
+            assertThatThrownBy(() -> report("{" + fields + "}"), "%.40s", fields)
+                    .isInstanceOf(MalformedBodyException.class)
+                    .hasMessageContaining("status");
+        }
     }
 }

@@ -48,6 +48,7 @@ class MemberPollerTest {
         final AtomicLong polledNs = new AtomicLong();
         volatile Role role;
         volatile boolean failing;
+        volatile boolean stalling;
         private final HttpServer server;
 
         Member(int id) {
@@ -59,6 +60,11 @@ class MemberPollerTest {
                 throw new IllegalStateException(e);
             }
             server.createContext("/", exchange -> {
+                if (stalling) {
+                    exchange.sendResponseHeaders(200, 0);
+                    exchange.getResponseBody().flush();
+                    return;
+                }
                 try (exchange) {
                     polls.incrementAndGet();
                     polledNs.set(System.nanoTime());
@@ -140,6 +146,14 @@ class MemberPollerTest {
         member(3).role = Role.LEADER;
         await().atMost(LIMIT).until(() -> role(3) == Role.LEADER);
         await().atMost(LIMIT).until(() -> poller.latestReports(ENSEMBLE, pods()).get(1) == null);
+    }
+
+    @Test
+    void memberWhoseResponseStallsLosesItsReportAndIsAskedAgain() {
+        member(1).stalling = true;
+        await().atMost(LIMIT).until(() -> poller.latestReports(ENSEMBLE, pods()).get(1) == null);
+        member(1).stalling = false;
+        await().atMost(LIMIT).until(() -> role(1) == Role.LEADER);
     }
 
     /** The poller must not wait for the leader's next poll, because applications depend on the leader label. */

@@ -13,24 +13,23 @@ import dev.quorate.ensemble.offline.HistoryReplay;
 import dev.quorate.ensemble.offline.OfflineTree;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Rebuilds a tree by replaying the snapshot and the log that a running member sends through its admin port. It asks
  * followers before the leader, and the next member if one fails.
  */
 public final class EnsembleHistory {
+    private static final String WITHOUT_QUORUM = ". A member's files need no quorum: use 'quorate backup FILE"
+            + " --data-dir DIR' or 'quorate inspect DIR --log'";
+
     private EnsembleHistory() {}
 
     /** @param listener sees transactions again if a member fails half way */
     public static OfflineTree replay(
             Admin admin, HistoryRequest request, Terminal terminal, HistoryReplay.Listener listener) {
         String token = admin.token();
-        var members = new ArrayDeque<>(admin.serving().reversed());
+        var members = new ArrayDeque<>(admin.serving(WITHOUT_QUORUM).reversed());
         while (true) {
             Admin.Member member = members.remove();
             try {
@@ -52,7 +51,7 @@ public final class EnsembleHistory {
             HistoryRequest request,
             Terminal terminal,
             HistoryReplay.Listener listener) {
-        try (var body = new Download(open(admin, token, endpoint, request), admin.timeout());
+        try (InputStream body = open(admin, token, endpoint, request);
                 var progress = terminal.progress("Reading " + endpoint.name(), Progress.UNKNOWN, Progress.Unit.BYTES)) {
             return HistoryReplay.ofResponse(body, endpoint.name(), progress::advance, listener);
         } catch (DataConflictException e) {
@@ -82,52 +81,6 @@ public final class EnsembleHistory {
             throw e.exitCode() == ExitCode.OUTCOME_UNKNOWN
                     ? new CliException(ExitCode.UNREACHABLE, e.getMessage(), e)
                     : e;
-        }
-    }
-
-    /** The HTTP client has no timeout for a response's body, so this closes a response that stalls. */
-    private static final class Download extends InputStream {
-        private final InputStream body;
-        private final Duration timeout;
-
-        Download(InputStream body, Duration timeout) {
-            this.body = body;
-            this.timeout = timeout;
-        }
-
-        @Override
-        public int read() throws IOException {
-            byte[] one = readNBytes(1);
-            return one.length == 0 ? -1 : Byte.toUnsignedInt(one[0]);
-        }
-
-        @Override
-        public int read(byte[] bytes, int offset, int length) throws IOException {
-            var pending = new CompletableFuture<Boolean>().orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
-            var unused = pending.exceptionally(stalled -> abort());
-            try {
-                return body.read(bytes, offset, length);
-            } catch (IOException e) {
-                throw pending.isCompletedExceptionally()
-                        ? new IOException("it sent nothing for " + timeout.toMillis() + " ms")
-                        : e;
-            } finally {
-                pending.complete(true);
-            }
-        }
-
-        private boolean abort() {
-            try {
-                close();
-                return true;
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        }
-
-        @Override
-        public void close() throws IOException {
-            body.close();
         }
     }
 }

@@ -28,6 +28,9 @@ import java.util.stream.Stream;
  * broken connection loses no line.
  */
 final class JobFollower {
+    /** A migration logs a few lines for each step. */
+    private static final int MAX_LOG_BYTES = 8 << 20;
+
     private static final Duration POLL = Duration.ofMillis(500);
     private static final int POLLS_BEFORE_HINT = 40;
 
@@ -120,6 +123,7 @@ final class JobFollower {
             log = client.pods()
                     .withName(pod)
                     .inContainer(BridgeJob.CONTAINER)
+                    .limitBytes(MAX_LOG_BYTES)
                     .withReadyWaitTimeout(0)
                     .getLog();
         } catch (KubernetesClientException e) {

@@ -1,17 +1,17 @@
 package dev.quorate.cli.migrate.live;
 
+import dev.quorate.cli.connect.Sockets;
 import dev.quorate.cli.migrate.live.SourceControl.State;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 
 /** Probes a ZooKeeper server over the network: whether a port accepts connections, and what {@code srvr} replies. */
 final class Probes {
     private static final int TIMEOUT_MS = 500;
-    private static final int MAX_REPLY_BYTES = 4096;
 
     private Probes() {}
 
@@ -32,11 +32,9 @@ final class Probes {
         if (clientPort == 0) {
             return "";
         }
-        try (var socket = new Socket()) {
-            socket.connect(new InetSocketAddress(address, clientPort), TIMEOUT_MS);
-            socket.setSoTimeout(TIMEOUT_MS);
-            socket.getOutputStream().write("srvr".getBytes(StandardCharsets.US_ASCII));
-            return new String(socket.getInputStream().readNBytes(MAX_REPLY_BYTES), StandardCharsets.UTF_8);
+        try {
+            return Sockets.ask(
+                    new Socket(), new InetSocketAddress(address, clientPort), "srvr", Duration.ofMillis(TIMEOUT_MS));
         } catch (IOException e) {
             return "";
         }

@@ -5,6 +5,7 @@ import dev.quorate.ensemble.zab.Payload;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -38,6 +39,8 @@ public final class HistoryCodec {
     private static final int ENTRY_HEADER_BYTES = 20;
     /** Above the largest transaction plus the entries that may precede it in a frame. */
     private static final int MAX_FRAME_BYTES = 128 << 20;
+
+    private static final int MAX_ERROR_BYTES = 1000;
 
     private HistoryCodec() {}
 
@@ -95,7 +98,14 @@ public final class HistoryCodec {
 
     /** @throws IOException if the stream ends, is damaged, or reports an error */
     public static HistoryPiece read(DataInputStream in) throws IOException {
-        ByteBuffer frame = ByteBuffer.wrap(readFrame(in));
+        try {
+            return decode(ByteBuffer.wrap(readFrame(in)));
+        } catch (BufferUnderflowException e) {
+            throw new IOException("The response has a frame that is shorter than its fields", e);
+        }
+    }
+
+    private static HistoryPiece decode(ByteBuffer frame) throws IOException {
         byte type = frame.get();
         return switch (type) {
             case SNAPSHOT -> new HistoryPiece.Snapshot(new Payload(take(frame, frame.remaining())));
@@ -103,7 +113,9 @@ public final class HistoryCodec {
             case END ->
                 new HistoryPiece.End(
                         frame.getLong(), frame.get() == 0 ? OptionalLong.empty() : OptionalLong.of(frame.getLong()));
-            case ERROR -> throw new IOException(new String(take(frame, frame.remaining()), StandardCharsets.UTF_8));
+            case ERROR ->
+                throw new IOException(
+                        new String(take(frame, Math.min(frame.remaining(), MAX_ERROR_BYTES)), StandardCharsets.UTF_8));
             default -> throw new IOException("The response has a frame of the unknown type " + type);
         };
     }
@@ -112,11 +124,14 @@ public final class HistoryCodec {
         try {
             int length = in.readInt();
             int crc = in.readInt();
-            if (length < 1 || length > MAX_FRAME_BYTES) {
+            // Every frame has fields, so an endless response cannot consist of empty ones.
+            if (length < 2 || length > MAX_FRAME_BYTES) {
                 throw new IOException("The response is not a member's history");
             }
-            byte[] frame = new byte[length];
-            in.readFully(frame);
+            byte[] frame = in.readNBytes(length); // allocates only for the bytes that arrive
+            if (frame.length < length) {
+                throw new EOFException();
+            }
             if (checksum(frame, 0) != crc) {
                 throw new IOException("The response was damaged in transit");
             }
@@ -135,6 +150,9 @@ public final class HistoryCodec {
     }
 
     private static byte[] take(ByteBuffer frame, int length) {
+        if (length < 0 || length > frame.remaining()) {
+            throw new BufferUnderflowException();
+        }
         byte[] bytes = new byte[length];
         frame.get(bytes);
         return bytes;

@@ -1,0 +1,137 @@
+package dev.quorate.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Named.named;
+
+import dev.quorate.testkit.BadServer;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.http.HttpTimeoutException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests that a response which is huge, slow or endless fails its request, and frees the connection. */
+@Timeout(120)
+class BadRepliesTest {
+    private static final Duration SHORT = Duration.ofSeconds(2);
+    private static final Duration LONG = Duration.ofMinutes(5);
+    private static final HistoryRequest HISTORY = new HistoryRequest(null, null, null);
+
+    private final AdminClient hasty = new AdminClient(SHORT, SHORT);
+    private final AdminClient patient = new AdminClient(LONG, LONG);
+
+    @AfterEach
+    void close() {
+        hasty.close();
+        patient.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {200, 500})
+    void hugeBodyIsRefused(int status) throws Exception {
+        try (var server = BadServer.flooding(head(status), 8 << 20)) {
+            assertThat(failure(patient.status(uri(server)))).hasMessage("the response is larger than 512 KiB");
+            assertThat(failure(patient.handOver(uri(server), "t"))).hasMessageContaining("larger than");
+        }
+    }
+
+    @Test
+    void hugeRefusalOfTheHistoryIsRefused() throws Exception {
+        try (var server = BadServer.flooding(head(409), 8 << 20)) {
+            assertThat(failure(patient.history(uri(server), "t", HISTORY))).hasMessageContaining("larger than");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"HTTP/1.1 200 OK\r\n\r\n", "HTTP/1.1 500 Error\r\n\r\n", "HTTP/1.1 200 OK\r\nSlow: "})
+    void responseThatNeverEndsTimesOutAndIsDisconnected(String start) throws Exception {
+        try (var server = BadServer.trickling(start)) {
+            assertThat(failure(hasty.status(uri(server)))).isInstanceOf(HttpTimeoutException.class);
+            server.awaitDisconnected();
+        }
+    }
+
+    @Test
+    void refusalOfTheHistoryThatNeverEndsTimesOut() throws Exception {
+        try (var server = BadServer.trickling(head(409))) {
+            assertThat(failure(hasty.history(uri(server), "t", HISTORY))).isInstanceOf(HttpTimeoutException.class);
+        }
+    }
+
+    @Test
+    void historyThatTricklesOrStallsFails() throws Exception {
+        try (var client = new AdminClient(SHORT, LONG);
+                var trickling = BadServer.trickling(head(200));
+                var stalling = BadServer.stalling(head(200))) {
+            for (BadServer server : new BadServer[] {trickling, stalling}) {
+                try (InputStream body =
+                        client.history(uri(server), "t", HISTORY).get()) {
+                    assertThatThrownBy(body::readAllBytes).hasMessageEndingWith("nothing for 2000 ms");
+                }
+            }
+        }
+    }
+
+    @Test
+    void historyMayExceedTheLimitOfOtherResponses() throws Exception {
+        try (var server = BadServer.flooding(head(200), 8 << 20);
+                InputStream body = patient.history(uri(server), "t", HISTORY).get()) {
+            assertThat(body.readAllBytes().length).isEqualTo(8 << 20);
+        }
+    }
+
+    static Stream<Named<String>> longTexts() {
+        String text = "x".repeat(40_000);
+        return Stream.of(
+                named("plain refusal", head(500) + "line\n" + text),
+                named("JSON refusal", head(409) + "{\"code\":\"" + text + "\",\"error\":\"" + text + "\"}"),
+                named("value", head(200) + "{\"appliedZxid\":\"" + text + "\"}"),
+                named("nesting", head(200) + "{\"later\":" + "[".repeat(100_000)),
+                named("name", head(200) + AdminJsonTest.RELEASED_STATUS.replaceFirst("\\{", "{\"" + text + "\":1,")),
+                named("status line", text + "\r\n\r\n"),
+                named("length", "HTTP/1.1 200 OK\r\nContent-Length: " + text + "\r\n\r\n"),
+                named("header", "HTTP/1.1 200 OK\r\nHuge: " + text.repeat(50) + "\r\n\r\n"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("longTexts")
+    void failureQuotesLittleOfTheResponse(String response) throws Exception {
+        try (var server = BadServer.flooding(response, 0)) {
+            Throwable failure = failure(patient.status(uri(server)));
+
+            assertThat(String.valueOf(failure.getMessage()).length()).isLessThan(1100);
+            assertThat(failure.getMessage()).doesNotContain("\n");
+            if (failure instanceof RequestRefusedException refused) {
+                assertThat(refused.response().toString().length()).isLessThan(1200);
+            }
+        }
+    }
+
+    private static String head(int status) {
+        return "HTTP/1.1 " + status + " Status\r\nConnection: close\r\n\r\n";
+    }
+
+    private static URI uri(BadServer server) {
+        return URI.create("http://" + server.address());
+    }
+
+    private static Throwable failure(CompletableFuture<?> response) throws InterruptedException {
+        try {
+            response.get();
+        } catch (ExecutionException e) {
+            return Objects.requireNonNull(e.getCause());
+        }
+        throw new AssertionError("The request succeeded");
+    }
+}
