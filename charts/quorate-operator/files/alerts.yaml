@@ -172,3 +172,11 @@ groups:
         annotations:
           summary: The last good backup of {{ $labels.namespace }}/{{ $labels.ensemble }} is older than spec.backup.maxAgeHours
           description: Scheduled backups fail or do not start. kubectl get ensemblebackups shows the recent ones.
+      - alert: QuorateBackupPruneFailed
+        expr: max by (namespace, ensemble) (quorate_ensemble_backup_prune_failed) == 1
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: Old backups of {{ $labels.namespace }}/{{ $labels.ensemble }} are not deleted
+          description: The storage keeps growing. The Pruned condition of the newest EnsembleBackup gives the cause.

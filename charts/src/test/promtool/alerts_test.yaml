@@ -264,6 +264,20 @@ tests:
             exp_annotations:
               summary: Member a/zk-1 cannot load its new quorum certificate files
               description: The member keeps its previous certificates. Its log names the file and the cause.
+  - name: retention that fails
+    interval: 1m
+    input_series:
+      - {series: 'quorate_ensemble_backup_prune_failed{namespace="a", ensemble="zk"}', values: '1x20'}
+      - {series: 'quorate_ensemble_backup_prune_failed{namespace="a", ensemble="other"}', values: '0x20'}
+    alert_rule_test:
+      - {eval_time: 10m, alertname: QuorateBackupPruneFailed}
+      - eval_time: 20m
+        alertname: QuorateBackupPruneFailed
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: a, ensemble: zk}
+            exp_annotations:
+              summary: Old backups of a/zk are not deleted
+              description: The storage keeps growing. The Pruned condition of the newest EnsembleBackup gives the cause.
   - name: a backup that is overdue, and an old one without a schedule
     interval: 1m
     input_series:

@@ -65,8 +65,11 @@ public final class PruneCommand extends JobCommand {
     @Mixin
     private S3Options s3 = new S3Options();
 
-    /** @param names the deleted backups, oldest first; it leaves out the later ones if there are very many */
-    record Pruned(int deleted, List<String> names, boolean dryRun) {}
+    /**
+     * @param names the deleted backups, oldest first; it leaves out the later ones if there are very many
+     * @param unreadable how many files were kept because their header cannot be read
+     */
+    record Pruned(int deleted, List<String> names, boolean dryRun, int unreadable) {}
 
     @Override
     Result execute() throws IOException {
@@ -76,23 +79,49 @@ public final class PruneCommand extends JobCommand {
         boolean byRule = keep != null || olderThan != null;
         try (Location location = byRule ? Location.parseStore(place, s3) : Location.parse(place, s3)) {
             BackupStore store = location.store();
-            List<String> names = byRule ? expired(store) : named(location);
+            Catalog catalog = byRule ? Catalog.of(store) : new Catalog(List.of(), List.of());
+            List<String> names = byRule ? expired(store, catalog) : named(location);
             if (!dryRun && !names.isEmpty()) {
                 confirm.require(terminal(), "Delete " + (byRule ? describe(names, location) : location) + "?");
-                for (String name : names) {
-                    store.delete(name);
-                }
+                delete(store, names);
             }
             if (!dryRun && byRule) {
                 deleteUnfinished(store);
             }
             List<String> shown = abbreviate(names);
             return new Result(
-                    new Pruned(names.size(), shown, dryRun),
+                    new Pruned(names.size(), shown, dryRun, catalog.unreadable().size()),
                     (dryRun ? "Would delete " : "Deleted ")
                             + describe(names, location.withName(""))
                             + (shown.isEmpty() ? "" : ": " + String.join(", ", shown))
                             + (shown.size() < names.size() ? ", ..." : ""));
+        }
+    }
+
+    /** Goes on after a refusal, because a legal hold or a retention period may protect single backups. */
+    private void delete(BackupStore store, List<String> names) {
+        var refusals = new ArrayList<CliException>();
+        for (String name : names) {
+            try {
+                store.delete(name);
+            } catch (CliException e) {
+                if (e.exitCode() == ExitCode.UNREACHABLE) {
+                    throw e;
+                }
+                refusals.add(e);
+            } catch (IOException e) {
+                refusals.add(new CliException(
+                        ExitCode.FAILED, "Cannot delete " + store.locate(name) + ": " + CliException.describe(e), e));
+            }
+        }
+        if (!refusals.isEmpty()) {
+            refusals.stream().skip(1).forEach(refusal -> terminal().note("Warning: " + refusal.getMessage()));
+            CliException first = refusals.getFirst();
+            throw new CliException(
+                    first.exitCode(),
+                    "Deleted " + (names.size() - refusals.size()) + " of " + Units.count(names.size(), "backup")
+                            + ". Check the permission to delete, and the storage's retention. " + first.getMessage(),
+                    first);
         }
     }
 
@@ -101,8 +130,7 @@ public final class PruneCommand extends JobCommand {
         return Units.count(names.size(), "backup") + (place.isEmpty() ? "" : " in " + place);
     }
 
-    private List<String> expired(BackupStore store) throws IOException {
-        Catalog catalog = Catalog.of(store);
+    private List<String> expired(BackupStore store, Catalog catalog) throws IOException {
         catalog.unreadable().forEach(problem -> terminal().note("Warning: " + problem + ". It is kept"));
         long beforeMs = olderThan == null
                 ? Long.MAX_VALUE
@@ -144,7 +172,7 @@ public final class PruneCommand extends JobCommand {
             new BackupReader(in, store.locate(name), progress::advance).finish();
             return true;
         } catch (CliException e) {
-            if (e.exitCode() != ExitCode.DAMAGED) {
+            if (e.exitCode() != ExitCode.DAMAGED && e.exitCode() != ExitCode.CONFLICT) {
                 throw e;
             }
             terminal().note("Warning: " + e.getMessage() + ". It is kept, but not counted");

@@ -7,12 +7,16 @@ import dev.quorate.ensemble.offline.DataConflictException;
 import dev.quorate.ensemble.offline.OfflineTree;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.util.function.LongConsumer;
 import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and verifies what {@link BackupWriter} wrote. Every defect is reported as a {@link CliException}. */
 public final class BackupReader {
+    /** The size of the frame that ends a backup. */
+    public static final int END_BYTES = Frames.PREFIX_BYTES;
+
     private static final int BLOCK_BYTES = 256 << 10;
 
     private final String name;
@@ -31,6 +35,15 @@ public final class BackupReader {
         header = BackupHeader.read(source, name);
         headerBytes = header.encode(BackupHeader.VERSION);
         frames = new Frames.Input(source, headerBytes, name, onBytes);
+    }
+
+    /**
+     * Returns whether the last {@link #END_BYTES} of a file look like the frame that ends a backup: a length of 0, and a
+     * checksum. Only zeros are taken for a hole in the file, although one checksum in four billion is 0.
+     */
+    public static boolean isEnd(byte[] last) {
+        var frame = ByteBuffer.wrap(last);
+        return last.length == END_BYTES && frame.getInt() == 0 && frame.getInt() != 0;
     }
 
     public BackupHeader header() {

@@ -26,7 +26,7 @@ import java.util.zip.CRC32C;
  */
 final class Frames {
     private static final int MAX_CONTENT_BYTES = 1 << 20;
-    private static final int PREFIX_BYTES = 8;
+    static final int PREFIX_BYTES = 8;
 
     private Frames() {}
 

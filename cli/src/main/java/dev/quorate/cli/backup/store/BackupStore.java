@@ -35,8 +35,8 @@ public interface BackupStore extends AutoCloseable {
 
     InputStream open(String name) throws IOException;
 
-    /** Returns up to {@code maxBytes} from the start of a file. */
-    byte[] readStart(String name, int maxBytes) throws IOException;
+    /** Returns up to {@code maxBytes} of a file, from an offset. */
+    byte[] read(String name, long offset, int maxBytes) throws IOException;
 
     /** Returns the files that end in {@link #SUFFIX}, without those in subdirectories. */
     List<Item> list() throws IOException;

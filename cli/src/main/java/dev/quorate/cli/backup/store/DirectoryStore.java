@@ -110,8 +110,9 @@ final class DirectoryStore implements BackupStore {
     }
 
     @Override
-    public byte[] readStart(String name, int maxBytes) throws IOException {
+    public byte[] read(String name, long offset, int maxBytes) throws IOException {
         try (InputStream in = open(name)) {
+            in.skipNBytes(offset);
             return in.readNBytes(maxBytes);
         }
     }

@@ -27,10 +27,13 @@ import software.amazon.awssdk.regions.providers.DefaultAwsRegionProviderChain;
 import software.amazon.awssdk.regions.providers.SystemSettingsRegionProvider;
 import software.amazon.awssdk.services.s3.S3Client;
 
-/** The mixin that says how to reach S3. Credentials come from the default chain of the AWS SDK. */
+/** The mixin that says how to reach S3. */
 public final class S3Options {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration SOCKET_TIMEOUT = Duration.ofSeconds(60);
+
+    /** Covers the upload of one part on a slow link. For a download, it ends with the headers. */
+    private static final Duration REQUEST_TIMEOUT = Duration.ofMinutes(15);
 
     @Option(
             names = "--s3-endpoint",
@@ -58,7 +61,7 @@ public final class S3Options {
 
     /** Is a class of its own, so that commands that never use S3 do not load the SDK. */
     final class ClientFactory {
-        S3Client create() {
+        S3Client create(S3Credentials credentials) {
             var http = UrlConnectionHttpClient.builder()
                     .connectionTimeout(CONNECT_TIMEOUT)
                     .socketTimeout(SOCKET_TIMEOUT);
@@ -69,6 +72,9 @@ public final class S3Options {
             // Much compatible storage rejects the SDK's trailing checksums. A backup has its own, and is read back.
             var client = S3Client.builder()
                     .httpClientBuilder(http)
+                    .credentialsProvider(credentials)
+                    .overrideConfiguration(calls -> calls.apiCallAttemptTimeout(REQUEST_TIMEOUT)
+                            .addExecutionInterceptor(new S3ReplyLimits(SOCKET_TIMEOUT)))
                     .region(selectRegion())
                     .forcePathStyle(pathStyle)
                     .serviceConfiguration(service -> service.chunkedEncodingEnabled(false))

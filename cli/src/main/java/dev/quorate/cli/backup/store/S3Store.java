@@ -1,5 +1,6 @@
 package dev.quorate.cli.backup.store;
 
+import dev.quorate.admin.ReplyText;
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
 import java.io.BufferedInputStream;
@@ -12,6 +13,7 @@ import java.net.UnknownHostException;
 import java.nio.file.FileAlreadyExistsException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -27,6 +29,7 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
 import software.amazon.awssdk.services.s3.model.S3Exception;
+import software.amazon.awssdk.utils.Md5Utils;
 
 /**
  * Keeps backups under a prefix of a bucket. S3 cannot rename, so a backup is read back under its final name, and is
@@ -44,6 +47,10 @@ final class S3Store implements BackupStore {
     private static final int RANGE_NOT_SATISFIABLE = 416;
     private static final int NOT_IMPLEMENTED = 501;
 
+    /** Only a storage that lists forever reaches this, at up to 1,000 objects a page. */
+    private static final int MAX_PAGES = 1000;
+
+    private final S3Credentials credentials = new S3Credentials();
     private final S3Client s3;
     private final String bucket;
     private final String prefix;
@@ -52,7 +59,7 @@ final class S3Store implements BackupStore {
     S3Store(S3Options options, String bucket, String prefix) {
         this.bucket = bucket;
         this.prefix = prefix;
-        s3 = options.new ClientFactory().create();
+        s3 = options.new ClientFactory().create(credentials);
     }
 
     @Override
@@ -128,6 +135,11 @@ final class S3Store implements BackupStore {
                     () -> new ByteArrayInputStream(part, 0, length), length, "application/octet-stream");
         }
 
+        /** A bucket with Object Lock refuses an object or a part without a checksum. All storage knows this one. */
+        private String contentMd5() {
+            return Md5Utils.md5AsBase64(Arrays.copyOf(part, length));
+        }
+
         private void uploadPart() {
             if (uploadId == null) {
                 uploadId = call(
@@ -145,7 +157,8 @@ final class S3Store implements BackupStore {
                                     put -> put.bucket(bucket)
                                             .key(key)
                                             .uploadId(uploadId)
-                                            .partNumber(number),
+                                            .partNumber(number)
+                                            .contentMD5(contentMd5()),
                                     body()))
                     .eTag();
             parts.add(CompletedPart.builder().partNumber(number).eTag(tag).build());
@@ -190,6 +203,7 @@ final class S3Store implements BackupStore {
                         put -> put.bucket(bucket)
                                 .key(key)
                                 .metadata(Map.of(TOKEN_KEY, token))
+                                .contentMD5(contentMd5())
                                 .ifNoneMatch(ifNoneMatch),
                         body());
             } else {
@@ -231,12 +245,17 @@ final class S3Store implements BackupStore {
     }
 
     @Override
-    public byte[] readStart(String name, int maxBytes) {
+    public byte[] read(String name, long offset, int maxBytes) {
         return call("read", name, () -> {
-            try {
-                return s3.getObjectAsBytes(
-                                get -> get.bucket(bucket).key(prefix + name).range("bytes=0-" + (maxBytes - 1)))
-                        .asByteArray();
+            String range = "bytes=" + offset + "-" + (offset + maxBytes - 1);
+            try (var body =
+                    s3.getObject(get -> get.bucket(bucket).key(prefix + name).range(range))) {
+                if (body.response().contentRange() == null) {
+                    body.skipNBytes(offset); // the storage has ignored the range
+                }
+                return body.readNBytes(maxBytes);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
             } catch (S3Exception e) {
                 if (e.statusCode() == RANGE_NOT_SATISFIABLE) {
                     return new byte[0];
@@ -248,18 +267,23 @@ final class S3Store implements BackupStore {
 
     @Override
     public List<Item> list() {
-        return call(
-                "list",
-                "",
-                () ->
-                        s3
-                                .listObjectsV2Paginator(list ->
-                                        list.bucket(bucket).prefix(prefix).delimiter("/"))
-                                .contents()
-                                .stream()
-                                .filter(object -> object.key().endsWith(SUFFIX))
-                                .map(object -> new Item(object.key().substring(prefix.length()), object.size()))
-                                .toList());
+        return call("list", "", () -> {
+            var items = new ArrayList<Item>();
+            int pages = 0;
+            for (var page : s3.listObjectsV2Paginator(
+                    list -> list.bucket(bucket).prefix(prefix).delimiter("/"))) {
+                if (++pages > MAX_PAGES) {
+                    throw new CliException(
+                            ExitCode.FAILED,
+                            "The listing of " + locate("") + " has more than " + MAX_PAGES
+                                    + " pages: give the backups a prefix of their own");
+                }
+                page.contents().stream()
+                        .filter(object -> object.key().endsWith(SUFFIX))
+                        .forEach(object -> items.add(new Item(object.key().substring(prefix.length()), object.size())));
+            }
+            return items;
+        });
     }
 
     @Override
@@ -295,9 +319,19 @@ final class S3Store implements BackupStore {
     private <T> T call(String verb, String name, Supplier<T> request) {
         String failed = "Cannot " + verb + " " + locate(name) + ": ";
         try {
+            var unused = credentials.resolveCredentials(); // first, so that its failure is not taken for the storage's
             return request.get();
+        } catch (S3Credentials.UnavailableException e) {
+            throw new CliException(e.exitCode(), failed + e.getMessage(), e);
         } catch (S3Exception refused) {
             var details = refused.awsErrorDetails();
+            if ("InvalidObjectState".equals(details.errorCode())) {
+                throw new CliException(
+                        ExitCode.CONFLICT,
+                        locate(name) + " is archived: to read it, first restore it in the storage, as with"
+                                + " 'aws s3api restore-object'",
+                        refused);
+            }
             ExitCode code = switch (refused.statusCode()) {
                 case 401, 403 -> ExitCode.DENIED;
                 case 404 -> ExitCode.NOT_FOUND;
@@ -307,14 +341,8 @@ final class S3Store implements BackupStore {
                     .filter(Objects::nonNull)
                     .distinct()
                     .collect(Collectors.joining(", "));
-            throw new CliException(code, failed + "the storage responded " + reason, refused);
+            throw new CliException(code, failed + "the storage responded " + ReplyText.shorten(reason), refused);
         } catch (SdkException | UncheckedIOException e) {
-            if (String.valueOf(e.getMessage()).startsWith("Unable to load credentials")) {
-                throw new CliException(
-                        ExitCode.DENIED,
-                        failed + "no credentials were found; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY",
-                        e);
-            }
             throw new CliException(
                     ExitCode.UNREACHABLE, failed + "the storage is unreachable (" + describe(e) + ")", e);
         }
@@ -328,11 +356,12 @@ final class S3Store implements BackupStore {
                 return CliException.describe(cause) + "; see --s3-cacert";
             }
         }
-        return CliException.describe(failure);
+        return ReplyText.shorten(CliException.describe(failure));
     }
 
     @Override
     public void close() {
         s3.close();
+        credentials.close();
     }
 }

@@ -8,7 +8,6 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.FileAlreadyExistsException;
@@ -21,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
+import software.amazon.awssdk.utils.Md5Utils;
 
 /**
  * Tests that an upload does not replace an object that appears after the store has checked the name. A fake S3 server
@@ -40,6 +40,7 @@ class S3StoreTest {
     /** The status with which the server rejects a conditional write, or 0 if it supports them. */
     private volatile int unsupportedStatus;
 
+    private volatile boolean objectLock;
     private volatile boolean loseNextResponse;
     private volatile String uploadToken = "";
     private HttpServer server;
@@ -95,6 +96,16 @@ class S3StoreTest {
         assertThat(object).hasValue("ours");
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {ONE_PART_BYTES, TWO_PARTS_BYTES})
+    void bucketWithObjectLockAcceptsTheBackup(int bytes) throws IOException {
+        objectLock = true;
+
+        upload(bytes);
+
+        assertThat(object).hasValue("ours");
+    }
+
     private void upload(int bytes) throws IOException {
         try (BackupStore.Upload upload = store.create("a.qbk")) {
             upload.output().write(new byte[bytes]);
@@ -106,13 +117,17 @@ class S3StoreTest {
     }
 
     private void serve(HttpExchange exchange) throws IOException {
-        exchange.getRequestBody().transferTo(OutputStream.nullOutputStream());
+        String md5 = Md5Utils.md5AsBase64(exchange.getRequestBody().readAllBytes());
         String query = String.valueOf(exchange.getRequestURI().getQuery());
         String method = exchange.getRequestMethod();
         if (exchange.getRequestHeaders().containsKey(TOKEN_HEADER)) {
             uploadToken = exchange.getRequestHeaders().getFirst(TOKEN_HEADER);
         }
-        if (method.equals("HEAD")) {
+        if (objectLock
+                && method.equals("PUT")
+                && !md5.equals(exchange.getRequestHeaders().getFirst("Content-MD5"))) {
+            respond(exchange, 400, "<Error><Code>InvalidRequest</Code></Error>");
+        } else if (method.equals("HEAD")) {
             exchange.getResponseHeaders().add(TOKEN_HEADER, "ours".equals(object.get()) ? uploadToken : "other");
             respond(exchange, 200, "");
         } else if (query.contains("list-type")) {

@@ -3,6 +3,7 @@ package dev.quorate.operator.reconcile.backup;
 import dev.quorate.crds.EnsembleBackup;
 import dev.quorate.crds.EnsembleBackupStatus.Phase;
 import dev.quorate.operator.desired.meta.ResourceNames;
+import dev.quorate.operator.reconcile.StatusReason;
 import io.prometheus.client.Collector;
 import io.prometheus.client.GaugeMetricFamily;
 import java.time.Duration;
@@ -19,11 +20,11 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Exports how old each ensemble's last good backup is, and how old it may be. */
+/** Exports how old each ensemble's last good backup is, how old it may be, and whether its retention works. */
 public final class BackupMetrics extends Collector {
     private static final List<String> LABELS = List.of("namespace", "ensemble");
 
-    private record Freshness(Instant since, @Nullable Duration maxAge) {}
+    private record Freshness(Instant since, @Nullable Duration maxAge, boolean pruneFailed) {}
 
     private final Map<ResourceNames, Freshness> ensembles = new ConcurrentHashMap<>();
     private final InstantSource clock;
@@ -51,7 +52,19 @@ public final class BackupMetrics extends Collector {
                 .flatMap(backup -> parse(backup.getStatus().takenAt()))
                 .max(Comparator.naturalOrder())
                 .or(() -> Optional.ofNullable(scheduledSince));
-        since.ifPresentOrElse(time -> ensembles.put(names, new Freshness(time, maxAge)), () -> ensembles.remove(names));
+        boolean pruneFailed = scheduledSince != null && hasLastPruneFailed(backups);
+        since.ifPresentOrElse(
+                time -> ensembles.put(names, new Freshness(time, maxAge, pruneFailed)), () -> ensembles.remove(names));
+    }
+
+    private static boolean hasLastPruneFailed(Collection<EnsembleBackup> backups) {
+        return backups.stream()
+                .filter(backup -> BackupStatuses.phase(backup) == Phase.Completed && BackupStatuses.isScheduled(backup))
+                .max(Comparator.comparing(backup ->
+                        parse(backup.getStatus().takenAt()).findFirst().orElse(Instant.MIN)))
+                .stream()
+                .flatMap(backup -> backup.getStatus().conditions().stream())
+                .anyMatch(condition -> condition.reason().equals(StatusReason.PruneFailed.name()));
     }
 
     private static Stream<Instant> parse(@Nullable String time) {
@@ -72,15 +85,20 @@ public final class BackupMetrics extends Collector {
                 "quorate_ensemble_backup_max_age_seconds",
                 "The value of spec.backup.maxAgeHours in seconds. Absent without a schedule, and in hibernation.",
                 LABELS);
+        var pruneFailed = new GaugeMetricFamily(
+                "quorate_ensemble_backup_prune_failed",
+                "1 if the last scheduled backup could not delete the backups beyond spec.backup.keep.",
+                LABELS);
         ensembles.keySet().removeIf(exists.negate());
         ensembles.forEach((names, freshness) -> {
             List<String> labels = List.of(names.namespace(), names.ensemble());
             age.addMetric(labels, (double)
                     Duration.between(freshness.since(), clock.instant()).toSeconds());
+            pruneFailed.addMetric(labels, freshness.pruneFailed() ? 1 : 0);
             if (freshness.maxAge() != null) {
                 maxAge.addMetric(labels, (double) freshness.maxAge().toSeconds());
             }
         });
-        return List.of(age, maxAge);
+        return List.of(age, maxAge, pruneFailed);
     }
 }

@@ -55,11 +55,7 @@ record BackupStatuses(EnsembleBackup backup, Instant now) {
                 condition("Ready", Status.True, StatusReason.BackupCompleted, "Wrote and verified " + location)));
         if (isScheduled(backup)) {
             conditions.add(progress.result(BackupJobs.PRUNE)
-                    .map(pruned -> condition(
-                            "Pruned",
-                            Status.True,
-                            StatusReason.BackupsPruned,
-                            "Older backups deleted: " + pruned.path("deleted").asInt()))
+                    .map(pruned -> condition("Pruned", Status.True, StatusReason.BackupsPruned, describePruned(pruned)))
                     .orElseGet(() -> condition("Pruned", Status.False, StatusReason.PruneFailed, progress.failure())));
         }
         return new EnsembleBackupStatus(
@@ -74,6 +70,12 @@ record BackupStatuses(EnsembleBackup backup, Instant now) {
                 result.path("clusterId").asText(),
                 result.path("znodes").asLong(),
                 result.path("bytes").asLong());
+    }
+
+    private static String describePruned(JsonNode result) {
+        int unreadable = result.path("unreadable").asInt();
+        return "Older backups deleted: " + result.path("deleted").asInt()
+                + (unreadable == 0 ? "" : ". Kept because they are archived or unreadable: " + unreadable);
     }
 
     private EnsembleBackupStatus withoutResult(Phase phase, StatusReason reason, String message) {

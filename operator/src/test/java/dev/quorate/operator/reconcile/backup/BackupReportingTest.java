@@ -17,6 +17,7 @@ import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -102,5 +103,24 @@ class BackupReportingTest {
                 spec: {ensemble: zk}
                 status: {phase: %s, takenAt: %s}
                 """.formatted(hour, time, phase, time), EnsembleBackup.class);
+    }
+
+    @Test
+    void failedRetentionIsExportedUntilALaterBackupPrunes() {
+        var names = new ResourceNames("ns", "zk");
+        var registry = new CollectorRegistry();
+        BackupMetrics metrics = new BackupMetrics(InstantSource.fixed(NOW), any -> true).register(registry);
+        EnsembleBackup unpruned = backup(10, Phase.Completed);
+        unpruned.setStatus(status("Failed", """
+                {name: backup, state: {terminated: {exitCode: 0, message: '{"created": "2026-03-01T10:00:00Z"}'}}},
+                {name: prune, state: {terminated: {exitCode: 5, message: '{"error": "Denied"}'}}}"""));
+        Supplier<Double> failed = () -> registry.getSampleValue(
+                "quorate_ensemble_backup_prune_failed", new String[] {"namespace", "ensemble"}, new String[] {"ns", "zk"
+                });
+
+        metrics.report(names, List.of(backup(9, Phase.Completed), unpruned, backup(11, Phase.Failed)), NOW, null);
+        assertThat(failed.get()).isEqualTo(1);
+        metrics.report(names, List.of(unpruned, backup(11, Phase.Completed)), NOW, null);
+        assertThat(failed.get()).isEqualTo(0);
     }
 }
