@@ -1,0 +1,90 @@
+package dev.quorate.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests when {@code bin/kubectl-quorate} writes and uses its class archive. A script stands in for the JVM. */
+@Tag("integration")
+class PluginScriptTest {
+    private static final String WRITES = "-XX:ArchiveClassesAtExit";
+    private static final String USES = "-XX:SharedArchiveFile";
+
+    @TempDir
+    Path root;
+
+    @BeforeEach
+    void install() throws IOException {
+        Files.createDirectories(root.resolve("bin/lib"));
+        for (String script : List.of("quorate", "kubectl-quorate", "lib/find-java", "lib/class-path")) {
+            Files.copy(
+                    Path.of("../bin", script), root.resolve("bin").resolve(script), StandardCopyOption.COPY_ATTRIBUTES);
+        }
+        Files.writeString(Files.createDirectories(root.resolve("lib/cli")).resolve("cli.jar"), "first");
+        Path java = Files.createDirectories(root.resolve("jdk/bin")).resolve("java");
+        Files.writeString(root.resolve("jdk/release"), "JAVA_VERSION=\"25\"\n");
+        Files.writeString(java, """
+                #!/bin/sh
+                echo "$@"
+                for word; do
+                  case $word in
+                    -XX:ArchiveClassesAtExit=*) touch "${word#*=}" ;;
+                    /missing) exit 4 ;;
+                  esac
+                done
+                """);
+        assertThat(java.toFile().setExecutable(true)).isTrue();
+    }
+
+    @Test
+    void firstSuccessfulReadWritesTheArchiveOfEachBuild() throws Exception {
+        assertThat(run(0, "ls", "--help")).doesNotContain(WRITES, USES);
+        assertThat(run(0, "status", "zk", "--watch")).doesNotContain(WRITES, USES);
+        run(4, "get", "zk", "/missing");
+        assertThat(root.resolve("cache/quorate")).isEmptyDirectory();
+
+        assertThat(run(0, "ls", "zk", "/")).contains(WRITES);
+        assertThat(run(0, "ls", "zk", "/"))
+                .contains(USES, "TieredStopAtLevel=1")
+                .doesNotContain(WRITES);
+        assertThat(run(0, "backup", "zk", "zk.qbk")).contains(USES).doesNotContain("TieredStopAtLevel");
+
+        Files.writeString(root.resolve("lib/cli/cli.jar"), "the next release");
+        assertThat(run(0, "ls", "zk", "/")).contains(WRITES).doesNotContain(USES);
+        assertThat(root.resolve("cache/quorate").toFile().list()).hasSize(1);
+    }
+
+    @Test
+    void pluginRunsWithoutACache() throws Exception {
+        Files.createFile(root.resolve("cache"));
+
+        assertThat(run(0, "ls", "zk", "/"))
+                .endsWith("Main ls zk /\n")
+                .hasLineCount(1)
+                .doesNotContain(WRITES, USES);
+    }
+
+    private String run(int exitCode, String... args) throws IOException, InterruptedException {
+        var command =
+                new ArrayList<>(List.of(root.resolve("bin/kubectl-quorate").toString()));
+        command.addAll(List.of(args));
+        var builder = new ProcessBuilder(command).redirectErrorStream(true);
+        builder.environment().put("JAVA_HOME", root.resolve("jdk").toString());
+        builder.environment().put("XDG_CACHE_HOME", root.resolve("cache").toString());
+        builder.environment().remove("QUORATE_CLI_JVM_FLAGS");
+        Process process = builder.start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).as(output).isEqualTo(exitCode);
+        return output;
+    }
+}
