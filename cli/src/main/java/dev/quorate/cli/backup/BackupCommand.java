@@ -1,10 +1,12 @@
 package dev.quorate.cli.backup;
 
+import dev.quorate.admin.HistoryRequest;
 import dev.quorate.cli.backup.format.BackupHeader;
 import dev.quorate.cli.backup.format.BackupKey;
 import dev.quorate.cli.backup.format.BackupWriter;
 import dev.quorate.cli.backup.history.DirectoryHistory;
 import dev.quorate.cli.backup.history.EnsembleHistory;
+import dev.quorate.cli.backup.history.MigrationCommit;
 import dev.quorate.cli.backup.history.PointInTime;
 import dev.quorate.cli.backup.store.BackupStore;
 import dev.quorate.cli.backup.store.Location;
@@ -19,6 +21,7 @@ import dev.quorate.cli.terminal.Units;
 import dev.quorate.ensemble.offline.HistoryReplay;
 import dev.quorate.ensemble.offline.OfflineDataDir;
 import dev.quorate.ensemble.offline.OfflineTree;
+import dev.quorate.ensemble.tree.model.Migration;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.FileAlreadyExistsException;
@@ -122,6 +125,7 @@ public final class BackupCommand extends JobCommand {
         OfflineTree tree = dataDir == null
                 ? EnsembleHistory.replay(target().admin(), at.request(), terminal(), HistoryReplay.Listener.NONE)
                 : readFiles(dataDir);
+        requireCommittedMigration(tree);
         if (!tree.isBootstrapped()) {
             throw new CliException(ExitCode.CONFLICT, "The ensemble was not bootstrapped yet at that point");
         }
@@ -138,6 +142,37 @@ public final class BackupCommand extends JobCommand {
                 throw e;
             }
         }
+    }
+
+    /** Until a migration commits, ZooKeeper has the data, and the ensemble has nothing or an unfinished copy. */
+    private void requireCommittedMigration(OfflineTree tree) throws IOException {
+        boolean importing = tree.migrationPhase() == Migration.Phase.IMPORTING;
+        if (!at.equals(PointInTime.NOW) && !tree.isMigrated() && (importing || mayHaveMigratedLater(tree))) {
+            var commit = new MigrationCommit();
+            var later = new HistoryRequest(null, null, tree.lastTimeMs());
+            if (dataDir == null) {
+                EnsembleHistory.replay(target().admin(), later, terminal(), commit);
+            } else {
+                DirectoryHistory.replay(DirectoryHistory.open(dataDir, dataLogDir), dataDir, later, terminal(), commit);
+            }
+            commit.failIfSeen();
+        }
+        if (importing) {
+            throw new CliException(
+                    ExitCode.CONFLICT,
+                    "At zxid " + Units.hex(tree.lastZxid()) + " the tree is the copy of a migration that has not"
+                            + " committed. ZooKeeper has the data: back up its files instead");
+        }
+    }
+
+    /** Spares other ensembles a second replay. Only an empty ensemble can begin a migration. */
+    private boolean mayHaveMigratedLater(OfflineTree tree) {
+        if (dataDir != null) {
+            return !tree.hasOwnZnodes();
+        }
+        return target().admin().members().stream()
+                .map(member -> member.status().migration())
+                .anyMatch(migration -> migration != null && migration.attempt() != 0);
     }
 
     private OfflineTree readFiles(Path directory) throws IOException {

@@ -68,7 +68,9 @@ public final class InspectCommand extends CliCommand {
     @Option(names = "--log", description = "List the transactions. The next three options imply this.")
     private boolean log;
 
-    @Option(names = "--deletes", description = "List only the deletes that succeeded.")
+    @Option(
+            names = "--deletes",
+            description = "List only the deletes that succeeded. Without -o json, a burst of them is one line.")
     private boolean deletes;
 
     @Option(names = "--path", paramLabel = "PATH", description = "List only the operations on this subtree.")

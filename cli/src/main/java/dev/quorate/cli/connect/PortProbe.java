@@ -60,7 +60,9 @@ record PortProbe(Kind kind, String finding) {
                     "is unreachable (" + CliException.describe(e) + "): check the address, and that the member runs");
         } catch (IOException e) {
             if (e.getCause() instanceof CertificateException invalid) {
-                return new PortProbe(Kind.UNKNOWN, "fails the check of the certificates: " + ReplyText.shorten(CliException.describe(invalid)));
+                return new PortProbe(
+                        Kind.UNKNOWN,
+                        "fails the check of the certificates: " + ReplyText.shorten(CliException.describe(invalid)));
             }
             return tls == null ? ofReply("") : withoutTls(address);
         }

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.ZKUtil;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -97,6 +98,27 @@ class InspectTest {
         assertThat(cli.ok(line("inspect", find("log-").getLast(), "--log")).out())
                 .containsPattern("delete +- +/app");
         assertThat(contents().equals(before)).as("the files are unchanged").isTrue();
+    }
+
+    @Test
+    void burstOfDeletesIsOneLineExceptInJson() throws Exception {
+        try (var ensemble = new InProcessEnsemble(folder.resolve("burst"), 1);
+                var client = Clients.connect(ensemble.clientAddress(1))) {
+            Clients.createZnode(client, "/routine", "");
+            client.delete("/routine", -1);
+            Clients.createZnode(client, "/app", "");
+            for (int i = 0; i < 30; i++) {
+                Clients.createZnode(client, "/app/" + i, "");
+            }
+            ZKUtil.deleteRecursive(client, "/app", 1000);
+
+            Cli.Run text = ensemble.cli().ok("inspect", "--deletes");
+
+            assertThat(text.out()).hasLineCount(3).contains("/routine", "/app (31 deletes in this subtree");
+            assertThat(text.err()).contains("before the largest burst", "before the first of these deletes");
+            assertThat(ensemble.cli().ok("inspect", "--deletes", "-o", "json").out())
+                    .hasLineCount(32);
+        }
     }
 
     @Test

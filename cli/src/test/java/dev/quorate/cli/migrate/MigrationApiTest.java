@@ -76,6 +76,37 @@ class MigrationApiTest {
     }
 
     @Test
+    void backupOfAStateBeforeTheCommitIsRefused() throws Exception {
+        try (var ensemble = new InProcessEnsemble(folder, 1)) {
+            Cli cli = ensemble.cli();
+            String backup = folder.resolve("b.qbk").toString();
+            String files = "--data-dir=" + ensemble.dataDir(1);
+            cli.ok("ls", "/");
+            String empty = at(ensemble);
+            await().atMost(Trees.LIMIT).until(() -> ensemble.status(1).sessions() == 0);
+            send(ensemble, 1, MigrationRequest.begin(ATTEMPT));
+            String importing = at(ensemble);
+            assertThat(cli.fails(ExitCode.CONFLICT, "backup", backup)).contains("has not committed");
+            send(ensemble, 1, batch(1, List.of(znode("/app", 0, 1))));
+            await().atMost(Trees.LIMIT).until(() -> ensemble.status(1).epoch() > Zxid.epoch(SOURCE_ZXID));
+            ensemble.awaitServing();
+            send(ensemble, 1, MigrationRequest.adopt(ATTEMPT, 1, SOURCE_ZXID));
+            String committed = at(ensemble);
+
+            for (String at : List.of(empty, importing)) {
+                assertThat(cli.fails(ExitCode.CONFLICT, "backup", backup, at)).contains("history starts at zxid");
+                assertThat(cli.fails(ExitCode.CONFLICT, "backup", backup, at, files))
+                        .contains("history starts at zxid");
+            }
+            cli.ok("backup", backup, committed);
+        }
+    }
+
+    private static String at(InProcessEnsemble ensemble) {
+        return "--at=0x" + Long.toHexString(ensemble.status(1).appliedZxid());
+    }
+
+    @Test
     void waitingClientResumesItsSessionOnceTheCopyIsAdopted() throws Exception {
         try (var ensemble = new InProcessEnsemble(folder, 3)) {
             send(ensemble, 1, MigrationRequest.begin(ATTEMPT));

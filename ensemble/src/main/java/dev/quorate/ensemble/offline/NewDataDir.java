@@ -59,7 +59,7 @@ public final class NewDataDir implements Closeable {
                 StorageSettings.Limits.DEFAULT,
                 new SystemRandom()::nextLong);
         try {
-            files = DataDirImport.begin(new NioDisk(), settings);
+            files = DataDirImport.begin(NioDisk.ownerOnly(), settings);
         } catch (UnusableDataDirException e) {
             throw new DataConflictException(e.getMessage());
         }

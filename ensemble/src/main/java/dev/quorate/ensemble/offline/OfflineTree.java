@@ -136,6 +136,16 @@ public final class OfflineTree {
         return state.migration().phase();
     }
 
+    /** Returns whether a live migration from ZooKeeper has committed. */
+    public boolean isMigrated() {
+        return state.migration().isAdopted();
+    }
+
+    /** Returns whether the tree has more than the built-in znodes. */
+    public boolean hasOwnZnodes() {
+        return state.znodeCount() > new DataTree(event -> {}, FeatureLevels.SUPPORTED).znodeCount();
+    }
+
     public List<Session> sessions() {
         return state.sessions();
     }

@@ -69,6 +69,10 @@ record Change(
         return changes;
     }
 
+    Change withPath(String other) {
+        return new Change(zxid, before, time, session, client, operation, other, result);
+    }
+
     static boolean deletes(String operation) {
         return operation.equals("delete") || operation.equals("deleteContainer") || operation.equals("removeRecursive");
     }

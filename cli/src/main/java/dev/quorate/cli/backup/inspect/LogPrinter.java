@@ -8,13 +8,14 @@ import dev.quorate.ensemble.tree.model.Command;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Prints the transactions that match a filter, one operation a line, as they are replayed. */
+/** Prints the transactions that match a filter, as they are replayed. Each operation is a line, except in bursts of deletes. */
 public final class LogPrinter implements HistoryReplay.Listener {
     private static final String COLUMNS = "%-18s  %-24s  %-18s  %-15s  %-16s  %-11s  %s";
 
     private final Terminal terminal;
     private final boolean json;
     private final Filter filter;
+    private final DeleteBursts bursts = new DeleteBursts(this::print);
     private long lastZxid;
     private @Nullable Change first;
 
@@ -66,7 +67,12 @@ public final class LogPrinter implements HistoryReplay.Listener {
             return; // a member's own no-op, such as the one for this request
         }
         for (Change change : Change.of(logged)) {
-            if (filter.matches(change)) {
+            if (!filter.matches(change)) {
+                continue;
+            }
+            if (filter.deletesOnly() && !json) {
+                bursts.add(change, logged.timeMs());
+            } else {
                 print(change);
             }
         }
@@ -100,6 +106,7 @@ public final class LogPrinter implements HistoryReplay.Listener {
      * @param backupCommand the start of the command line that takes a backup
      */
     public void finish(String backupCommand) {
+        Change largestBurst = bursts.finish();
         terminal.flush();
         if (logStart != null) {
             terminal.note("Warning: the retained log starts after " + logStart + ", so earlier "
@@ -108,6 +115,10 @@ public final class LogPrinter implements HistoryReplay.Listener {
         if (first == null) {
             terminal.note("No transaction in the retained log matches");
         } else if (filter.deletesOnly()) {
+            if (largestBurst != null && !largestBurst.before().equals(first.before())) {
+                terminal.note("To get the tree before the largest burst: " + backupCommand + " before.qbk --at "
+                        + largestBurst.before());
+            }
             terminal.note("To get the tree before the first of these deletes: " + backupCommand + " before.qbk --at "
                     + first.before());
         }

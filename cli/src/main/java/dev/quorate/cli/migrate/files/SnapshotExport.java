@@ -76,7 +76,7 @@ public final class SnapshotExport {
     /** Fails now if {@link #writeTo} would refuse the directory, or could create no file in it. */
     public static void checkWritable(Path dataDir) throws IOException {
         checkEmpty(dataDir);
-        Path directory = Directories.create(dataDir.resolve(ServerFiles.SUBDIRECTORY));
+        Path directory = Directories.create(Directories.create(dataDir).resolve(ServerFiles.SUBDIRECTORY));
         Files.delete(Files.createFile(directory.resolve(PARTIAL_FILE)));
     }
 
@@ -96,9 +96,9 @@ public final class SnapshotExport {
     /** Writes the snapshot durably into a {@code dataDir} without data, and returns the file. */
     public Path writeTo(Path dataDir) throws IOException {
         checkEmpty(dataDir);
-        Path directory = Directories.create(dataDir.resolve(ServerFiles.SUBDIRECTORY));
+        Path directory = Directories.create(Directories.create(dataDir).resolve(ServerFiles.SUBDIRECTORY));
         Path file = directory.resolve("snapshot." + Long.toHexString(tree.lastZxid()));
-        Path partial = Files.createFile(directory.resolve(PARTIAL_FILE));
+        Path partial = Directories.createFile(directory.resolve(PARTIAL_FILE));
         try (var channel = FileChannel.open(partial, StandardOpenOption.WRITE)) {
             write(new BufferedOutputStream(Channels.newOutputStream(channel), 1 << 16));
             channel.force(true);

@@ -14,7 +14,10 @@ import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Set;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +30,12 @@ public final class NioDisk implements Disk {
     private static final int ZEROS_BYTES = 256 << 10;
     private static final long LARGE_FILE_BYTES = 8 << 20;
 
+    /** A member's group keeps what the umask allows, for backup agents and for a Pod's {@code fsGroup}. */
+    private static final String MEMBER_DIR_MODE = "rwxrwx---";
+
     private final LongConsumer fsyncListener;
+    private final FileAttribute<?> dirMode;
+    private final FileAttribute<?> fileMode;
 
     public NioDisk() {
         this(ns -> {});
@@ -37,7 +45,19 @@ public final class NioDisk implements Disk {
      * @param fsyncListener receives the duration of each {@link DiskFile#force} in nanoseconds, on the calling thread
      */
     public NioDisk(LongConsumer fsyncListener) {
+        this(fsyncListener, MEMBER_DIR_MODE);
+    }
+
+    private NioDisk(LongConsumer fsyncListener, String dirMode) {
         this.fsyncListener = fsyncListener;
+        this.dirMode = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(dirMode));
+        this.fileMode =
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(dirMode.replace('x', '-')));
+    }
+
+    /** Returns a disk whose new files and directories only their owner can use. */
+    public static NioDisk ownerOnly() {
+        return new NioDisk(ns -> {}, "rwx------");
     }
 
     @Override
@@ -53,20 +73,24 @@ public final class NioDisk implements Disk {
 
     @Override
     public void createDirs(String dir) throws IOException {
-        Path path = Path.of(dir).toAbsolutePath();
+        createDirs(Path.of(dir).toAbsolutePath(), dirMode);
+    }
+
+    /** Missing parents hold no data of their own, so they get the usual mode. */
+    private void createDirs(Path path, FileAttribute<?>... mode) throws IOException {
         if (Files.isDirectory(path)) {
             return;
         }
         Path parent = path.getParent();
         if (parent != null) {
-            createDirs(parent.toString());
+            createDirs(parent);
         }
         try {
-            Files.createDirectory(path);
+            Files.createDirectory(path, mode);
         } catch (FileAlreadyExistsException exists) {
             // A path that ends in "." or ".." exists as soon as its parent does.
             if (!Files.isDirectory(path)) {
-                throw new NotDirectoryException(dir);
+                throw new NotDirectoryException(path.toString());
             }
         }
         if (parent != null) {
@@ -79,9 +103,8 @@ public final class NioDisk implements Disk {
         return new NioFile(
                 FileChannel.open(
                         Path.of(path),
-                        StandardOpenOption.CREATE_NEW,
-                        StandardOpenOption.READ,
-                        StandardOpenOption.WRITE),
+                        Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE),
+                        fileMode),
                 fsyncListener);
     }
 
@@ -135,7 +158,8 @@ public final class NioDisk implements Disk {
 
     @Override
     public @Nullable Closeable lock(String path) throws IOException {
-        FileChannel channel = FileChannel.open(Path.of(path), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        FileChannel channel =
+                FileChannel.open(Path.of(path), Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE), fileMode);
         try {
             if (channel.tryLock() != null) {
                 return channel;
