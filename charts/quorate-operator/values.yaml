@@ -30,6 +30,9 @@ rbac:
   create: true
   readNodes: true
   aggregateRoles: true
+restrictions:
+  forbiddenFields: []
+  backupDestinations: []
 serviceAccount:
   create: true
   name: ""

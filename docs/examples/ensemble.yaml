@@ -5,7 +5,6 @@ metadata:
   name: zk
 spec:
   replicas: 3
-  image: quorate/ensemble:0.3.0
   storage:
     size: 1Gi
     # Keeps the PVCs when the Ensemble is deleted. A new Ensemble of the same name finds its data on them.

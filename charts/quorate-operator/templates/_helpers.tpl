@@ -70,6 +70,19 @@ helm upgrade --reuse-values from an older chart.
 {{- end -}}
 {{- end -}}
 
+{{- /* The value of QUORATE_RESTRICTIONS: the restrictions, and the ServiceAccounts and Secrets of this release. */ -}}
+{{- define "operator.restrictions" -}}
+{{- $accounts := list (include "operator.serviceAccount" .) (printf "%s-ensemble" (include "operator.fullname" .)) -}}
+{{- $secrets := list -}}
+{{- range .Values.imagePullSecrets -}}
+{{- $secrets = append $secrets .name -}}
+{{- end -}}
+{{- range .Values.extraEnv -}}
+{{- $secrets = append $secrets ((.valueFrom).secretKeyRef).name -}}
+{{- end -}}
+{{- merge (dict "ownServiceAccounts" $accounts "ownSecrets" (compact $secrets)) (default dict .Values.restrictions) | toJson -}}
+{{- end -}}
+
 {{- /* The rules of files/rbac.yaml without the Lease, which gets its own Role, restricted by name. */ -}}
 {{- define "operator.rules" -}}
 {{- $kept := list -}}

@@ -51,6 +51,8 @@ spec:
               value: {{ include "operator.otherImage" (list . "ensemble" .Values.serverImage) | quote }}
             - name: QUORATE_TOOLS_IMAGE
               value: {{ include "operator.otherImage" (list . "tools" .Values.toolsImage) | quote }}
+            - name: QUORATE_RESTRICTIONS
+              value: {{ include "operator.restrictions" . | quote }}
             {{- /* The defaults apply to helm upgrade --reuse-values from a chart without these values. */}}
             - name: QUORATE_LOG_LEVEL
               value: {{ .Values.logLevel | default "INFO" | upper | quote }}

@@ -307,6 +307,10 @@ spec:
           value: "quorate/ensemble:0.3.0"
         - name: "QUORATE_TOOLS_IMAGE"
           value: "quorate/tools:0.3.0"
+        - name: "QUORATE_RESTRICTIONS"
+          value: "{\"backupDestinations\":[],\"forbiddenFields\":[],\"ownSecrets\"\
+            :[],\"ownServiceAccounts\":[\"quorate-quorate-operator\",\"quorate-quorate-operator-ensemble\"\
+            ]}"
         - name: "QUORATE_LOG_LEVEL"
           value: "INFO"
         - name: "QUORATE_LOG_FORMAT"

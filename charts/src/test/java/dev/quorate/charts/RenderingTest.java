@@ -217,7 +217,10 @@ class RenderingTest {
         var version = pom.substring(pom.indexOf("<version>") + 9, pom.indexOf("</version>"));
         assertThat(Chart.file("Chart.yaml"))
                 .contains("\nversion: " + version + "\n", "\nappVersion: " + version + "\n");
-        assertThat(Path.of("..", "docs", "examples", "ensemble.yaml")).content().contains(":" + version + "\n");
+        assertThat(Path.of("..", "docs", "examples", "ensemble.yaml"))
+                .content()
+                .as("the example follows the operator's release")
+                .doesNotContain("image:");
         assertThat(Path.of("..", "docs", "get-started", "plain-hosts.md"))
                 .content()
                 .contains("-" + version + ".tar");

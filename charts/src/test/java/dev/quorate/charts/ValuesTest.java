@@ -51,6 +51,12 @@ class ValuesTest {
         }
     }
 
+    /** A release puts its own registry into the values, but ships this page as it is. */
+    private static String shownDefault(JsonNode value) {
+        String text = value.get("default").toString().replace("\"quorate/", "\"REGISTRY/");
+        return text.equals("\"\"") ? "" : "`" + text + "`";
+    }
+
     private static void rows(String prefix, JsonNode schema, StringBuilder table) {
         schema.get("properties").properties().forEach(property -> {
             var value = property.getValue();
@@ -64,7 +70,7 @@ class ValuesTest {
                         .append("` | ")
                         .append(value.get("type").asText())
                         .append(" | ")
-                        .append(value.get("default").toString().equals("\"\"") ? "" : "`" + value.get("default") + "`")
+                        .append(shownDefault(value))
                         .append(" | ")
                         .append(meaning)
                         .append(" |\n");

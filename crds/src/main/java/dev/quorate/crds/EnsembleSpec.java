@@ -37,14 +37,14 @@ public record EnsembleSpec(
                 message = "maxVoters must be from 1 to 7, because each write waits for a majority of the " + "voters")
         Integer maxVoters,
 
-        @JsonPropertyDescription("The members' container image, for example quorate/ensemble:0.3.0. If omitted, a new "
+        @JsonPropertyDescription("The members' container image, as REGISTRY/ensemble:VERSION. If omitted, a new "
                 + "ensemble gets the server image of the operator's release, and an existing one keeps the image that "
                 + "its members last ran. An operator upgrade never changes it: set this field to upgrade the members.")
         @JsonInclude(JsonInclude.Include.NON_EMPTY)
         @ValidationRule(
                 value = "self.size() > 0 && self.size() <= 1024",
-                message = "image must name a container image of at most 1024 characters, for example "
-                        + "quorate/ensemble:0.3.0")
+                message = "image must name a container image of at most 1024 characters, as "
+                        + "REGISTRY/ensemble:VERSION")
         String image,
 
         @JsonPropertyDescription("The persistent volume of each member. It holds all of the member's durable state.")

@@ -55,13 +55,49 @@ public record EnsembleStatus(
         TlsStatus tls,
 
         @JsonPropertyDescription("The ready members and the desired members, such as 2/3, for kubectl get.") @Nullable
-        String readyOfDesired) {
+        String readyOfDesired,
+
+        @JsonPropertyDescription("The last good backup and the last failure. Absent until a backup has finished.")
+        @Nullable
+        BackupStatus backup) {
 
     @SuppressWarnings("NullAway") // the decoder passes null for omitted fields
     public EnsembleStatus {
         clientEndpoints = clientEndpoints == null ? List.of() : List.copyOf(clientEndpoints);
         members = members == null ? List.of() : List.copyOf(members);
         conditions = conditions == null ? List.of() : List.copyOf(conditions);
+    }
+
+    /** Creates a status with the fields of release 0.2.0. */
+    public EnsembleStatus(
+            long observedGeneration,
+            @Nullable String clusterId,
+            @Nullable String leader,
+            int readyMembers,
+            int replicas,
+            @Nullable String selector,
+            @Nullable String version,
+            List<String> clientEndpoints,
+            @Nullable BindingStatus binding,
+            List<MemberStatus> members,
+            List<Condition> conditions,
+            @Nullable TlsStatus tls,
+            @Nullable String readyOfDesired) {
+        this(
+                observedGeneration,
+                clusterId,
+                leader,
+                readyMembers,
+                replicas,
+                selector,
+                version,
+                clientEndpoints,
+                binding,
+                members,
+                conditions,
+                tls,
+                readyOfDesired,
+                null);
     }
 
     /** Creates a status with the fields of release 0.1.0. */

@@ -418,7 +418,7 @@ spec:
                   \ or remove it to start them again."
                 type: "boolean"
               image:
-                description: "The members' container image, for example quorate/ensemble:0.3.0.\
+                description: "The members' container image, as REGISTRY/ensemble:VERSION.\
                   \ If omitted, a new ensemble gets the server image of the operator's\
                   \ release, and an existing one keeps the image that its members\
                   \ last ran. An operator upgrade never changes it: set this field\
@@ -426,7 +426,7 @@ spec:
                 type: "string"
                 x-kubernetes-validations:
                 - message: "image must name a container image of at most 1024 characters,\
-                    \ for example quorate/ensemble:0.3.0"
+                    \ as REGISTRY/ensemble:VERSION"
                   rule: "self.size() > 0 && self.size() <= 1024"
               jvm:
                 description: "The heap size and other options of the members' JVM."
@@ -2004,6 +2004,28 @@ spec:
             description: "The state that the operator observes. The operator never\
               \ bases a decision on it."
             properties:
+              backup:
+                description: "The last good backup and the last failure. Absent until\
+                  \ a backup has finished."
+                properties:
+                  lastFailure:
+                    description: "The last EnsembleBackup that failed. It stays after\
+                      \ later backups succeed."
+                    type: "string"
+                  lastFailureMessage:
+                    description: "Why that backup failed."
+                    type: "string"
+                  lastFailureTime:
+                    description: "When that backup failed."
+                    type: "string"
+                  lastSuccess:
+                    description: "The EnsembleBackup of the last good backup of the\
+                      \ current tree."
+                    type: "string"
+                  lastSuccessTime:
+                    description: "When that backup was taken."
+                    type: "string"
+                type: "object"
               binding:
                 description: "The Secret that tells applications how to connect, for\
                   \ the Service Binding Specification. Absent until the Secret exists."

@@ -119,6 +119,13 @@ public final class LocalCluster implements Cluster {
         startOperator(NAMESPACE);
     }
 
+    /** Starts an operator that gives this build's server to an Ensemble without an image, as the chart's does. */
+    public void startOperatorWithDefaultImage() {
+        operator = RunningOperator.start(
+                newClient(api, OPERATORS_RETRIES),
+                Settings.forNamespaces(NAMESPACE).withServerImage(image()));
+    }
+
     /** Starts an operator for these namespaces, which must exist. */
     public void startOperator(String... namespaces) {
         operator = RunningOperator.start(newClient(api, OPERATORS_RETRIES), Settings.forNamespaces(namespaces));

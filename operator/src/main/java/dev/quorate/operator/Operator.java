@@ -3,6 +3,8 @@ package dev.quorate.operator;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.operator.client.ApiGuard;
 import dev.quorate.operator.reconcile.EnsembleReconciler;
+import dev.quorate.operator.reconcile.access.AccessCheck;
+import dev.quorate.operator.reconcile.access.AccessPolicy;
 import dev.quorate.operator.reconcile.backup.BackupReconciler;
 import dev.quorate.operator.reconcile.backup.EnsembleJobsReconciler;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -73,18 +75,28 @@ public final class Operator implements AutoCloseable {
         var registry = new CollectorRegistry();
         var framework = new io.javaoperatorsdk.operator.Operator(
                 overrider -> configure(overrider, client, election, onRestartNeeded));
+        AccessPolicy policy =
+                settings.access().withAccountOf(connection.getConfiguration().getAutoOAuthToken());
+        var access = new AccessCheck(
+                policy,
+                name -> Optional.ofNullable(client.secrets()
+                        .inNamespace(policy.namespace())
+                        .withName(name)
+                        .get()));
         var reconciler = new EnsembleReconciler(
-                client, registry, settings.busyPoll(), settings.settledPoll(), settings.serverImage());
+                client, registry, settings.busyPoll(), settings.settledPoll(), settings.serverImage(), access);
         var controllers = new ArrayList<RegisteredController<?>>();
         controllers.add(framework.register(
                 reconciler,
                 overrider -> configure(overrider, readable).withOnUpdateFilter(Operator::isRelevantUpdate)));
-        var jobs = new EnsembleJobsReconciler(client, settings.toolsImage(), registry);
+        var jobs = new EnsembleJobsReconciler(client, settings.toolsImage(), registry, access, reconciler.backups());
         if (BackupSupport.isAvailable(client, readable, settings.toolsImage())) {
             controllers.add(framework.register(jobs, overrider -> configure(overrider, readable)));
             controllers.add(framework.register(
-                    new BackupReconciler(client, settings.toolsImage(), reconciler),
+                    new BackupReconciler(client, settings.toolsImage(), reconciler, access),
                     overrider -> configure(overrider, readable)));
+        } else {
+            reconciler.backups().reportUnavailable();
         }
         Optional<OperatorHttp> http = Optional.empty();
         try {

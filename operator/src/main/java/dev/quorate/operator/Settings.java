@@ -1,5 +1,6 @@
 package dev.quorate.operator;
 
+import dev.quorate.operator.reconcile.access.AccessPolicy;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -21,6 +22,7 @@ import java.util.stream.Stream;
  * @param settledPoll how often members are polled while an ensemble is settled
  * @param serverImage the image of new ensembles whose spec names none, or empty if there is no default
  * @param toolsImage the image of backup and restore Jobs, or empty to run none
+ * @param access what Ensembles and EnsembleBackups may not use
  */
 public record Settings(
         Set<String> namespaces,
@@ -29,7 +31,8 @@ public record Settings(
         Duration busyPoll,
         Duration settledPoll,
         String serverImage,
-        String toolsImage) {
+        String toolsImage,
+        AccessPolicy access) {
     private static final int HTTP_PORT = 8081;
 
     /**
@@ -50,7 +53,12 @@ public record Settings(
             Optional<InetSocketAddress> http,
             Duration busyPoll,
             Duration settledPoll) {
-        this(namespaces, lease, http, busyPoll, settledPoll, "", "");
+        this(namespaces, lease, http, busyPoll, settledPoll, "", "", AccessPolicy.NONE);
+    }
+
+    /** Returns a copy with a default image for new ensembles. */
+    public Settings withServerImage(String image) {
+        return new Settings(namespaces, lease, http, busyPoll, settledPoll, image, toolsImage, access);
     }
 
     /** Returns the settings of a single operator for these namespaces, without an HTTP port. */
@@ -69,6 +77,7 @@ public record Settings(
      * <li>{@code QUORATE_BUSY_POLL_MS}, {@code QUORATE_SETTLED_POLL_MS}: the polling periods; defaults: 200 and 5000
      * <li>{@code QUORATE_SERVER_IMAGE}: the image of new ensembles whose spec names none; default: none
      * <li>{@code QUORATE_TOOLS_IMAGE}: the image of backup and restore Jobs; default: none
+     * <li>{@code QUORATE_RESTRICTIONS}: the {@link AccessPolicy} as JSON; default: none
      * </ul>
      *
      * @param ownNamespace the namespace that the operator runs in
@@ -101,7 +110,8 @@ public record Settings(
                 millis(environment, "QUORATE_BUSY_POLL_MS", 200),
                 millis(environment, "QUORATE_SETTLED_POLL_MS", 5000),
                 environment.getOrDefault("QUORATE_SERVER_IMAGE", "").strip(),
-                environment.getOrDefault("QUORATE_TOOLS_IMAGE", "").strip());
+                environment.getOrDefault("QUORATE_TOOLS_IMAGE", "").strip(),
+                AccessPolicy.fromEnvironment(environment, ownNamespace));
     }
 
     private static InetSocketAddress address(String text) {

@@ -73,7 +73,7 @@ public final class Quickstart implements Callable<Integer> {
         System.setProperty("quorate.log", folder.resolve("operator.log").toString());
         var cluster = LocalCluster.start(folder);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> shutDown(cluster, folder), "end"));
-        cluster.startOperator();
+        cluster.startOperatorWithDefaultImage();
         var source = new EnsembleFile(file);
         Ensemble ensemble;
         long appliedNanos = System.nanoTime();

@@ -26,13 +26,16 @@ final class OpenShiftFallback {
         try {
             return call.apply(object);
         } catch (KubernetesClientException e) {
-            if (object instanceof Pod pod
-                    && ApiCalls.isRefusal(e)
-                    && Objects.toString(e.getMessage(), "").contains(REFUSAL)) {
+            if (object instanceof Pod pod && isRefusal(e)) {
                 return call.apply(withoutDefaults(pod).orElseThrow(() -> e));
             }
             throw e;
         }
+    }
+
+    /** Whether the security context constraints have refused a Pod. */
+    static boolean isRefusal(KubernetesClientException e) {
+        return ApiCalls.isRefusal(e) && Objects.toString(e.getMessage(), "").contains(REFUSAL);
     }
 
     private static Optional<Pod> withoutDefaults(Pod pod) {

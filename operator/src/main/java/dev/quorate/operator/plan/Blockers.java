@@ -29,7 +29,9 @@ final class Blockers {
     private Blockers() {}
 
     static Optional<Problem> invalidSpec(ObservedState observed) {
-        List<String> problems = SpecCheck.problems(observed.spec());
+        List<String> problems = Stream.concat(
+                        observed.refusals().messages().stream(), SpecCheck.problems(observed.spec()).stream())
+                .toList();
         return problems.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Problem(Reason.InvalidSpec, String.join(". ", problems)));

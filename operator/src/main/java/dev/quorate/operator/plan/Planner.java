@@ -9,7 +9,6 @@ import static dev.quorate.operator.plan.Rule.podRule;
 import static dev.quorate.operator.plan.Rule.rule;
 
 import dev.quorate.operator.desired.DesiredState;
-import dev.quorate.operator.desired.SpecCheck;
 import dev.quorate.operator.plan.membership.AddressRules;
 import dev.quorate.operator.plan.membership.PlacementRules;
 import dev.quorate.operator.plan.membership.ScaleRules;
@@ -197,7 +196,7 @@ public final class Planner {
 
     /** The observed state has a time only if the identity is known. */
     private static Optional<Decision> planCertificates(ObservedState requested, Set<String> refused) {
-        return IdentityResolver.of(requested).isEmpty()
+        return IdentityResolver.of(requested).isEmpty() || requested.refusals().certificateSource()
                 ? Optional.empty()
                 : firstDecision(CERTIFICATES.stream().filter(rule -> !refused.contains(rule.name())), requested);
     }
@@ -230,7 +229,7 @@ public final class Planner {
 
     /** An invalid spec is never applied and stops no member. Lost members restart with the last valid spec. */
     private static Optional<Decision> planWithLastValidSpec(ObservedState observed, Set<String> refused) {
-        return SpecCheck.problems(observed.spec()).isEmpty()
+        return Blockers.invalidSpec(observed).isEmpty()
                 ? Optional.empty()
                 : StartupSpecSelector.withLastValidSpec(observed)
                         .filter(valid -> blockingProblem(valid).isEmpty())

@@ -18,6 +18,7 @@ import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedPvc;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.ObservedState.PlanningInputs;
+import dev.quorate.operator.plan.state.Refusals;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
@@ -129,7 +130,8 @@ final class EnsembleObserver {
                 new ObservedState.MemberNodes(zones(observed), nodeTroubles(observed)),
                 Objects.requireNonNullElse(ensemble.getMetadata().getAnnotations(), Map.of()),
                 operatorNamespace,
-                logPvcs(observed, ensemble));
+                logPvcs(observed, ensemble),
+                Refusals.NONE);
     }
 
     private List<PersistentVolumeClaim> dataPvcs(Ensemble ensemble, ResourceNames names) {

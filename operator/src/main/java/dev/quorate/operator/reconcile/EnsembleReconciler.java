@@ -16,6 +16,7 @@ import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.step.Step;
 import dev.quorate.operator.reconcile.StepRunner.Outcome;
+import dev.quorate.operator.reconcile.access.AccessCheck;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -84,6 +85,8 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
     private final AdminClients admin = new AdminClients(new AdminClient());
     private final KubernetesClient client;
     private final String serverImage;
+    private final AccessCheck access;
+    private final BackupHealth backups = new BackupHealth();
     private @Nullable EnsembleObserver observer;
 
     /**
@@ -96,7 +99,9 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
             CollectorRegistry registry,
             Duration busyPoll,
             Duration settledPoll,
-            String serverImage) {
+            String serverImage,
+            AccessCheck access) {
+        this.access = access;
         this.serverImage = serverImage;
         this.client = client;
         this.secrets = new SecretCache(
@@ -126,7 +131,12 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
         return metrics;
     }
 
+    public BackupHealth backups() {
+        return backups;
+    }
+
     private void forget(Ensemble ensemble) {
+        backups.forget(ensemble);
         ensembles.forget(names(ensemble));
         timers.forget(ResourceID.fromResource(ensemble));
         secrets.forget(ResourceID.fromResource(ensemble));
@@ -170,10 +180,11 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
         try {
             var id = ResourceID.fromResource(ensemble);
             boolean polled = poller.hasInitialReports(id);
-            ObservedState observed = optionalObjects.addTo(
+            ObservedState found = optionalObjects.addTo(
                     Objects.requireNonNull(observer, "Event sources are not prepared")
                             .observe(ensemble),
                     ensemble);
+            ObservedState observed = found.with(access.ofMembers(ensemble.getSpec(), found));
             admin.update(observed);
             if (!polled && !observed.pods().isEmpty()) {
                 poller.setPods(id, observed.pods().values());
@@ -197,6 +208,7 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
                     ensemble.getStatus(),
                     ensemble.getMetadata().getGeneration(),
                     now);
+            status = backups.addTo(status, ensemble, now);
             poller.track(
                     id, observed.pods().values(), isSettled(outcome.decision().step()));
             ensembles.report(observed, outcome.decision(), status, outcome.problem(), now);

@@ -25,6 +25,7 @@ public enum StatusReason {
     PruneFailed,
     ScheduleRefused,
     Restored,
+    RestoreIgnored,
     Founded,
     Founding
 }

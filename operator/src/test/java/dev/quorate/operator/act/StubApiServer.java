@@ -15,23 +15,23 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 
 /** A stub API server with scripted responses, and an actuator that runs steps for Ensemble {@code zk} against it. */
-final class StubApiServer implements AutoCloseable {
+public final class StubApiServer implements AutoCloseable {
     static final String ENSEMBLE =
             "{\"apiVersion\":\"quorate.dev/v1alpha1\",\"kind\":\"Ensemble\",\"metadata\":{" + "\"uid\":\"cr\"}}";
 
     private final HttpServer server;
     private final KubernetesClient client;
 
-    record Reply(int code, String json) {
-        static Reply ok(String json) {
+    public record Reply(int code, String json) {
+        public static Reply ok(String json) {
             return new Reply(200, json);
         }
 
-        static Reply refusal(int code) {
+        public static Reply refusal(int code) {
             return refusal(code, "no");
         }
 
-        static Reply refusal(int code, String message) {
+        public static Reply refusal(int code, String message) {
             return new Reply(
                     code,
                     "{\"kind\":\"Status\",\"apiVersion\":\"v1\",\"status\":\"Failure\",\"message\":\"" + message
@@ -39,11 +39,11 @@ final class StubApiServer implements AutoCloseable {
         }
     }
 
-    interface Responder {
+    public interface Responder {
         Reply respond(HttpExchange request) throws IOException;
     }
 
-    StubApiServer(Responder responder) throws IOException {
+    public StubApiServer(Responder responder) throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", exchange -> {
             try (exchange) {
@@ -63,7 +63,7 @@ final class StubApiServer implements AutoCloseable {
                 .build();
     }
 
-    KubernetesClient client() {
+    public KubernetesClient client() {
         return client;
     }
 

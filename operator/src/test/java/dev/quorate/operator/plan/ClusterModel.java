@@ -8,6 +8,8 @@ import dev.quorate.operator.desired.meta.ResourceNames;
 import dev.quorate.operator.plan.state.ObservedPvc.NodeState;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.step.Step;
+import dev.quorate.operator.reconcile.access.AccessCheck;
+import dev.quorate.operator.reconcile.access.AccessPolicy;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
@@ -17,6 +19,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -86,6 +89,8 @@ final class ClusterModel {
 
     /** The annotations of the Ensemble. */
     final Map<String, String> annotations = new TreeMap<>();
+
+    AccessPolicy policy = AccessPolicy.NONE;
 
     final ModelTls tls = new ModelTls(this);
     final ModelCredentials keys = new ModelCredentials(this);
@@ -544,7 +549,9 @@ final class ClusterModel {
     // What the operator observes.
 
     ObservedState observe() {
-        return observer.take();
+        ObservedState observed = observer.take();
+        var access = new AccessCheck(policy, name -> Optional.ofNullable(tls.secret(name)));
+        return observed.with(access.ofMembers(spec, observed));
     }
 
     boolean isBad(Member member) {

@@ -17,6 +17,7 @@ import dev.quorate.operator.plan.state.ObservedPvc;
 import dev.quorate.operator.plan.state.ObservedPvc.NodeState;
 import dev.quorate.operator.plan.state.ObservedPvc.PvcOwner;
 import dev.quorate.operator.plan.state.ObservedState;
+import dev.quorate.operator.plan.state.Refusals;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -70,7 +71,8 @@ final class ModelObserver {
                 new ObservedState.MemberNodes(cluster.zones, nodeTroubles()),
                 cluster.annotations,
                 "operators",
-                logPvcs));
+                logPvcs,
+                Refusals.NONE));
     }
 
     private ObservedPvc pvc(int id, String name, ModelPvc pvc) {

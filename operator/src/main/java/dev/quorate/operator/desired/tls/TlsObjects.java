@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Builds the Secrets and the cert-manager Certificate of an ensemble with TLS. All members share one certificate. */
@@ -35,6 +36,9 @@ public final class TlsObjects {
     public static final String SECURE_PORT = EnsembleNames.SECURE_PORT_KEY;
 
     private static final String DEFAULT_CLUSTER_DOMAIN = ".cluster.local";
+
+    /** The limit of X.509. */
+    private static final int MAX_COMMON_NAME_CHARS = 64;
 
     private TlsObjects() {}
 
@@ -82,6 +86,14 @@ public final class TlsObjects {
         return List.copyOf(all);
     }
 
+    /** Vault's roles require a common name by default, and check it like a DNS name, so it is one of those. */
+    private static String commonName(ResourceNames names) {
+        return Stream.of(names.clientHost(), names.client() + "." + names.namespace())
+                .filter(name -> name.length() <= MAX_COMMON_NAME_CHARS)
+                .findFirst()
+                .orElse(names.client());
+    }
+
     /** Builds the Certificate that asks cert-manager for the members' certificate. */
     public static Certificate certificate(ResourceNames names, Owner owner, TlsSpec spec, IssuerRef issuer) {
         return new CertificateBuilder()
@@ -97,6 +109,7 @@ public final class TlsObjects {
                 .withNewSubject()
                 .withOrganizations("quorate")
                 .endSubject()
+                .withCommonName(commonName(names))
                 .withDnsNames(dnsNames(names, spec))
                 .withDuration(
                         new io.fabric8.kubernetes.api.model.Duration(Duration.ofDays(spec.certificateValidityDays())))

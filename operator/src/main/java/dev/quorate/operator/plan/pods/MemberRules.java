@@ -128,6 +128,9 @@ public final class MemberRules {
         var starts = new ArrayList<Step.StartMembers.Start>();
         for (ObservedPvc pvc : startable(observed, membership)) {
             DesiredState selected = StartupSpecSelector.of(observed, desired, membership, pvc.id(), starts.isEmpty());
+            if (!observed.refusals().allowsPod(selected.spec())) {
+                continue;
+            }
             if (observed.live(selected.config()).isEmpty()) {
                 return Optional.of(new Step.ApplyObjects(List.of(selected.config())));
             }

@@ -84,7 +84,8 @@ public final class StartupSpecSelector {
                         observed.memberPvcs().stream().map(pvc -> pvc.recorded().inputs()))
                 .filter(Objects::nonNull)
                 .findFirst()
-                .map(inputs -> observed.with(inputs.intoPaused(observed.spec())))
+                .map(inputs -> observed.with(inputs.intoPaused(observed.spec()))
+                        .with(observed.refusals().ofRecordedInputs()))
                 .filter(valid -> SpecCheck.problems(valid.spec()).isEmpty());
     }
 
@@ -110,7 +111,8 @@ public final class StartupSpecSelector {
                         others,
                         membership.all().stream().flatMap(other -> ranWith(observed, other).stream()))
                 .flatMap(inputs -> inputs)
-                .map(inputs -> observed.isCurrent(inputs) ? desired : desired.with(inputs));
+                .map(inputs -> observed.isCurrent(inputs) ? desired : desired.with(inputs))
+                .filter(state -> observed.refusals().allowsPod(state.spec()));
     }
 
     private static Optional<PodInputs> ranWith(ObservedState observed, int id) {

@@ -89,6 +89,7 @@ public record ObservedState(
      * @param annotations the annotations of the Ensemble
      * @param operatorNamespace the namespace in which the operator runs
      * @param logPvcs the PVCs for transaction logs, by member id
+     * @param refusals what the operator's restrictions refuse
      */
     public record PlanningInputs(
             Instant time,
@@ -97,7 +98,8 @@ public record ObservedState(
             MemberNodes nodes,
             Map<String, String> annotations,
             String operatorNamespace,
-            SortedMap<Integer, ObservedPvc> logPvcs) {
+            SortedMap<Integer, ObservedPvc> logPvcs,
+            Refusals refusals) {
         /** No requested replacements and no history. */
         public static final PlanningInputs NONE = new PlanningInputs(
                 Instant.EPOCH,
@@ -106,7 +108,8 @@ public record ObservedState(
                 new MemberNodes(Map.of(), Map.of()),
                 Map.of(),
                 "default",
-                new TreeMap<>());
+                new TreeMap<>(),
+                Refusals.NONE);
 
         public PlanningInputs {
             replace = Collections.unmodifiableSortedSet(new TreeSet<>(replace));
@@ -165,6 +168,24 @@ public record ObservedState(
     /** Returns a copy with other planning inputs. */
     public ObservedState with(PlanningInputs others) {
         return new ObservedState(nowMs, ensemble, pvcs, pods, reports, objects, others);
+    }
+
+    /** Returns a copy with other refusals. */
+    public ObservedState with(Refusals others) {
+        PlanningInputs old = planningInputs;
+        return with(new PlanningInputs(
+                old.time,
+                old.replace,
+                old.timers,
+                old.nodes,
+                old.annotations,
+                old.operatorNamespace,
+                old.logPvcs,
+                others));
+    }
+
+    public Refusals refusals() {
+        return planningInputs.refusals;
     }
 
     /** Returns a copy with another spec. */

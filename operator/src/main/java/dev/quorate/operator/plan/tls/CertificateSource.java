@@ -134,10 +134,26 @@ public final class CertificateSource {
         Certificate wanted = spec == null || spec.issuerRef() == null
                 ? null
                 : TlsObjects.certificate(observed.names(), observed.owner(), spec, spec.issuerRef());
+        if (wanted != null && isIssuedWithoutCommonName(observed, wanted)) {
+            wanted.getSpec().setCommonName(null);
+        }
         return spec == null && ObservedTls.isUsedByMembers(observed)
                 ? Optional.empty()
                 : OptionalObjects.reconcile(
                         observed, "Certificate", observed.names().issuedCertificate(), wanted);
+    }
+
+    /** Adding the name would make cert-manager reissue a certificate that works, with a subject that it may refuse. */
+    private static boolean isIssuedWithoutCommonName(ObservedState observed, Certificate wanted) {
+        String name = observed.names().issuedCertificate();
+        return observed.live("Certificate", name).orElse(null) instanceof Certificate live
+                && live.getSpec().getCommonName() == null
+                && wanted.getSpec().getIssuerRef().equals(live.getSpec().getIssuerRef())
+                && ObservedTls.secret(observed, name).isPresent()
+                && Stream.ofNullable(live.getStatus())
+                        .flatMap(status -> status.getConditions().stream())
+                        .noneMatch(condition ->
+                                "Ready".equals(condition.getType()) && "False".equals(condition.getStatus()));
     }
 
     /** Returns the source's contents if members can use them. */

@@ -8,12 +8,14 @@ import dev.quorate.crds.EnsembleBackup;
 import dev.quorate.crds.EnsembleBackupStatus;
 import dev.quorate.crds.EnsembleBackupStatus.Phase;
 import dev.quorate.operator.act.Actuator;
+import dev.quorate.operator.act.JobPods;
 import dev.quorate.operator.desired.backup.BackupJobs;
 import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.meta.ResourceNames;
 import dev.quorate.operator.reconcile.EnsembleReconciler;
 import dev.quorate.operator.reconcile.Events;
 import dev.quorate.operator.reconcile.FaultIsolation;
+import dev.quorate.operator.reconcile.access.AccessCheck;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
@@ -25,6 +27,7 @@ import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -40,11 +43,14 @@ public final class BackupReconciler implements Reconciler<EnsembleBackup> {
 
     private final KubernetesClient client;
     private final String toolsImage;
+    private final AccessCheck access;
     private final Events events;
     private final FaultIsolation<EnsembleBackup> faults;
 
     /** @param ensembles the reconciler whose error metric this one shares */
-    public BackupReconciler(KubernetesClient client, String toolsImage, EnsembleReconciler ensembles) {
+    public BackupReconciler(
+            KubernetesClient client, String toolsImage, EnsembleReconciler ensembles, AccessCheck access) {
+        this.access = access;
         this.client = client;
         this.toolsImage = toolsImage;
         this.events = new Events(client);
@@ -91,7 +97,8 @@ public final class BackupReconciler implements Reconciler<EnsembleBackup> {
         return status != null && (status.phase() == Phase.Completed || status.phase() == Phase.Failed);
     }
 
-    private EnsembleBackupStatus advance(EnsembleBackup backup, BackupStatuses statuses) {
+    /** Takes the next step, and returns the new status. */
+    EnsembleBackupStatus advance(EnsembleBackup backup, BackupStatuses statuses) {
         String name = backup.getMetadata().getName();
         Job job = client.batch()
                 .v1()
@@ -109,7 +116,7 @@ public final class BackupReconciler implements Reconciler<EnsembleBackup> {
                 ? job.getMetadata().getLabels().containsKey(Labels.SCHEDULED)
                 : job.hasOwnerReferenceFor(backup);
         return isOwn
-                ? statuses.of(JobProgress.read(client, job))
+                ? statuses.of(JobProgress.read(client, job, statuses.now()))
                 : statuses.pending("Another Job is named " + name + ". Delete it, or give the backup another name");
     }
 
@@ -129,6 +136,12 @@ public final class BackupReconciler implements Reconciler<EnsembleBackup> {
         if (destination.isEmpty()) {
             return statuses.pending("Set spec.destination, or spec.backup.destination of the Ensemble");
         }
+        String field =
+                backup.getSpec().destination() == null ? "The Ensemble's spec.backup.destination" : "spec.destination";
+        Optional<String> refusal = access.ofJob(names, ensemble.getSpec(), field, destination.get(), "");
+        if (refusal.isPresent()) {
+            return statuses.failed(refusal.get());
+        }
         Optional<BackupJobs.Members> members = BackupSchedule.members(ensemble);
         if (members.isEmpty() || ensemble.getStatus().readyMembers() == 0) {
             return statuses.pending("Waiting for a member of Ensemble " + names.ensemble() + " to be ready");
@@ -146,6 +159,12 @@ public final class BackupReconciler implements Reconciler<EnsembleBackup> {
                         members.get(),
                         destination.get(),
                         backup.getSpec().at());
-        return statuses.of(JobProgress.read(client, client.resource(job).create()));
+        var pods = new JobPods(client, job.getMetadata(), job.getSpec());
+        Optional<String> missing = pods.missingObject();
+        if (missing.isPresent()) {
+            return statuses.pending(JobProgress.cannotStart(job, missing.get()));
+        }
+        pods.adaptToOpenShift(ensemble.getSpec().podTemplate());
+        return statuses.of(new JobProgress(client.resource(job).create(), List.of()));
     }
 }

@@ -10,9 +10,11 @@ import dev.quorate.crds.MemberStatus;
 import dev.quorate.crds.TlsSpec;
 import dev.quorate.crds.TlsStatus;
 import dev.quorate.operator.act.Actuator;
+import dev.quorate.operator.act.JobPods;
 import dev.quorate.operator.desired.backup.BackupJobs;
 import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.meta.Owner;
+import dev.quorate.operator.reconcile.access.AccessCheck;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
@@ -56,28 +58,55 @@ record BackupSchedule(KubernetesClient client, Ensemble ensemble, Owner owner, B
     }
 
     /**
+     * Makes the CronJob match the spec. A refused destination stops the schedule, because the CronJob may already write
+     * to it.
+     *
      * @param cached the ensemble's CronJobs in the cache
-     * @return false if another owner's CronJob has the name
+     * @return why {@code spec.backup} is not in effect
      */
-    boolean applyCronJob(Collection<CronJob> cached) {
+    Optional<String> apply(Collection<CronJob> cached, AccessCheck access) {
+        Optional<String> refusal = Optional.ofNullable(ensemble.getSpec().backup())
+                .flatMap(backup -> access.ofJob(
+                        jobs.names(), ensemble.getSpec(), "spec.backup.destination", backup.destination(), ""));
+        if (refusal.isPresent()) {
+            deleteCronJob(cached);
+            return refusal;
+        }
+        return applyCronJob(cached)
+                ? Optional.empty()
+                : Optional.of("CronJob " + jobs.names().backupSchedule() + " has another owner: delete or rename it");
+    }
+
+    /** Returns false if another owner's CronJob has the name. */
+    private boolean applyCronJob(Collection<CronJob> cached) {
         Optional<BackupSpec> backup = of(ensemble);
         if (backup.isEmpty()) {
-            cached.stream()
-                    .filter(cronJob -> owner.controls(cronJob.getMetadata()))
-                    .forEach(cronJob -> client.resource(cronJob).delete());
+            deleteCronJob(cached);
             return true;
         }
         Optional<BackupJobs.Members> members = members(ensemble);
         if (members.isEmpty()) {
             return true;
         }
-        var wanted = client.resource(jobs.schedule(owner.reference(), members.get(), backup.get()));
+        CronJob cronJob = jobs.schedule(owner.reference(), members.get(), backup.get());
+        new JobPods(
+                        client,
+                        cronJob.getMetadata(),
+                        cronJob.getSpec().getJobTemplate().getSpec())
+                .adaptToOpenShift(ensemble.getSpec().podTemplate());
+        var wanted = client.resource(cronJob);
         CronJob live = wanted.get();
         if (live != null && !owner.controls(live.getMetadata())) {
             return false;
         }
         wanted.fieldManager(Actuator.FIELD_MANAGER).forceConflicts().serverSideApply();
         return true;
+    }
+
+    private void deleteCronJob(Collection<CronJob> cached) {
+        cached.stream()
+                .filter(cronJob -> owner.controls(cronJob.getMetadata()))
+                .forEach(cronJob -> client.resource(cronJob).delete());
     }
 
     /** Creates the record of each new Job, and deletes the records of backups that retention has deleted. */

@@ -8,6 +8,7 @@ import dev.quorate.crds.EnsembleBackupStatus;
 import dev.quorate.crds.EnsembleBackupStatus.Phase;
 import dev.quorate.operator.desired.backup.BackupJobs;
 import dev.quorate.operator.desired.meta.Labels;
+import dev.quorate.operator.reconcile.BackupHealth;
 import dev.quorate.operator.reconcile.StatusReason;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -31,7 +32,20 @@ record BackupStatuses(EnsembleBackup backup, Instant now) {
     }
 
     EnsembleBackupStatus failed(String message) {
-        return withoutResult(Phase.Failed, StatusReason.BackupFailed, message);
+        return failed(message, now.toString());
+    }
+
+    /** The condition has the time of the failure, which the Ensemble's status compares with that of other backups. */
+    private EnsembleBackupStatus failed(String message, String time) {
+        return withoutResult(
+                Phase.Failed,
+                new Condition(
+                        "Ready",
+                        Status.False,
+                        StatusReason.BackupFailed.name(),
+                        message,
+                        time,
+                        backup.getMetadata().getGeneration()));
     }
 
     EnsembleBackupStatus of(JobProgress progress) {
@@ -41,12 +55,27 @@ record BackupStatuses(EnsembleBackup backup, Instant now) {
                     Phase.Running,
                     StatusReason.BackupRunning,
                     progress.obstacle()
-                            .map(obstacle -> "The Pod of Job " + name + " cannot start: " + obstacle)
+                            .map(obstacle -> JobProgress.cannotStart(progress.job(), obstacle))
                             .orElse("Job " + name + " is taking the backup. If this lasts, see: kubectl -n "
                                     + backup.getMetadata().getNamespace() + " describe pods -l job-name=" + name));
         }
         Optional<JsonNode> result = progress.result(BackupJobs.BACKUP);
-        return result.isPresent() ? completed(result.get(), progress) : failed(progress.failure());
+        return result.isPresent()
+                ? completed(result.get(), progress)
+                : failed(
+                        progress.failure() + lastObstacle(progress),
+                        progress.failureTime().orElse(now.toString()));
+    }
+
+    /** At its deadline a Job deletes the Pod that never started, and says only that the time is up. */
+    private String lastObstacle(JobProgress progress) {
+        return Stream.ofNullable(backup.getStatus())
+                .flatMap(before -> before.conditions().stream())
+                .map(Condition::message)
+                .filter(message -> progress.pods().isEmpty() && message.startsWith(BackupHealth.CANNOT_START))
+                .findFirst()
+                .map(message -> ". " + message)
+                .orElse("");
     }
 
     private EnsembleBackupStatus completed(JsonNode result, JobProgress progress) {
@@ -79,9 +108,12 @@ record BackupStatuses(EnsembleBackup backup, Instant now) {
     }
 
     private EnsembleBackupStatus withoutResult(Phase phase, StatusReason reason, String message) {
-        List<Condition> conditions = List.of(condition("Ready", Status.False, reason, message));
+        return withoutResult(phase, condition("Ready", Status.False, reason, message));
+    }
+
+    private EnsembleBackupStatus withoutResult(Phase phase, Condition ready) {
         return new EnsembleBackupStatus(
-                backup.getMetadata().getGeneration(), phase, conditions, null, null, null, null, null, null, null);
+                backup.getMetadata().getGeneration(), phase, List.of(ready), null, null, null, null, null, null, null);
     }
 
     private Condition condition(String type, Status status, StatusReason reason, String message) {

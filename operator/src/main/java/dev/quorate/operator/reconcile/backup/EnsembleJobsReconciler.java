@@ -1,5 +1,6 @@
 package dev.quorate.operator.reconcile.backup;
 
+import dev.quorate.crds.BackupSource;
 import dev.quorate.crds.BackupSpec;
 import dev.quorate.crds.Condition;
 import dev.quorate.crds.Ensemble;
@@ -10,10 +11,13 @@ import dev.quorate.operator.desired.meta.CommonMetadata;
 import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.desired.meta.ResourceNames;
+import dev.quorate.operator.reconcile.BackupHealth;
 import dev.quorate.operator.reconcile.EnsembleReconciler;
 import dev.quorate.operator.reconcile.Events;
 import dev.quorate.operator.reconcile.StatusReason;
+import dev.quorate.operator.reconcile.access.AccessCheck;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -40,7 +44,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reconciles the Jobs of an Ensemble: its backup schedule and its restore. It runs beside {@link EnsembleReconciler},
- * so that a failing backup never holds up the members. It does not write the Ensemble's status.
+ * so that a failing backup never holds up the members. It reports to {@link BackupHealth} instead of writing
+ * the Ensemble's status.
  */
 @ControllerConfiguration(
         name = "ensemble-jobs",
@@ -54,9 +59,19 @@ public final class EnsembleJobsReconciler implements Reconciler<Ensemble> {
     private final String toolsImage;
     private final Events events;
     private final BackupMetrics metrics;
+    private final AccessCheck access;
+    private final BackupHealth health;
+    private final IgnoredRestores ignoredRestores = new IgnoredRestores(this::exists);
     private volatile @Nullable ResourceCache<Ensemble> ensembles;
 
-    public EnsembleJobsReconciler(KubernetesClient client, String toolsImage, CollectorRegistry registry) {
+    public EnsembleJobsReconciler(
+            KubernetesClient client,
+            String toolsImage,
+            CollectorRegistry registry,
+            AccessCheck access,
+            BackupHealth health) {
+        this.access = access;
+        this.health = health;
         this.client = client;
         this.toolsImage = toolsImage;
         this.events = new Events(client);
@@ -112,34 +127,47 @@ public final class EnsembleJobsReconciler implements Reconciler<Ensemble> {
                 client,
                 owner,
                 jobs,
+                access,
                 message -> events.inform(
                         ensemble, condition("Restored", Condition.Status.True, StatusReason.Restored, message), now()));
-        if (ensemble.getSpec().backupToRestore().map(restore::advance).orElse(false)) {
+        Optional<BackupSource> source = ensemble.getSpec().backupToRestore();
+        List<PersistentVolumeClaim> pvcs = source.isPresent() ? restore.pvcs() : List.of();
+        if (ignoredRestores.isNewlyIgnored(ensemble, pvcs)) {
+            String message = "spec.bootstrap.fromBackup is ignored, because the ensemble already has PVCs. Remove the"
+                    + " field, or restore the backup as a new Ensemble with another name";
+            events.warn(
+                    ensemble,
+                    condition("Restored", Condition.Status.False, StatusReason.RestoreIgnored, message),
+                    now());
+        }
+        if (source.isPresent() && restore.advance(source.get(), pvcs, now())) {
             return UpdateControl.<Ensemble>noUpdate().rescheduleAfter(RESTORE_POLL);
         }
-        return keepSchedule(new BackupSchedule(client, ensemble, owner, jobs), context);
+        Optional<String> refusal = keepSchedule(new BackupSchedule(client, ensemble, owner, jobs), context);
+        health.report(ensemble, context.getSecondaryResources(EnsembleBackup.class), refusal);
+        if (refusal.isEmpty()) {
+            return UpdateControl.noUpdate();
+        }
+        events.warn(
+                ensemble,
+                condition("BackupScheduled", Condition.Status.False, StatusReason.ScheduleRefused, refusal.get()),
+                now());
+        return UpdateControl.<Ensemble>noUpdate().rescheduleAfter(REFUSAL_RETRY);
     }
 
-    private UpdateControl<Ensemble> keepSchedule(BackupSchedule schedule, Context<Ensemble> context) {
-        String cause;
+    /** Returns why {@code spec.backup} is not in effect. */
+    private Optional<String> keepSchedule(BackupSchedule schedule, Context<Ensemble> context) {
         try {
             schedule.recordRuns(
                     context.getSecondaryResources(Job.class), context.getSecondaryResources(EnsembleBackup.class));
-            if (schedule.applyCronJob(context.getSecondaryResources(CronJob.class))) {
-                return UpdateControl.noUpdate();
-            }
-            cause = "CronJob " + schedule.jobs().names().backupSchedule() + " has another owner: delete or rename it";
+            return schedule.apply(context.getSecondaryResources(CronJob.class), access);
         } catch (KubernetesClientException e) {
             if (!Actuator.isRefusal(e) || e.getStatus() == null) {
                 throw e;
             }
-            cause = "The API server refused spec.backup: " + e.getStatus().getMessage();
+            return Optional.of(
+                    "The API server refused spec.backup: " + e.getStatus().getMessage());
         }
-        events.warn(
-                schedule.ensemble(),
-                condition("BackupScheduled", Condition.Status.False, StatusReason.ScheduleRefused, cause),
-                now());
-        return UpdateControl.<Ensemble>noUpdate().rescheduleAfter(REFUSAL_RETRY);
     }
 
     /** A schedule that has no CronJob counts from the Ensemble's creation, so that its failure raises the alert. */

@@ -3,12 +3,17 @@ package dev.quorate.operator.reconcile.backup;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.quorate.operator.act.JobPods;
+import dev.quorate.operator.reconcile.BackupHealth;
 import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobCondition;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -23,14 +28,69 @@ import org.jspecify.annotations.Nullable;
  * termination message.
  *
  * @param pods the Job's Pods, newest first
+ * @param hiddenObstacle why no Pod starts, if the status of no Pod says so
  */
-record JobProgress(Job job, List<Pod> pods) {
+record JobProgress(Job job, List<Pod> pods, Optional<String> hiddenObstacle) {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final int MAX_MESSAGE_CHARS = 600;
     private static final Set<String> NORMAL_WAITS = Set.of("ContainerCreating", "PodInitializing");
 
-    static JobProgress read(KubernetesClient client, Job job) {
-        List<Pod> pods = client
+    /** Longer than a healthy start takes, with a new volume and the pull of the image. */
+    private static final Duration START_LIMIT = Duration.ofMinutes(5);
+
+    JobProgress(Job job, List<Pod> pods) {
+        this(job, pods, Optional.empty());
+    }
+
+    static JobProgress read(KubernetesClient client, Job job, Instant now) {
+        var progress = new JobProgress(job, pods(client, job));
+        return progress.isFinished() || progress.hasStarted()
+                ? progress
+                : new JobProgress(job, progress.pods, progress.findObstacle(client, now));
+    }
+
+    private Optional<String> findObstacle(KubernetesClient client, Instant now) {
+        var check = new JobPods(client, job.getMetadata(), job.getSpec());
+        // The Job's own Pod may have been created meanwhile, and used up the quota.
+        return check.missingObject()
+                .or(() ->
+                        hasPod(pods) ? Optional.empty() : check.refusal().filter(refusal -> !hasPod(pods(client, job))))
+                .or(() -> overdue(now));
+    }
+
+    private Optional<String> overdue(Instant now) {
+        ObjectMeta newest = pods.isEmpty() ? job.getMetadata() : pods.getFirst().getMetadata();
+        boolean waits = pods.isEmpty() || hasPod(pods);
+        return waits
+                        && Instant.parse(newest.getCreationTimestamp())
+                                .plus(START_LIMIT)
+                                .isBefore(now)
+                ? Optional.of(
+                        "it has waited for over " + START_LIMIT.toMinutes() + " minutes. See the Events: kubectl -n "
+                                + job.getMetadata().getNamespace() + " describe " + (pods.isEmpty() ? "job " : "pod ")
+                                + newest.getName())
+                : Optional.empty();
+    }
+
+    /** A Pod is Pending while its init container takes the backup. */
+    private boolean hasStarted() {
+        return pods.stream()
+                .filter(JobProgress::isAttempting)
+                .flatMap(JobProgress::statuses)
+                .anyMatch(status -> status.getState().getRunning() != null
+                        || status.getState().getTerminated() != null);
+    }
+
+    private static boolean hasPod(List<Pod> pods) {
+        return pods.stream().anyMatch(JobProgress::isAttempting);
+    }
+
+    private static boolean isAttempting(Pod pod) {
+        return !"Failed".equals(pod.getStatus().getPhase());
+    }
+
+    private static List<Pod> pods(KubernetesClient client, Job job) {
+        return client
                 .pods()
                 .inNamespace(job.getMetadata().getNamespace())
                 .withLabel(
@@ -41,7 +101,6 @@ record JobProgress(Job job, List<Pod> pods) {
                 .sorted(Comparator.comparing((Pod pod) -> pod.getMetadata().getCreationTimestamp())
                         .reversed())
                 .toList();
-        return new JobProgress(job, pods);
     }
 
     boolean hasSucceeded() {
@@ -73,7 +132,17 @@ record JobProgress(Job job, List<Pod> pods) {
                 .orElse("The Job's Pod is gone, and its result with it"));
     }
 
-    /** Returns why the newest Pod cannot start, if Kubernetes says so in its status. */
+    /** Returns when the Job failed, as Kubernetes recorded it. */
+    Optional<String> failureTime() {
+        return condition("Failed").map(JobCondition::getLastTransitionTime);
+    }
+
+    /** Returns the message for a Job whose Pod cannot start. */
+    static String cannotStart(Job job, String obstacle) {
+        return BackupHealth.CANNOT_START + job.getMetadata().getName() + " cannot start: " + obstacle;
+    }
+
+    /** Returns why the newest Pod cannot start, or why there is none. */
     Optional<String> obstacle() {
         return pods.stream()
                 .limit(1)
@@ -87,6 +156,7 @@ record JobProgress(Job job, List<Pod> pods) {
                                 .filter(wait -> !NORMAL_WAITS.contains(String.valueOf(wait.getReason())))
                                 .map(wait -> wait.getReason() + ": " + wait.getMessage())))
                 .findFirst()
+                .or(() -> hiddenObstacle)
                 .map(JobProgress::shorten);
     }
 

@@ -3,12 +3,14 @@ package dev.quorate.operator.reconcile.backup;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.quorate.crds.BackupSource;
 import dev.quorate.operator.act.Actuator;
+import dev.quorate.operator.act.JobPods;
 import dev.quorate.operator.desired.backup.BackupJobs;
 import dev.quorate.operator.desired.config.InputHash;
 import dev.quorate.operator.desired.meta.ClusterIdentity;
 import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.reconcile.SchedulingFailure;
+import dev.quorate.operator.reconcile.access.AccessCheck;
 import io.fabric8.kubernetes.api.model.DeletionPropagation;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
@@ -17,6 +19,8 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -29,16 +33,20 @@ import org.jspecify.annotations.Nullable;
  *
  * @param onRestored gets a description of the restored backup
  */
-record RestoreJob(KubernetesClient client, Owner owner, BackupJobs jobs, Consumer<String> onRestored) {
-    /** Takes the next step. Returns false if no PVC waits for a restore. */
-    boolean advance(BackupSource backup) {
-        Optional<PersistentVolumeClaim> marked = client
-                .persistentVolumeClaims()
+record RestoreJob(
+        KubernetesClient client, Owner owner, BackupJobs jobs, AccessCheck access, Consumer<String> onRestored) {
+    /** Lists the ensemble's PVCs. */
+    List<PersistentVolumeClaim> pvcs() {
+        return client.persistentVolumeClaims()
                 .inNamespace(jobs.names().namespace())
                 .withLabel(Labels.ENSEMBLE, owner.name())
                 .list()
-                .getItems()
-                .stream()
+                .getItems();
+    }
+
+    /** Takes the next step. Returns false if no PVC waits for a restore. */
+    boolean advance(BackupSource backup, List<PersistentVolumeClaim> pvcs, Instant now) {
+        Optional<PersistentVolumeClaim> marked = pvcs.stream()
                 .filter(pvc -> pvc.getMetadata().getAnnotations().containsKey(Labels.RESTORE))
                 .findFirst();
         Job live = client.batch()
@@ -48,17 +56,26 @@ record RestoreJob(KubernetesClient client, Owner owner, BackupJobs jobs, Consume
                 .withName(jobs.names().restoreJob())
                 .get();
         if (marked.isPresent() && !marked.get().isMarkedForDeletion()) {
-            advance(backup, marked.get(), live);
+            advance(backup, marked.get(), live, now);
         } else if (live != null && owner.controls(live.getMetadata())) {
             delete(live); // its Pod would keep the PVC from ever being deleted
         }
         return marked.isPresent();
     }
 
-    private void advance(BackupSource backup, PersistentVolumeClaim pvc, @Nullable Job live) {
+    private void advance(BackupSource backup, PersistentVolumeClaim pvc, @Nullable Job live, Instant now) {
         ClusterIdentity identity = ClusterIdentity.of(pvc);
         if (identity == null) {
             return; // the planner reports it
+        }
+        Optional<String> refusal = access.ofJob(
+                jobs.names(), jobs.spec(), "spec.bootstrap.fromBackup.source", backup.source(), backup.file());
+        if (refusal.isPresent()) {
+            if (live != null && owner.controls(live.getMetadata())) {
+                delete(live);
+            }
+            mark(pvc, refusal.get());
+            return;
         }
         boolean separateLog = pvc.getMetadata().getAnnotations().containsKey(Labels.SEPARATE_LOG);
         Job wanted = jobs.restore(owner.reference(), identity, separateLog, backup);
@@ -72,11 +89,18 @@ record RestoreJob(KubernetesClient client, Owner owner, BackupJobs jobs, Consume
         } else if (!hash.equals(live.getMetadata().getAnnotations().get(Labels.INPUT_HASH))) {
             delete(live);
         } else {
-            follow(pvc, JobProgress.read(client, live));
+            follow(pvc, JobProgress.read(client, live, now));
         }
     }
 
     private void create(PersistentVolumeClaim pvc, Job wanted, String hash) {
+        var pods = new JobPods(client, wanted.getMetadata(), wanted.getSpec());
+        Optional<String> missing = pods.missingObject();
+        if (missing.isPresent()) {
+            mark(pvc, JobProgress.cannotStart(wanted, missing.get()));
+            return;
+        }
+        pods.adaptToOpenShift(jobs.spec().podTemplate());
         try {
             client.resource(new JobBuilder(wanted)
                             .editMetadata()
@@ -95,7 +119,6 @@ record RestoreJob(KubernetesClient client, Owner owner, BackupJobs jobs, Consume
     }
 
     private void follow(PersistentVolumeClaim pvc, JobProgress progress) {
-        String name = jobs.names().restoreJob();
         if (progress.hasSucceeded()) {
             mark(pvc, null);
             onRestored.accept(progress.result(BackupJobs.RESTORE)
@@ -114,8 +137,9 @@ record RestoreJob(KubernetesClient client, Owner owner, BackupJobs jobs, Consume
             mark(
                     pvc,
                     progress.obstacle()
-                            .filter(obstacle -> !SchedulingFailure.isProvisioning(obstacle))
-                            .map(obstacle -> "The Pod of Job " + name + " cannot start: " + obstacle)
+                            .filter(obstacle -> progress.hiddenObstacle().isPresent()
+                                    || !SchedulingFailure.isProvisioning(obstacle))
+                            .map(obstacle -> JobProgress.cannotStart(progress.job(), obstacle))
                             .orElse(Labels.RESTORE_PENDING));
         }
     }

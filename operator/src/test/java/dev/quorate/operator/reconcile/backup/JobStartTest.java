@@ -1,0 +1,283 @@
+package dev.quorate.operator.reconcile.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpExchange;
+import dev.quorate.crds.Condition;
+import dev.quorate.crds.Ensemble;
+import dev.quorate.crds.EnsembleBackup;
+import dev.quorate.crds.EnsembleBackupStatus;
+import dev.quorate.crds.EnsembleBackupStatus.Phase;
+import dev.quorate.crds.EnsembleSpec;
+import dev.quorate.operator.act.StubApiServer;
+import dev.quorate.operator.act.StubApiServer.Reply;
+import dev.quorate.operator.desired.backup.BackupJobs;
+import dev.quorate.operator.desired.meta.Owner;
+import dev.quorate.operator.desired.meta.ResourceNames;
+import dev.quorate.operator.reconcile.EnsembleReconciler;
+import dev.quorate.operator.reconcile.access.AccessCheck;
+import dev.quorate.operator.reconcile.access.AccessPolicy;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.fabric8.kubernetes.client.utils.Serialization;
+import io.prometheus.client.CollectorRegistry;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests the start of backup and restore Jobs against a stub API server: refusals, obstacles and OpenShift. */
+class JobStartTest {
+    private static final Instant NOW = Instant.parse("2026-03-01T12:00:00Z");
+    private static final ResourceNames NAMES = new ResourceNames("ns", "zk");
+    private static final Owner OWNER = new Owner("zk", "cr");
+    private static final String STORAGE = "{s3: {bucket: good}}";
+
+    /** The bodies of all writes except dry runs, after their methods. */
+    private final List<String> writes = new CopyOnWriteArrayList<>();
+
+    private final Map<String, String> objects = new ConcurrentHashMap<>(Map.of(
+            "pods", "{\"items\": []}",
+            "zk-credentials", "{\"kind\": \"Secret\", \"apiVersion\": \"v1\", \"data\": {\"admin.token\": \"eA==\"}}"));
+    private volatile String podRefusal = "";
+    private final StubApiServer api;
+    private final AccessCheck access = new AccessCheck(
+            AccessPolicy.fromEnvironment(Map.of("QUORATE_RESTRICTIONS", """
+                    {"ownServiceAccounts": ["operator"], "backupDestinations": [{"bucket": "good"}]}"""), "ns"), name -> Optional.empty());
+
+    JobStartTest() throws IOException {
+        api = new StubApiServer(this::respond);
+    }
+
+    @AfterEach
+    void close() {
+        api.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{s3: {bucket: other}}", "{s3: {bucket: good}, serviceAccountName: operator}"})
+    void refusedStorageGetsNoJob(String storage) {
+        objects.put("operator", "{\"kind\": \"ServiceAccount\", \"apiVersion\": \"v1\"}");
+        EnsembleBackupStatus status = backUp(ensemble(storage, ""));
+        assertThat(status.phase()).isEqualTo(Phase.Failed);
+        assertThat(writes).isEmpty();
+
+        restore(ensemble(storage, ""));
+        assertThat(writes).singleElement().asString().startsWith("PATCH").contains("spec.bootstrap.fromBackup.source");
+    }
+
+    @Test
+    void refusedDestinationStopsTheExistingSchedule() {
+        Ensemble ensemble = ensemble("{s3: {bucket: other}}", "");
+        CronJob live = jobs(ensemble)
+                .schedule(
+                        OWNER.reference(),
+                        BackupSchedule.members(ensemble).orElseThrow(),
+                        Objects.requireNonNull(ensemble.getSpec().backup()));
+        assertThat(schedule(ensemble).apply(List.of(live), access))
+                .get()
+                .asString()
+                .contains("use bucket good at Amazon S3");
+        assertThat(writes).singleElement().asString().startsWith("DELETE");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{s3: {bucket: good}, encryptionSecretName: gone}",
+                "{s3: {bucket: good, caSecretName: gone}}",
+                "{s3: {bucket: good, credentialsSecretName: gone}}",
+                "{s3: {bucket: good}, serviceAccountName: gone}"
+            })
+    void missingObjectIsNamed(String storage) {
+        Ensemble ensemble = ensemble(storage, "");
+        assertThat(backUp(ensemble).conditions().getFirst().message()).contains("gone does not exist");
+        assertThat(obstacle(ensemble, NOW)).contains("gone does not exist");
+        restore(ensemble);
+        assertThat(writes).singleElement().asString().contains("gone does not exist");
+    }
+
+    @Test
+    void missingKeyIsNamed() {
+        assertThat(obstacle(ensemble("{s3: {bucket: good}, encryptionSecretName: zk-credentials}", ""), NOW))
+                .contains("has no key backup.key");
+    }
+
+    @Test
+    void refusedPodIsExplained() {
+        podRefusal = "exceeded quota: compute";
+        assertThat(obstacle(ensemble(STORAGE, ""), NOW)).contains(podRefusal);
+    }
+
+    @Test
+    void unexplainedWaitIsReportedAfterFiveMinutes() {
+        assertThat(obstacle(ensemble(STORAGE, ""), NOW.plusSeconds(60))).isEmpty();
+        assertThat(obstacle(ensemble(STORAGE, ""), NOW.plusSeconds(301))).contains("kubectl -n ns describe job b");
+    }
+
+    @Test
+    void causeOutlivesTheDeadline() {
+        EnsembleBackup backup = request();
+        Job job = job(ensemble(STORAGE, ""));
+        backup.setStatus(
+                new BackupStatuses(backup, NOW).of(new JobProgress(job, List.of(), Optional.of("exceeded quota"))));
+        Job expired = job.edit()
+                .withNewStatus()
+                .addNewCondition()
+                .withType("Failed")
+                .withStatus("True")
+                .withMessage("Too long")
+                .withLastTransitionTime("2026-03-01T13:00:00Z")
+                .endCondition()
+                .endStatus()
+                .build();
+        Condition ready = new BackupStatuses(backup, NOW)
+                .of(new JobProgress(expired, List.of()))
+                .conditions()
+                .getFirst();
+        assertThat(ready.message()).contains("Too long", "exceeded quota");
+        assertThat(ready.lastTransitionTime()).isEqualTo("2026-03-01T13:00:00Z");
+    }
+
+    @Test
+    void everyJobDropsTheDefaultIdsThatOpenShiftRefuses() {
+        podRefusal = "unable to validate against any security context constraint";
+        assertThat(startAllJobs())
+                .hasSize(3)
+                .allMatch(job -> job.contains("runAsNonRoot") && !job.contains("runAsUser"));
+    }
+
+    @Test
+    void otherRefusalKeepsTheDefaultIds() {
+        podRefusal = "exceeded quota";
+        assertThat(startAllJobs()).hasSize(3).allMatch(job -> job.contains("runAsUser"));
+    }
+
+    @Test
+    void restoreThatIsAddedToARunningEnsembleIsReportedOnce() {
+        var restores = new IgnoredRestores(names -> true);
+        Ensemble ensemble = ensemble(STORAGE, "");
+        EnsembleSpec withRestore = ensemble.getSpec();
+        ensemble.setSpec(withRestore.toBuilder().bootstrap(null).build());
+        assertThat(restores.isNewlyIgnored(ensemble, List.of())).isFalse();
+        ensemble.setSpec(withRestore);
+        assertThat(restores.isNewlyIgnored(ensemble, List.of(pvc("1", "", NOW))))
+                .isTrue();
+        assertThat(restores.isNewlyIgnored(ensemble, List.of(pvc("1", "", NOW))))
+                .isFalse();
+    }
+
+    @Test
+    void restoreOverEarlierDataIsReportedButAFinishedOneIsNot() {
+        Ensemble ensemble = ensemble(STORAGE, "");
+        assertThat(new IgnoredRestores(names -> true)
+                        .isNewlyIgnored(ensemble, List.of(pvc("1", "", NOW.minusSeconds(9)))))
+                .isTrue();
+        assertThat(new IgnoredRestores(names -> true).isNewlyIgnored(ensemble, List.of(pvc("1,2,3", "", NOW))))
+                .isTrue();
+        assertThat(new IgnoredRestores(names -> true).isNewlyIgnored(ensemble, List.of(pvc("1", "", NOW))))
+                .isFalse();
+    }
+
+    private List<String> startAllJobs() {
+        Ensemble ensemble = ensemble(STORAGE, "securityContext: {runAsNonRoot: true}");
+        backUp(ensemble);
+        restore(ensemble);
+        schedule(ensemble).apply(List.of(), access);
+        return writes.stream().filter(write -> write.contains("batch/v1")).toList();
+    }
+
+    private EnsembleBackupStatus backUp(Ensemble ensemble) {
+        objects.put("zk", Serialization.asJson(ensemble));
+        try (var ensembles = new EnsembleReconciler(
+                api.client(), new CollectorRegistry(), Duration.ofHours(1), Duration.ofHours(1), "", access)) {
+            return new BackupReconciler(api.client(), "tools", ensembles, access)
+                    .advance(request(), new BackupStatuses(request(), NOW));
+        }
+    }
+
+    private void restore(Ensemble ensemble) {
+        PersistentVolumeClaim pvc = pvc("1", ", quorate.dev/restore: earlier", NOW);
+        objects.put("data-zk-1", Serialization.asJson(pvc));
+        new RestoreJob(api.client(), OWNER, jobs(ensemble), access, restored -> {})
+                .advance(ensemble.getSpec().backupToRestore().orElseThrow(), List.of(pvc), NOW);
+    }
+
+    private BackupSchedule schedule(Ensemble ensemble) {
+        return new BackupSchedule(api.client(), ensemble, OWNER, jobs(ensemble));
+    }
+
+    /** Returns the obstacle of a Job that exists and has no Pod. */
+    private String obstacle(Ensemble ensemble, Instant now) {
+        return JobProgress.read(api.client(), job(ensemble), now).obstacle().orElse("");
+    }
+
+    private static Job job(Ensemble ensemble) {
+        Job job = jobs(ensemble)
+                .backup(
+                        "b",
+                        OWNER.reference(),
+                        BackupSchedule.members(ensemble).orElseThrow(),
+                        Objects.requireNonNull(ensemble.getSpec().backup()).destination(),
+                        null);
+        job.getMetadata().setUid("job");
+        job.getMetadata().setCreationTimestamp(NOW.toString());
+        return job;
+    }
+
+    private static BackupJobs jobs(Ensemble ensemble) {
+        return new BackupJobs(NAMES, ensemble.getSpec(), "tools");
+    }
+
+    private static EnsembleBackup request() {
+        return Serialization.unmarshal(
+                "metadata: {name: b, namespace: ns, uid: b, generation: 1}\nspec: {ensemble: zk}",
+                EnsembleBackup.class);
+    }
+
+    private static Ensemble ensemble(String storage, String podTemplate) {
+        return Serialization.unmarshal("""
+                metadata: {name: zk, namespace: ns, uid: cr, creationTimestamp: '%s', annotations: {quorate.dev/founded: cr}}
+                spec:
+                  backup: {schedule: '@hourly', destination: %s}
+                  bootstrap: {fromBackup: {file: a.qbk, source: %s}}
+                  podTemplate: {%s}
+                status: {readyMembers: 1, members: [{id: 1, pod: zk-1, role: leader, ready: true}]}
+                """.formatted(NOW, storage, storage, podTemplate), Ensemble.class);
+    }
+
+    private static PersistentVolumeClaim pvc(String initialMembers, String annotations, Instant created) {
+        return Serialization.unmarshal(
+                """
+                metadata: {name: data-zk-1, namespace: ns, uid: pvc, resourceVersion: '1', creationTimestamp: '%s',
+                  annotations: {quorate.dev/cluster-id: cr, quorate.dev/founders: '%s'%s}}
+                """.formatted(created, initialMembers, annotations), PersistentVolumeClaim.class);
+    }
+
+    private Reply respond(HttpExchange request) throws IOException {
+        String path = request.getRequestURI().getPath();
+        String object = objects.get(path.substring(path.lastIndexOf('/') + 1));
+        if (request.getRequestMethod().equals("GET")) {
+            return object == null ? Reply.refusal(404) : Reply.ok(object);
+        }
+        String body = new String(request.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
+        if (String.valueOf(request.getRequestURI().getQuery()).contains("dryRun=All")) {
+            return podRefusal.isEmpty() ? Reply.ok(body) : Reply.refusal(403, podRefusal);
+        }
+        writes.add(request.getRequestMethod() + " " + body);
+        return request.getRequestMethod().equals("DELETE")
+                ? Reply.refusal(404)
+                : Reply.ok(object == null ? body : object);
+    }
+}
