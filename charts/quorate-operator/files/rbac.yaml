@@ -38,7 +38,8 @@ rules:
   - apiGroups: [""]
     resources: [pods/eviction]
     verbs: [create]
-  # Creates and annotates PVCs. Deletes those of removed members if claimPolicy is Delete.
+  # Creates and annotates PVCs. Deletes those of removed members if claimPolicy is Delete, and outdated ones that never
+  # had a volume.
   - apiGroups: [""]
     resources: [persistentvolumeclaims]
     verbs: [get, list, watch, create, patch, delete]
@@ -68,10 +69,10 @@ rules:
   - apiGroups: [policy]
     resources: [poddisruptionbudgets]
     verbs: [get, list, watch, create, patch, delete]
-  # Publishes condition changes as Events.
+  # Publishes condition changes as Events, and reads those of a Pod that its node does not start.
   - apiGroups: [""]
     resources: [events]
-    verbs: [get, create, update, patch]
+    verbs: [get, list, create, update, patch]
   # Needed only for leader election among operator replicas (QUORATE_LEASE).
   - apiGroups: [coordination.k8s.io]
     resources: [leases]

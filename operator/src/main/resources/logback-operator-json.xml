@@ -16,6 +16,8 @@
   </appender>
   <logger name="io.javaoperatorsdk" level="WARN"/>
   <logger name="io.fabric8" level="WARN"/>
+  <!-- It warns that our own API version is an alpha, which no user can act on. -->
+  <logger name="io.fabric8.kubernetes.client.dsl.internal.VersionUsageUtils" level="ERROR"/>
   <!-- It would log the whole spec each time a resource that cannot be decoded is copied. -->
   <logger name="io.fabric8.kubernetes.model.jackson.BeanPropertyWriterDelegate" level="ERROR"/>
   <root level="${quorate.logback.level:-INFO}">

@@ -165,6 +165,7 @@ rules:
   - "events"
   verbs:
   - "get"
+  - "list"
   - "create"
   - "update"
   - "patch"

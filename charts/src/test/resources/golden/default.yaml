@@ -426,6 +426,7 @@ rules:
   - "events"
   verbs:
   - "get"
+  - "list"
   - "create"
   - "update"
   - "patch"

@@ -804,6 +804,7 @@ rules:
   - "events"
   verbs:
   - "get"
+  - "list"
   - "create"
   - "update"
   - "patch"
@@ -1008,6 +1009,7 @@ rules:
   - "events"
   verbs:
   - "get"
+  - "list"
   - "create"
   - "update"
   - "patch"

@@ -6,6 +6,7 @@ metadata:
     quorate.dev/cluster-id: "cluster"
     quorate.dev/founders: "1,2,3"
     quorate.dev/storage-class: "fast"
+    quorate.dev/storage-request: "1Gi ReadWriteOnce class=fast"
   labels:
     quorate.dev/ensemble: "zk"
     quorate.dev/member-id: "1"

@@ -26,6 +26,7 @@ import io.fabric8.kubernetes.model.annotation.Version;
         name = "Age",
         jsonPath = ".metadata.creationTimestamp",
         type = AdditionalPrinterColumn.Type.DATE)
+@AdditionalPrinterColumn(name = "Image", jsonPath = ".status.image", priority = 1)
 @ValidationRule(
         value = "self.metadata.name.size() <= 40",
         message = "metadata.name must have at most 40 characters, because Pods and Services are "

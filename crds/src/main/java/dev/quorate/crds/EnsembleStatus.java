@@ -59,7 +59,16 @@ public record EnsembleStatus(
 
         @JsonPropertyDescription("The last good backup and the last failure. Absent until a backup has finished.")
         @Nullable
-        BackupStatus backup) {
+        BackupStatus backup,
+
+        @JsonPropertyDescription("The image of the members' Pods. It lists several images while the Pods differ.")
+        @Nullable
+        String image,
+
+        @JsonPropertyDescription("The value of the annotation quorate.dev/replace, once every member that it names "
+                + "has left the ensemble. Absent until then.")
+        @Nullable
+        String replaced) {
 
     @SuppressWarnings("NullAway") // the decoder passes null for omitted fields
     public EnsembleStatus {
@@ -97,6 +106,8 @@ public record EnsembleStatus(
                 conditions,
                 tls,
                 readyOfDesired,
+                null,
+                null,
                 null);
     }
 

@@ -9,8 +9,9 @@ import org.jspecify.annotations.Nullable;
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record TlsStatus(
-        @JsonPropertyDescription("The value of spec.tls.peers that members run with, or that the current rolling "
-                + "update gives them.")
+        @JsonPropertyDescription(
+                "The value of spec.tls.peers that members run with. While they differ, it is the least "
+                        + "strict one.")
         String peers,
 
         @JsonPropertyDescription("The same for spec.tls.admin.")

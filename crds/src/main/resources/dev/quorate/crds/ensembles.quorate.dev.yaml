@@ -50,6 +50,10 @@ spec:
       name: "Age"
       priority: 0
       type: "date"
+    - jsonPath: ".status.image"
+      name: "Image"
+      priority: 1
+      type: "string"
     name: "v1alpha1"
     schema:
       openAPIV3Schema:
@@ -1660,12 +1664,64 @@ spec:
                     description: "The resource limits of each member, for example\
                       \ memory: 1Gi."
                     type: "object"
+                    x-kubernetes-validations:
+                    - message: "resources.limits.cpu must be a number of cores such\
+                        \ as 500m or 2"
+                      optionalOldSelf: true
+                      rule: "!('cpu' in self) || (type(self['cpu']) == int ? int(self['cpu'])\
+                        \ >= 0 : self['cpu'].matches('^[0-9.]+[mun]?$')) || (oldSelf.hasValue()\
+                        \ && 'cpu' in oldSelf.value() && oldSelf.value()['cpu'] ==\
+                        \ self['cpu'])"
+                    - message: "resources.limits.memory must be a size such as 512Mi\
+                        \ or 1Gi: the suffix m means thousandths of a byte, and no\
+                        \ suffix means bytes"
+                      optionalOldSelf: true
+                      rule: "!('memory' in self) || (type(self['memory']) == int ?\
+                        \ int(self['memory']) == 0 || int(self['memory']) >= 1000000\
+                        \ : self['memory'].matches('^(0|[0-9.]+([MGTPE]i?|[eE][+0-9]+)|[0-9]{4,}(k|Ki)|[0-9]{7,}|[0-9]{10,}m)$'))\
+                        \ || (oldSelf.hasValue() && 'memory' in oldSelf.value() &&\
+                        \ oldSelf.value()['memory'] == self['memory'])"
+                    - message: "resources.limits.ephemeral-storage must be a size\
+                        \ such as 512Mi or 1Gi: the suffix m means thousandths of\
+                        \ a byte, and no suffix means bytes"
+                      optionalOldSelf: true
+                      rule: "!('ephemeral-storage' in self) || (type(self['ephemeral-storage'])\
+                        \ == int ? int(self['ephemeral-storage']) == 0 || int(self['ephemeral-storage'])\
+                        \ >= 1000000 : self['ephemeral-storage'].matches('^(0|[0-9.]+([MGTPE]i?|[eE][+0-9]+)|[0-9]{4,}(k|Ki)|[0-9]{7,}|[0-9]{10,}m)$'))\
+                        \ || (oldSelf.hasValue() && 'ephemeral-storage' in oldSelf.value()\
+                        \ && oldSelf.value()['ephemeral-storage'] == self['ephemeral-storage'])"
                   requests:
                     additionalProperties:
                       x-kubernetes-int-or-string: true
                     description: "The resource requests of each member, for example\
                       \ cpu: 500m and memory: 1Gi."
                     type: "object"
+                    x-kubernetes-validations:
+                    - message: "resources.requests.cpu must be a number of cores such\
+                        \ as 500m or 2"
+                      optionalOldSelf: true
+                      rule: "!('cpu' in self) || (type(self['cpu']) == int ? int(self['cpu'])\
+                        \ >= 0 : self['cpu'].matches('^[0-9.]+[mun]?$')) || (oldSelf.hasValue()\
+                        \ && 'cpu' in oldSelf.value() && oldSelf.value()['cpu'] ==\
+                        \ self['cpu'])"
+                    - message: "resources.requests.memory must be a size such as 512Mi\
+                        \ or 1Gi: the suffix m means thousandths of a byte, and no\
+                        \ suffix means bytes"
+                      optionalOldSelf: true
+                      rule: "!('memory' in self) || (type(self['memory']) == int ?\
+                        \ int(self['memory']) == 0 || int(self['memory']) >= 1000000\
+                        \ : self['memory'].matches('^(0|[0-9.]+([MGTPE]i?|[eE][+0-9]+)|[0-9]{4,}(k|Ki)|[0-9]{7,}|[0-9]{10,}m)$'))\
+                        \ || (oldSelf.hasValue() && 'memory' in oldSelf.value() &&\
+                        \ oldSelf.value()['memory'] == self['memory'])"
+                    - message: "resources.requests.ephemeral-storage must be a size\
+                        \ such as 512Mi or 1Gi: the suffix m means thousandths of\
+                        \ a byte, and no suffix means bytes"
+                      optionalOldSelf: true
+                      rule: "!('ephemeral-storage' in self) || (type(self['ephemeral-storage'])\
+                        \ == int ? int(self['ephemeral-storage']) == 0 || int(self['ephemeral-storage'])\
+                        \ >= 1000000 : self['ephemeral-storage'].matches('^(0|[0-9.]+([MGTPE]i?|[eE][+0-9]+)|[0-9]{4,}(k|Ki)|[0-9]{7,}|[0-9]{10,}m)$'))\
+                        \ || (oldSelf.hasValue() && 'ephemeral-storage' in oldSelf.value()\
+                        \ && oldSelf.value()['ephemeral-storage'] == self['ephemeral-storage'])"
                 type: "object"
               restartedAt:
                 description: "Requests a rolling restart whenever it gets a new value,\
@@ -2090,6 +2146,10 @@ spec:
                 x-kubernetes-list-map-keys:
                 - "type"
                 x-kubernetes-list-type: "map"
+              image:
+                description: "The image of the members' Pods. It lists several images\
+                  \ while the Pods differ."
+                type: "string"
               leader:
                 description: "The leader's Pod. Absent while there is no leader."
                 type: "string"
@@ -2137,6 +2197,11 @@ spec:
                 description: "The ready members and the desired members, such as 2/3,\
                   \ for kubectl get."
                 type: "string"
+              replaced:
+                description: "The value of the annotation quorate.dev/replace, once\
+                  \ every member that it names has left the ensemble. Absent until\
+                  \ then."
+                type: "string"
               replicas:
                 description: "The number of members, including those that are being\
                   \ added."
@@ -2167,8 +2232,8 @@ spec:
                     description: "When the members' certificate expires."
                     type: "string"
                   peers:
-                    description: "The value of spec.tls.peers that members run with,\
-                      \ or that the current rolling update gives them."
+                    description: "The value of spec.tls.peers that members run with.\
+                      \ While they differ, it is the least strict one."
                     type: "string"
                 type: "object"
               version:

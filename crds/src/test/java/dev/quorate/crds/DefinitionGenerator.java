@@ -155,6 +155,7 @@ final class DefinitionGenerator {
                     .getSchema();
             quantity.setType(null);
             quantity.setXKubernetesIntOrString(true);
+            property(root, "spec", "resources", kind).setXKubernetesValidations(QuantityRules.of(kind));
         }
         // The API server estimates the worst-case cost of each rule, so the fields that rules read need bounds.
         JSONSchemaProps config = property(root, "spec", "config");

@@ -72,8 +72,13 @@ class DefinitionTest {
             assertThat(rules)
                     .as(path)
                     .allSatisfy(rule -> assertThat(rule.getMessage()).contains("must"));
-            // A transition rule could reject a rollback to the previous spec.
-            assertThat(rules).as(path).noneMatch(rule -> rule.getRule().contains("oldSelf"));
+            // A transition rule could reject a rollback to the previous spec. The old value may only excuse a new one.
+            assertThat(rules)
+                    .as(path)
+                    .filteredOn(rule -> rule.getRule().contains("oldSelf"))
+                    .allMatch(rule -> Boolean.TRUE.equals(rule.getOptionalOldSelf())
+                            && rule.getRule().indexOf("|| (oldSelf.hasValue() && ") + "|| (".length()
+                                    == rule.getRule().indexOf("oldSelf"));
         }
         if (schema.getProperties() != null) {
             schema.getProperties().forEach((name, property) -> rules(path + "." + name, property));
@@ -101,7 +106,8 @@ class DefinitionTest {
                 .isEqualTo(".spec.replicas");
         assertThat(CRD.getSpec().getVersions().getFirst().getAdditionalPrinterColumns())
                 .extracting(column -> column.getName())
-                .isEqualTo(List.of("Ready", "Replicas", "Leader", "Version", "Members", "Available", "Reason", "Age"));
+                .isEqualTo(List.of(
+                        "Ready", "Replicas", "Leader", "Version", "Members", "Available", "Reason", "Age", "Image"));
     }
 
     @Test

@@ -57,7 +57,7 @@ class LogSettingsTest {
                 .hasMessage("QUORATE_LOG_FORMAT is 'xml': write one of [text, json]");
     }
 
-    /** Logs four events in a private logback context, and returns the lines that it writes. */
+    /** Logs five events in a private logback context, and returns the lines that it writes. */
     private static List<String> log(Map<String, String> environment) throws Exception {
         var settings = LogSettings.fromEnvironment(environment);
         var context = new LoggerContext();
@@ -72,6 +72,8 @@ class LogSettingsTest {
         context.getLogger("dev.quorate.Test").info("Info {}", 1);
         context.getLogger("io.fabric8.Client").info("Library info");
         context.getLogger("io.fabric8.Client").warn("Library warning");
+        context.getLogger("io.fabric8.kubernetes.client.dsl.internal.VersionUsageUtils")
+                .warn("Unstable version");
         context.stop();
         return output.toString(UTF_8).lines().toList();
     }

@@ -7,6 +7,7 @@ import dev.cel.common.CelOptions;
 import dev.cel.common.CelValidationException;
 import dev.cel.common.types.CelType;
 import dev.cel.common.types.MapType;
+import dev.cel.common.types.OptionalType;
 import dev.cel.common.types.SimpleType;
 import dev.cel.extensions.CelExtensions;
 import dev.cel.parser.CelStandardMacro;
@@ -21,53 +22,66 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Evaluates {@code x-kubernetes-validations} with CEL's standard functions, macros and string extension. Kubernetes'
+ * Evaluates {@code x-kubernetes-validations} with CEL's standard functions, macros, strings and optionals. Kubernetes'
  * own libraries (quantities, URLs, IP addresses) are missing, and a rule that uses one fails at first use.
  */
 final class CelRules {
-    private static final Cel CEL = environment(SimpleType.DYN);
-    /** Types {@code self} as a map of strings, which comparisons of its values need. */
-    private static final Cel STRING_MAP = environment(MapType.create(SimpleType.STRING, SimpleType.STRING));
+    /** The type of {@code self} if it is a map of strings, which comparisons of its values need. */
+    private static final CelType STRING_MAP = MapType.create(SimpleType.STRING, SimpleType.STRING);
 
-    private final Map<String, CelRuntime.Program> programs = new ConcurrentHashMap<>();
+    private static final CelType OPTIONAL_MAP = OptionalType.create(MapType.create(SimpleType.STRING, SimpleType.DYN));
+    private static final Map<Variables, Cel> ENVIRONMENTS = new ConcurrentHashMap<>();
 
-    private static Cel environment(CelType self) {
+    private record Variables(CelType self, CelType oldSelf) {}
+
+    private record Expression(Variables types, String text) {}
+
+    private final Map<Expression, CelRuntime.Program> programs = new ConcurrentHashMap<>();
+
+    private static Cel environment(Variables types) {
         return CelFactory.plannerCelBuilder()
                 .setOptions(CelOptions.current()
                         .enableHeterogeneousNumericComparisons(true)
                         .build())
                 .setStandardMacros(CelStandardMacro.STANDARD_MACROS)
-                .addVar("self", self)
-                .addVar("oldSelf", SimpleType.DYN)
-                .addCompilerLibraries(CelExtensions.strings())
-                .addRuntimeLibraries(CelExtensions.strings())
+                .addVar("self", types.self())
+                .addVar("oldSelf", types.oldSelf())
+                .addCompilerLibraries(CelExtensions.strings(), CelExtensions.optional())
+                .addRuntimeLibraries(CelExtensions.strings(), CelExtensions.optional())
                 .build();
     }
 
     /**
      * Evaluates one rule.
      *
-     * @param old the value before the update; null at creation, when rules that use oldSelf are skipped
+     * @param old the value before the update; null at creation, when rules that need oldSelf are skipped
      * @return the message if the rule is violated or cannot be evaluated
      */
     Optional<String> violation(JsonNode rule, JsonNode self, @Nullable JsonNode old) {
         var text = rule.path("rule").asText();
-        if (old == null && text.contains("oldSelf")) {
+        boolean optionalOld = rule.path("optionalOldSelf").asBoolean();
+        if (old == null && !optionalOld && text.contains("oldSelf")) {
             return Optional.empty();
         }
         var variables = new LinkedHashMap<String, Object>();
         variables.put("self", value(self));
-        if (old != null) {
+        if (optionalOld) {
+            variables.put("oldSelf", Optional.ofNullable(old).map(CelRules::value));
+        } else if (old != null) {
             variables.put("oldSelf", value(old));
         }
         boolean texts = self.isObject() && self.valueStream().allMatch(JsonNode::isTextual);
+        var types = new Variables(
+                texts ? STRING_MAP : SimpleType.DYN, optionalOld && self.isObject() ? OPTIONAL_MAP : SimpleType.DYN);
         try {
-            if (Boolean.TRUE.equals(program(texts ? STRING_MAP : CEL, text).eval(variables))) {
+            if (Boolean.TRUE.equals(program(types, text).eval(variables))) {
                 return Optional.empty();
             }
             if (rule.has("messageExpression")) {
-                return Optional.of(String.valueOf(
-                        program(CEL, rule.path("messageExpression").asText()).eval(variables)));
+                return Optional.of(String.valueOf(program(
+                                new Variables(SimpleType.DYN, types.oldSelf()),
+                                rule.path("messageExpression").asText())
+                        .eval(variables)));
             }
             return Optional.of(rule.path("message").asText("failed rule: " + text));
         } catch (CelEvaluationException failed) {
@@ -75,8 +89,9 @@ final class CelRules {
         }
     }
 
-    private CelRuntime.Program program(Cel cel, String text) {
-        return programs.computeIfAbsent((cel.equals(STRING_MAP) ? "texts: " : "") + text, key -> {
+    private CelRuntime.Program program(Variables types, String text) {
+        Cel cel = ENVIRONMENTS.computeIfAbsent(types, CelRules::environment);
+        return programs.computeIfAbsent(new Expression(types, text), key -> {
             try {
                 return cel.createProgram(cel.compile(text).getAst());
             } catch (CelValidationException | CelEvaluationException malformed) {

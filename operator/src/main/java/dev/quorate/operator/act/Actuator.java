@@ -119,6 +119,7 @@ public final class Actuator {
             case Step.MarkPvcsRemoved markRemoved -> members.markPvcsRemoved(markRemoved, names);
             case Step.UnmarkPvcs unmark -> members.unmarkPvcs(unmark, names);
             case Step.DeletePvc delete -> members.deletePvc(delete, names);
+            case Step.DeleteUnboundPvcs delete -> members.deleteUnboundPvcs(delete, names);
             case Step.ExpandPvc expand -> members.expandPvc(expand, names);
             case Step.RaiseFeatureLevel raise -> members.raiseLevel(raise, names);
             case Step.Wait wait -> false;

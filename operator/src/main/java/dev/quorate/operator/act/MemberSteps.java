@@ -7,6 +7,7 @@ import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.desired.meta.ResourceNames;
 import dev.quorate.operator.desired.pod.PodStartGate;
+import dev.quorate.operator.desired.storage.StorageRequests;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.NodeTrouble;
 import dev.quorate.operator.plan.state.Problem;
@@ -399,6 +400,22 @@ final class MemberSteps {
             throw new StaleViewException("PVC " + step.pvc() + " has changed");
         }
         delete(pvc);
+        return true;
+    }
+
+    /** The deletion names the resource version, so it fails if the PVC gets a volume after the check. */
+    boolean deleteUnboundPvcs(Step.DeleteUnboundPvcs step, ResourceNames names) {
+        step.uidsByPvc().forEach((name, uid) -> {
+            PersistentVolumeClaim pvc = api.client()
+                    .persistentVolumeClaims()
+                    .inNamespace(names.namespace())
+                    .withName(name)
+                    .get();
+            if (pvc == null || !pvc.getMetadata().getUid().equals(uid) || !StorageRequests.isNeverBound(pvc)) {
+                throw new StaleViewException("PVC " + name + " was replaced or has a volume now");
+            }
+            delete(pvc);
+        });
         return true;
     }
 

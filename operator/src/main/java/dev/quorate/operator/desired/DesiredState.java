@@ -1,7 +1,6 @@
 package dev.quorate.operator.desired;
 
 import dev.quorate.crds.EnsembleSpec;
-import dev.quorate.crds.LogVolumeSpec;
 import dev.quorate.operator.desired.config.PodInputs;
 import dev.quorate.operator.desired.config.ServerConfig;
 import dev.quorate.operator.desired.meta.ClusterIdentity;
@@ -90,8 +89,9 @@ public record DesiredState(
      * log PVC means that the log was lost.
      */
     public Stream<PersistentVolumeClaim> withLogPvc(int id, PersistentVolumeClaim data) {
-        LogVolumeSpec log = spec.storage().log();
-        return log == null ? Stream.of(data) : Stream.of(LogVolumes.pvc(names.logPvc(id), data, log), data);
+        return spec.storage().log() == null
+                ? Stream.of(data)
+                : Stream.of(LogVolumes.pvc(names.logPvc(id), data, spec.storage()), data);
     }
 
     /** Returns the PVC of a joining member. It is marked as bootstrapped from the start. */

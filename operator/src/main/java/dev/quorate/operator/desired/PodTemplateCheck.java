@@ -10,12 +10,14 @@ import io.fabric8.kubernetes.api.model.EnvFromSource;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.HostAlias;
 import io.fabric8.kubernetes.api.model.PodDNSConfig;
+import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import io.fabric8.kubernetes.api.model.SecurityContext;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeMount;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -40,6 +42,8 @@ final class PodTemplateCheck {
         check.types(template);
         if (check.problems.isEmpty()) {
             check.names(template, parts);
+            check.memoryLimits("initContainers", template.initContainers());
+            check.memoryLimits("sidecars", template.sidecars());
         }
         return check.problems;
     }
@@ -83,6 +87,18 @@ final class PodTemplateCheck {
         free("volumeMounts", template.volumeMounts(), "mountPath", paths::contains);
         free("initContainers", template.initContainers(), "name", Pods.CONTAINER::equals);
         free("sidecars", template.sidecars(), "name", Pods.CONTAINER::equals);
+    }
+
+    private void memoryLimits(String field, @Nullable List<Map<String, Object>> given) {
+        List<Container> containers = PodApi.readAll(given, Container.class);
+        for (int i = 0; i < containers.size(); i++) {
+            String path = PATH + field + "[" + i + "].resources";
+            Optional.ofNullable(containers.get(i).getResources())
+                    .map(ResourceRequirements::getLimits)
+                    .map(limits -> limits.get("memory"))
+                    .flatMap(limit -> PodApi.memoryLimitProblem(path, limit))
+                    .ifPresent(problems::add);
+        }
     }
 
     /** Checks that each item has the key, with a value that the operator does not use. */

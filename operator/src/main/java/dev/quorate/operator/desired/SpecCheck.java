@@ -11,6 +11,7 @@ import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.meta.ResourceNames;
 import dev.quorate.operator.desired.network.ServiceTemplates;
 import dev.quorate.operator.desired.pod.PodApi;
+import io.fabric8.kubernetes.api.model.Quantity;
 import java.time.DateTimeException;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -47,6 +48,11 @@ public final class SpecCheck {
         if (resources != null) {
             quantities("spec.resources.requests", resources.requests(), problems);
             quantities("spec.resources.limits", resources.limits(), problems);
+            Optional.ofNullable(resources.limits())
+                    .map(limits -> limits.get("memory"))
+                    .filter(PodApi::isQuantity)
+                    .flatMap(limit -> PodApi.memoryLimitProblem("spec.resources", Quantity.parse(limit)))
+                    .ifPresent(problems::add);
         }
         var template = spec.podTemplate();
         if (template != null) {

@@ -75,22 +75,59 @@ final class Blockers {
     }
 
     static Optional<Problem> dataLost(ObservedState observed) {
-        String bootstrapped = observed.ensemble().bootstrappedClusterId();
-        return bootstrapped != null
-                        && observed.memberPvcs().isEmpty()
+        return Optional.ofNullable(observed.ensemble().bootstrappedClusterId())
+                .filter(cluster -> observed.memberPvcs().isEmpty()
                         && !IdentityResolver.authorizesRebootstrap(
-                                observed.ensemble().rebootstrapToken(), bootstrapped)
-                ? Optional.of(new Problem(
-                        Reason.DataLost,
-                        Explanation.of("All PVCs of cluster " + bootstrapped + " are gone, and its "
-                                        + "data with them. Restore them from a backup with their labels and annotations; this message "
-                                        + "then gives the next step. To restore a backup file instead, recreate the Ensemble with "
-                                        + "spec.bootstrap.fromBackup. Or authorize a new, empty ensemble: ")
-                                .thenCommand(observed.names().kubectl()
-                                        + "annotate ensemble "
-                                        + observed.names().ensemble()
-                                        + " --overwrite quorate.dev/found-again=<a word not used before>")))
-                : Optional.empty();
+                                observed.ensemble().rebootstrapToken(), cluster))
+                .map(cluster -> isFromSavedManifest(observed, cluster)
+                        ? copiedMark(observed, cluster)
+                        : allPvcsGone(observed, cluster));
+    }
+
+    /** Whether the Ensemble was created with the mark of another one, and has never had a member. */
+    private static boolean isFromSavedManifest(ObservedState observed, String cluster) {
+        return !cluster.startsWith(observed.owner().uid())
+                && observed.live("Service", observed.names().members())
+                        .filter(service -> observed.owner().controls(service.getMetadata()))
+                        .isEmpty();
+    }
+
+    /** The operator does not drop the mark itself: the PVCs may be on their way, and the backup may be much older. */
+    private static Problem copiedMark(ObservedState observed, String cluster) {
+        return new Problem(
+                observed.spec().backupToRestore().isPresent() ? Reason.RestoreFailed : Reason.DataLost,
+                Explanation.of(
+                                "The Ensemble was created with the annotation quorate.dev/founded, as from a saved manifest, "
+                                        + "so it waits for the PVCs of cluster " + cluster + ". To "
+                                        + newStart(observed)
+                                        + " instead, remove the annotation from the manifest and from the Ensemble: ")
+                        .thenCommand(annotate(observed) + "quorate.dev/founded-"));
+    }
+
+    private static Problem allPvcsGone(ObservedState observed, String cluster) {
+        return new Problem(
+                Reason.DataLost,
+                Explanation.of("All PVCs of cluster " + cluster
+                                + " are gone, and its data with them. Restore them from a "
+                                + "backup with their labels and annotations; this message then gives the next step. "
+                                + (observed.spec().backupToRestore().isPresent()
+                                        ? ""
+                                        : "To restore a backup file instead, set spec.bootstrap.fromBackup. ")
+                                + "Or authorize the operator to " + newStart(observed) + ": ")
+                        .thenCommand(
+                                annotate(observed) + "--overwrite quorate.dev/found-again=<a word not used before>"));
+    }
+
+    private static String newStart(ObservedState observed) {
+        return observed.spec()
+                .backupToRestore()
+                .map(backup -> "restore " + backup.file() + " from spec.bootstrap.fromBackup")
+                .orElse("start a new, empty ensemble");
+    }
+
+    private static String annotate(ObservedState observed) {
+        return observed.names().kubectl() + "annotate ensemble "
+                + observed.names().ensemble() + " ";
     }
 
     /** Reports an object that has one of the ensemble's names but another owner. The operator never modifies it. */

@@ -80,9 +80,8 @@ public final class Diagnosis {
         if (identity.isPresent()) {
             Membership membership = Membership.of(observed, identity.get());
             SortedMap<Integer, Explanation> lost = QuorumLoss.lost(observed, membership);
-            if (!lost.isEmpty()) {
-                problems.add(QuorumLoss.problem(observed, membership, lost));
-            }
+            Optional<Problem> quorumLoss = QuorumLoss.problem(observed, membership, lost);
+            quorumLoss.ifPresent(problems::add);
             BootstrapRules.stuckProblem(observed, identity.get()).ifPresent(problems::add);
             VolumeRules.lowDiskSpace(observed).ifPresent(problems::add);
             TreeSizeRules.full(observed, membership).ifPresent(problems::add);
@@ -107,7 +106,8 @@ public final class Diagnosis {
                 if (!membership.isGuess() || observed.pvcs().containsKey(id) || !observed.isBootstrapped()) {
                     justRemoved(observed, identity.get(), membership, id)
                             .or(() -> member(observed, identity.get(), id))
-                            .filter(problem -> !isCoveredByQuorumLoss(problem, lost, membership, id))
+                            .filter(problem ->
+                                    quorumLoss.isEmpty() || !isCoveredByQuorumLoss(problem, lost, membership, id))
                             // The RollHalted message already gives the cause.
                             .filter(problem -> problem.reason() != Reason.PodTrouble || id != halting)
                             .map(problem -> ExpectedDowntime.classify(observed, membership, id, problem))
@@ -177,6 +177,9 @@ public final class Diagnosis {
             return observed.isBootstrapped()
                     ? Optional.of(pvcLost(observed, id))
                     : Optional.of(notReady(observed, id, Explanation.of("is being created")));
+        }
+        if (pvc.terminating() && pvc.volume().pendingRequest() != null && !observed.isBootstrapped()) {
+            return Optional.of(notReady(observed, id, Explanation.of("is waiting for a new PVC")));
         }
         Optional<Problem> logLost = LogVolumeRules.problem(observed, id);
         if (logLost.isPresent()) {

@@ -1,16 +1,19 @@
 package dev.quorate.operator.plan;
 
+import dev.quorate.operator.desired.config.PodInputs;
 import dev.quorate.operator.plan.membership.Replacements;
 import dev.quorate.operator.plan.membership.TargetMembership;
 import dev.quorate.operator.plan.pods.PodCauses;
 import dev.quorate.operator.plan.rollout.FeatureLevelRules;
 import dev.quorate.operator.plan.rollout.RollingUpdate;
+import dev.quorate.operator.plan.rollout.StartupSpecSelector;
 import dev.quorate.operator.plan.state.Explanation;
 import dev.quorate.operator.plan.state.MaintenanceWindows;
 import dev.quorate.operator.plan.state.Membership;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedPvc;
 import dev.quorate.operator.plan.state.ObservedState;
+import dev.quorate.operator.plan.state.Plurals;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.state.Problem.Reason;
 import dev.quorate.operator.plan.storage.VolumeRules;
@@ -20,6 +23,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Reports the changes that the spec asks for but that are not finished, and what each is waiting for. */
 final class PendingChanges {
@@ -147,31 +151,50 @@ final class PendingChanges {
                 .filter(id -> !observed.isReady(id))
                 .map(observed.names()::pod)
                 .collect(Collectors.joining(", "));
-        return waits.isEmpty() ? "" : ". Waiting for these members to be in sync: " + waits;
+        return waits.isEmpty() ? "" : ". Waiting for " + waits + " to be in sync";
     }
 
     private static String text(int voters, int observers) {
-        return voters + " voters" + (observers == 0 ? "" : " and " + observers + " observers");
+        return Plurals.count(voters, "voter") + (observers == 0 ? "" : " and " + Plurals.count(observers, "observer"));
     }
 
     private static Optional<Problem> halted(ObservedState observed, Membership membership, List<ObservedPod> outdated) {
-        return RollingUpdate.haltingPod(observed, membership)
-                .map(pod -> Objects.equals(pod.status().exitCode(), BUILD_TOO_OLD)
-                        ? new Problem(
-                                Reason.DowngradeRefused,
-                                pod.name() + " cannot be downgraded to image "
-                                        + observed.spec().image()
-                                        + ": that release does not support the active feature level "
-                                        + membership.level()
-                                        + ". No other member is restarted. Set spec.image back to "
-                                        + images(outdated) + ", the image of " + names(outdated))
-                        : new Problem(
-                                Reason.RollHalted,
-                                Explanation.of(pod.name() + " has the new spec and is not becoming Ready: ")
-                                        .then(why(observed, pod))
-                                        .then(". No other member is restarted. Correct the spec, or revert it to the "
-                                                + "one used by " + names(outdated) + " (image " + images(outdated)
-                                                + ")")));
+        return RollingUpdate.haltingPod(observed, membership).map(pod -> halted(observed, membership, pod, outdated));
+    }
+
+    private static Problem halted(
+            ObservedState observed, Membership membership, ObservedPod pod, List<ObservedPod> outdated) {
+        List<PodInputs> former = outdated.isEmpty()
+                ? StartupSpecSelector.ranWith(observed, pod.id()).stream().toList()
+                : outdated.stream()
+                        .flatMap(other -> Stream.ofNullable(other.origin().inputs()))
+                        .toList();
+        String others = outdated.isEmpty() ? "" : "No other member is restarted. ";
+        String usedBy =
+                outdated.isEmpty() ? "with which " + pod.name() + " was last Ready" : "used by " + names(outdated);
+        if (Objects.equals(pod.status().exitCode(), BUILD_TOO_OLD)) {
+            return new Problem(
+                    Reason.DowngradeRefused,
+                    pod.name() + " cannot be downgraded to image "
+                            + observed.spec().image()
+                            + ": that release does not support the active feature level"
+                            + (membership.isGuess() ? "" : " " + membership.level()) + ". " + others
+                            + "Set spec.image back to " + images(former) + ", the image " + usedBy);
+        }
+        return new Problem(
+                Reason.RollHalted,
+                Explanation.of(pod.name() + " has the new spec and is not becoming Ready: ")
+                        .then(why(observed, pod))
+                        .then(". " + changes(observed, former) + others + "Correct the spec, or revert it to the one "
+                                + usedBy + " (image " + images(former) + ")"));
+    }
+
+    private static String changes(ObservedState observed, List<PodInputs> former) {
+        String fields = former.stream()
+                .flatMap(inputs -> inputs.differences(PodInputs.of(observed.spec())).stream())
+                .distinct()
+                .collect(Collectors.joining(", "));
+        return fields.isEmpty() ? "" : "The update changes " + fields + ". ";
     }
 
     private static Explanation why(ObservedState observed, ObservedPod pod) {
@@ -191,12 +214,9 @@ final class PendingChanges {
         return pods.stream().map(ObservedPod::name).collect(Collectors.joining(", "));
     }
 
-    private static String images(List<ObservedPod> pods) {
-        return pods.stream()
-                .map(pod -> pod.origin().inputs() == null
-                        ? "unknown"
-                        : pod.origin().inputs().image())
-                .distinct()
-                .collect(Collectors.joining(" or "));
+    private static String images(List<PodInputs> inputs) {
+        return inputs.isEmpty()
+                ? "unknown"
+                : inputs.stream().map(PodInputs::image).distinct().collect(Collectors.joining(" or "));
     }
 }

@@ -1,5 +1,6 @@
 package dev.quorate.operator.plan;
 
+import static dev.quorate.operator.plan.Rule.Property.ALSO_DURING_RESTORE;
 import static dev.quorate.operator.plan.Rule.Property.ALSO_IN_HIBERNATION;
 import static dev.quorate.operator.plan.Rule.Property.ALSO_ON_INVALID_SPEC;
 import static dev.quorate.operator.plan.Rule.Property.ALSO_WITHOUT_CREDENTIALS;
@@ -34,6 +35,7 @@ import dev.quorate.operator.plan.step.Step;
 import dev.quorate.operator.plan.storage.BootstrapRules;
 import dev.quorate.operator.plan.storage.LogVolumeRules;
 import dev.quorate.operator.plan.storage.RestoreRules;
+import dev.quorate.operator.plan.storage.UnboundPvcRules;
 import dev.quorate.operator.plan.storage.VolumeRules;
 import dev.quorate.operator.plan.tls.CertificateSource;
 import dev.quorate.operator.plan.tls.CertificateUpdate;
@@ -45,6 +47,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Selects the operator's next step. The planner is stateless: the same observed state always gives the same step.
@@ -76,20 +79,21 @@ public final class Planner {
             podRule("update-certificate", CertificateUpdate::next, DISPENSABLE),
             podRule("await-clients", ClientPortGate::record, DISPENSABLE));
 
-    /** Comes last among the blockers, so it applies only if the identity is known and the PVCs are the ensemble's. */
-    private static final Blocker CREDENTIALS = new Blocker("credentials-incomplete", Blockers::credentialsIncomplete);
-
-    /** Each of these stops all rules below, except those with ALSO_ON_INVALID_SPEC or ALSO_WITHOUT_CREDENTIALS. */
+    /**
+     * Each of these stops all rules below, except those with its property or ALSO_ON_INVALID_SPEC. Those with a property
+     * come last, so they apply only if the identity is known and the PVCs are the ensemble's.
+     */
     private static final List<Blocker> BLOCKERS = List.of(
             new Blocker("invalid-spec", Blockers::invalidSpec),
             new Blocker("claims-disagree", Blockers::pvcsDisagree),
             new Blocker("data-lost", Blockers::dataLost),
             new Blocker("foreign-object", Blockers::foreignObject),
-            new Blocker("restore", RestoreRules::unfinished),
-            CREDENTIALS);
+            new Blocker("restore", RestoreRules::unfinished, ALSO_DURING_RESTORE),
+            new Blocker("credentials-incomplete", Blockers::credentialsIncomplete, ALSO_WITHOUT_CREDENTIALS));
 
     /** The PVCs carry the ensemble's identity, and the mark must be set before a Pod could bootstrap a second time. */
     private static final List<Rule<Rule.Input>> IDENTITY = List.of(
+            rule("recreate-pvcs", UnboundPvcRules::recreate, DISPENSABLE, ALSO_DURING_RESTORE),
             rule("bootstrap", BootstrapRules::bootstrap),
             rule("mark-founded", BootstrapRules::markBootstrapped, ALSO_IN_HIBERNATION));
 
@@ -163,8 +167,13 @@ public final class Planner {
             .flatMap(List::stream)
             .toList();
 
-    /** A named check for a problem that stops the rules. */
-    private record Blocker(String name, Function<ObservedState, Optional<Problem>> check) {}
+    /** A named check for a problem that stops the rules, except those that have the exempt property. */
+    private record Blocker(
+            String name, Function<ObservedState, Optional<Problem>> check, Rule.@Nullable Property exempt) {
+        Blocker(String name, Function<ObservedState, Optional<Problem>> check) {
+            this(name, check, null);
+        }
+    }
 
     private Planner() {}
 
@@ -242,10 +251,9 @@ public final class Planner {
                     .apply(observed)
                     .map(problem -> new Decision(blocker.name(), new Step.Wait(problem)));
             if (blocked.isPresent()) {
-                return blocker.equals(CREDENTIALS)
-                        ? evaluate(observed, refused, rule -> rule.is(ALSO_WITHOUT_CREDENTIALS))
-                                .or(() -> blocked)
-                        : blocked;
+                return Optional.ofNullable(blocker.exempt())
+                        .flatMap(exempt -> evaluate(observed, refused, rule -> rule.is(exempt)))
+                        .or(() -> blocked);
             }
         }
         return Optional.empty();

@@ -26,6 +26,8 @@ record Rule<I>(String name, Function<I, Optional<? extends Step>> function, Set<
         ALSO_ON_INVALID_SPEC,
         /** It runs while the credentials Secret is missing or incomplete. */
         ALSO_WITHOUT_CREDENTIALS,
+        /** It runs while a PVC waits for a backup to be restored. */
+        ALSO_DURING_RESTORE,
         /** It records something before the members stop for hibernation, or keeps an object current meanwhile. */
         ALSO_IN_HIBERNATION
     }

@@ -93,7 +93,9 @@ public final class BackupHealth {
                 conditions,
                 status.tls(),
                 status.readyOfDesired(),
-                backup);
+                backup,
+                status.image(),
+                status.replaced());
     }
 
     /** The previous status counts too, because deleting an EnsembleBackup deletes no backup. */

@@ -46,6 +46,7 @@ final class EnsembleObserver {
 
     private final String operatorNamespace;
     private final Nodes nodes;
+    private final PodWarnings warnings;
     private final Caches caches;
     private final SecretCache secrets;
     private final MemberPoller poller;
@@ -74,6 +75,12 @@ final class EnsembleObserver {
         this.wallMs = wallMs;
         this.operatorNamespace = Objects.requireNonNullElse(client.getNamespace(), "default");
         this.nodes = new Nodes(client);
+        this.warnings = new PodWarnings(pod -> client.v1()
+                .events()
+                .inNamespace(pod.getNamespace())
+                .withField("involvedObject.uid", pod.getUid())
+                .list()
+                .getItems());
         this.caches = caches;
         this.poller = poller;
         this.clockMs = clockMs;
@@ -241,10 +248,12 @@ final class EnsembleObserver {
     }
 
     private ObservedPod pod(int id, Pod pod, Ensemble ensemble, Owner owner) {
-        return UnreadableObjectException.naming(
+        long nowMs = clockMs.getAsLong();
+        ObservedPod observed = UnreadableObjectException.naming(
                 pod,
                 () -> ObservedStateMapper.pod(
-                        id, pod, owner, timers.unreadyMs(ResourceID.fromResource(ensemble), pod, clockMs.getAsLong())));
+                        id, pod, owner, timers.unreadyMs(ResourceID.fromResource(ensemble), pod, nowMs)));
+        return warnings.addTo(observed, ensemble.getMetadata().getNamespace(), nowMs);
     }
 
     /** Adds the node state to the PVCs of members that have no fresh report. */

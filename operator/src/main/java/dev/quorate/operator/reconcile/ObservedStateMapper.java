@@ -7,6 +7,7 @@ import dev.quorate.operator.desired.meta.ClusterIdentity;
 import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.desired.pod.AntiAffinity;
+import dev.quorate.operator.desired.storage.StorageRequests;
 import dev.quorate.operator.plan.state.Explanation;
 import dev.quorate.operator.plan.state.Flags;
 import dev.quorate.operator.plan.state.ObservedPod;
@@ -95,7 +96,8 @@ final class ObservedStateMapper {
                                 pvc.getSpec().getResources().getRequests().get("storage"), "0"),
                         capacity(pvc),
                         className(pvc),
-                        PvcExpansion.stalled(pvc).orElse(null)),
+                        PvcExpansion.stalled(pvc).orElse(null),
+                        StorageRequests.isNeverBound(pvc) ? StorageRequests.of(pvc) : null),
                 new ObservedPvc.Host(Labels.node(pvc), NodeState.NOT_READY));
     }
 
@@ -131,6 +133,10 @@ final class ObservedStateMapper {
             case REPELLED ->
                 condition(pod, "PodScheduled", "False")
                         .filter(scheduled -> SchedulingFailure.blamesAntiAffinity(scheduled.getMessage()))
+                        .isPresent();
+            case AWAITS_VOLUME ->
+                condition(pod, "PodScheduled", "False")
+                        .filter(scheduled -> SchedulingFailure.blamesVolume(scheduled.getMessage()))
                         .isPresent();
             case TERMINATING -> terminating;
             case TERMINAL -> terminal;

@@ -12,6 +12,9 @@ public final class SchedulingFailure {
 
     private static final Pattern PVC_NOT_FOUND = Pattern.compile("(?i)persistentvolumeclaim .* not found");
 
+    private static final Pattern NO_VOLUME =
+            Pattern.compile("unbound immediate|persistent volumes to bind|enough free storage|binding volumes");
+
     /** After the cause, the scheduler lists the remedies that it tried in vain. */
     private static final Pattern FAILED_REMEDIES =
             Pattern.compile("(?s)[.,]? (no new claims to deallocate|preemption:).*");
@@ -31,6 +34,10 @@ public final class SchedulingFailure {
     /** Whether the Pod's PVC exists but has no volume yet. */
     public static boolean isProvisioning(String message) {
         return message.contains("unbound immediate");
+    }
+
+    static boolean blamesVolume(@Nullable String message) {
+        return message != null && NO_VOLUME.matcher(message).find();
     }
 
     static boolean blamesAntiAffinity(@Nullable String message) {

@@ -6,9 +6,11 @@ import dev.quorate.crds.Condition.Status;
 import dev.quorate.crds.EnsembleStatus;
 import dev.quorate.crds.MemberStatus;
 import dev.quorate.operator.desired.DesiredState;
+import dev.quorate.operator.desired.config.PodInputs;
 import dev.quorate.operator.desired.meta.ClusterIdentity;
 import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.plan.Diagnosis;
+import dev.quorate.operator.plan.rollout.RollingUpdate;
 import dev.quorate.operator.plan.state.IdentityResolver;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.MemberReport.Role;
@@ -22,13 +24,16 @@ import dev.quorate.operator.plan.step.Step;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Computes an Ensemble's status from the observed state, as a pure function. No field depends on load, so an unchanged
- * ensemble has an unchanged status. The previous status supplies only the transition times.
+ * ensemble has an unchanged status. The previous status supplies the transition times, and bridges the time without a leader.
  */
 record StatusWriter(
         ObservedState observed,
@@ -78,7 +83,10 @@ record StatusWriter(
                 members,
                 List.of(available(leader), ready(ready, ids.size()), progressing(), degraded(), initialized()),
                 Diagnosis.tls(observed),
-                ready + "/" + observed.spec().replicas());
+                ready + "/" + observed.spec().replicas(),
+                null, // BackupHealth adds it
+                image(),
+                replaced());
     }
 
     private Optional<ClusterIdentity> identity() {
@@ -106,6 +114,31 @@ record StatusWriter(
                 .sorted()
                 .collect(Collectors.joining(", "));
         return versions.isEmpty() ? null : versions;
+    }
+
+    private @Nullable String image() {
+        String images = observed.pods().values().stream()
+                .filter(ObservedPod::ours)
+                .flatMap(pod -> Stream.ofNullable(pod.origin().inputs()))
+                .map(PodInputs::image)
+                .distinct()
+                .sorted()
+                .collect(Collectors.joining(", "));
+        return images.isEmpty() ? null : images;
+    }
+
+    /** An annotation does not change the generation, so no condition tells a script that it has been seen. */
+    private @Nullable String replaced() {
+        String requested = observed.planningInputs().annotations().get(Labels.REPLACE);
+        Set<Integer> ids = observed.planningInputs().replace();
+        boolean done = membership()
+                .filter(membership -> membership.known() && !membership.changing())
+                .map(membership -> !ids.isEmpty()
+                        && ids.stream()
+                                .allMatch(id -> id <= membership.highestId()
+                                        && !membership.all().contains(id)))
+                .orElseGet(() -> before != null && Objects.equals(requested, before.replaced()));
+        return done ? requested : null;
     }
 
     /** Returns the leader that a quorum of voters reports being in sync with. */
@@ -157,6 +190,13 @@ record StatusWriter(
                     StatusReason.NoContact.name(),
                     "The members of the ensemble are unknown");
         }
+        if (isChangingLeader(membership)) {
+            return condition(
+                    "Available",
+                    Status.True,
+                    StatusReason.QuorumServes.name(),
+                    "A quorum holds its clients' requests while the leader changes");
+        }
         long unreachable =
                 membership.voters().stream().filter(this::isReadyButUnreachable).count();
         long mostFollowers = membership.voters().stream()
@@ -171,6 +211,23 @@ record StatusWriter(
                         "Members are running but do not respond to the operator, so their availability is unknown")
                 : condition(
                         "Available", Status.False, StatusReason.NoQuorum.name(), "No quorum of members serves clients");
+    }
+
+    /**
+     * Members are polled at different moments, so their reports disagree around a hand-over, although clients notice
+     * only a pause. The readiness probe ends this state after three seconds without a leader.
+     */
+    private boolean isChangingLeader(Membership membership) {
+        boolean wasAvailable = before != null
+                && before.conditions().stream()
+                        .anyMatch(old -> old.type().equals("Available") && old.status() == Status.True);
+        long ready = membership.voters().stream()
+                .flatMap(id -> Stream.ofNullable(observed.pods().get(id)))
+                .filter(pod -> pod.ready() && !pod.terminating())
+                .flatMap(pod -> observed.report(pod.id()).stream())
+                .filter(report -> report.election().exclusionReason() == null)
+                .count();
+        return wasAvailable && ready >= membership.quorum();
     }
 
     /** Returns whether a member's Pod is Ready although the member does not respond to the operator. */
@@ -204,7 +261,7 @@ record StatusWriter(
                         "Ready",
                         Status.False,
                         Problem.Reason.MembersStarting.name(),
-                        ready + " of " + members + " members are ready");
+                        "Ready members: " + ready + " of " + members);
     }
 
     /**
@@ -245,15 +302,23 @@ record StatusWriter(
         };
     }
 
-    /** An ensemble is degraded if it has a severe problem, or a transient one after its bootstrap. */
+    /** An ensemble is degraded if it has a severe problem, or a transient one outside a healthy first start. */
     private Condition degraded() {
-        boolean bootstrapped = observed.isBootstrapped();
+        boolean starting = !observed.isBootstrapped()
+                && observed.pods().values().stream().noneMatch(pod -> RollingUpdate.isStuck(observed, pod));
         List<Problem> severe = problems.stream()
                 .filter(problem -> problem.severity() == Severity.BROKEN
-                        || (problem.severity() == Severity.TRANSIENT && bootstrapped))
+                        || (problem.severity() == Severity.TRANSIENT && !starting))
                 .toList();
         if (severe.isEmpty()) {
-            return condition("Degraded", Status.False, StatusReason.Sound.name(), "Nothing is broken");
+            boolean allReady = observed.pods().keySet().stream().allMatch(observed::isReady);
+            return condition(
+                    "Degraded",
+                    Status.False,
+                    StatusReason.Sound.name(),
+                    allReady && !starting
+                            ? "Nothing is broken"
+                            : "No fault is known, but not all members are Ready yet");
         }
         return condition("Degraded", Status.True, severe.getFirst().reason().name(), messages(severe));
     }

@@ -41,6 +41,22 @@ class SpecCheckTest {
     }
 
     @Test
+    void memoryLimitWithWhichNoContainerStartsIsReported() {
+        assertThat(problems(null, new ResourceSpec(null, Map.of("memory", "512m")), null))
+                .singleElement()
+                .asString()
+                .contains("spec.resources.limits.memory: '512m'", "512Mi");
+        assertThat(SpecCheck.problems(
+                        SpecYaml.spec("podTemplate: {sidecars: [{name: s, resources: {limits: {memory: 64}}}]}")))
+                .singleElement()
+                .asString()
+                .contains("spec.podTemplate.sidecars[0].resources.limits.memory: '64'");
+        assertThat(problems(null, new ResourceSpec(Map.of("memory", "512m"), Map.of("memory", "0")), null))
+                .as("members run with these")
+                .isEmpty();
+    }
+
+    @Test
     void settingCannotInjectAnotherLine() {
         assertThat(problems(Map.of("tickTime", "1\ndataDir=/tmp"), null, null)).hasSize(1);
         assertThat(problems(Map.of("4lw.commands.whitelist", "ruok\nx=y"), null, null))

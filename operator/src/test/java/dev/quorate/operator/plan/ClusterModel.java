@@ -27,6 +27,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,6 +76,12 @@ final class ClusterModel {
     static final String LATER = "i:later";
     /** A StorageClass that does not support expansion. */
     static final String FIXED = "fixed";
+
+    /** A StorageClass that does not exist. */
+    static final String MISSING = "missing";
+
+    /** A size that no StorageClass can provide. */
+    static final String HUGE = "9Pi";
 
     EnsembleSpec spec;
     Owner owner;
@@ -159,8 +166,9 @@ final class ClusterModel {
                 begin(member, pvc);
             }
         });
-        pvcs.values().stream().filter(pvc -> pvc.stalledExpansion == null).forEach(pvc -> pvc.capacity = pvc.size);
-        logPvcs.values().forEach(pvc -> pvc.capacity = pvc.size);
+        Stream.concat(pvcs.values().stream(), logPvcs.values().stream())
+                .filter(pvc -> pvc.stalledExpansion == null && pvc.pendingRequest == null)
+                .forEach(pvc -> pvc.capacity = pvc.size);
         tls.settle();
         bootstrap();
         learn();
@@ -183,12 +191,22 @@ final class ClusterModel {
             member.terminal = true;
         } else if (member.node == null
                 && !unschedulable.contains(id)
+                && !awaitsVolume(id)
                 && !downNodes.contains(home)
                 && !cordoned.contains(home)
                 && !member.repelled) {
             member.node = home;
             pvc.home = home;
         }
+    }
+
+    /** Whether a member that has never been scheduled lacks one of its volumes. */
+    boolean awaitsVolume(int id) {
+        ModelPvc data = pvcs.get(id);
+        ModelPvc log = logPvcs.get(id);
+        return data != null
+                && data.home == null
+                && (data.pendingRequest != null || (data.separateLog && (log == null || log.pendingRequest != null)));
     }
 
     private void begin(Member member, ModelPvc pvc) {

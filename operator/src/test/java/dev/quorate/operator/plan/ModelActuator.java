@@ -10,6 +10,7 @@ import dev.quorate.operator.desired.meta.ClusterIdentity;
 import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.desired.pod.PodStartGate;
+import dev.quorate.operator.desired.storage.StorageRequests;
 import dev.quorate.operator.plan.state.ObservedPvc.NodeState;
 import dev.quorate.operator.plan.state.VoterBudget;
 import dev.quorate.operator.plan.step.Step;
@@ -167,6 +168,10 @@ final class ModelActuator {
             }
             case Step.UnmarkPvcs keep -> keep.pvcs().forEach(name -> mark(name, false, false));
             case Step.DeletePvc delete -> deletePvc(delete);
+            case Step.DeleteUnboundPvcs delete -> {
+                deleteUnbound(cluster.pvcs, delete);
+                deleteUnbound(cluster.logPvcs, delete);
+            }
             case Step.ExpandPvc grow -> grow(grow);
             case Step.RaiseFeatureLevel raise -> {
                 if (isLeader(raise.leader()) && raise.level() == cluster.level + 1 && cluster.supports(raise.level())) {
@@ -339,6 +344,14 @@ final class ModelActuator {
         }
     }
 
+    private static void deleteUnbound(Map<Integer, ModelPvc> pvcs, Step.DeleteUnboundPvcs step) {
+        pvcs.values().removeIf(pvc -> {
+            boolean named = step.uidsByPvc().containsValue(pvc.uid);
+            ClusterModel.check(!named || pvc.pendingRequest != null, "A PVC with a volume is deleted");
+            return named;
+        });
+    }
+
     private void add(PersistentVolumeClaim wanted, ClusterIdentity identity) {
         var pvcs = wanted.getMetadata().getName().startsWith("log-") ? cluster.logPvcs : cluster.pvcs;
         pvcs.computeIfAbsent(id(wanted), free -> {
@@ -346,6 +359,12 @@ final class ModelActuator {
             pvc.size = Objects.toString(
                     wanted.getSpec().getResources().getRequests().get("storage"));
             pvc.className = wanted.getSpec().getStorageClassName();
+            if (ClusterModel.MISSING.equals(pvc.className)
+                    || ClusterModel.HUGE.equals(pvc.size)
+                    || wanted.getSpec().getAccessModes().contains("ReadWriteOncePod")) {
+                pvc.pendingRequest = StorageRequests.of(wanted);
+                pvc.capacity = null;
+            }
             pvc.separateLog = wanted.getMetadata().getAnnotations().containsKey(Labels.SEPARATE_LOG);
             pvc.restore = wanted.getMetadata().getAnnotations().get(Labels.RESTORE);
             pvc.bootstrapMark = wanted.getMetadata().getAnnotations().get(Labels.FOUNDED);

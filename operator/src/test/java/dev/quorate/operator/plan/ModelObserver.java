@@ -92,7 +92,7 @@ final class ModelObserver {
                 new ObservedPvc.Ownership(
                         pvc.owned ? PvcOwner.THIS_ENSEMBLE : PvcOwner.NONE, Integer.toString(pvc.version)),
                 new ObservedPvc.Recorded(pvc.identity, pvc.bootstrapMark, inputs, pvc.restore),
-                new ObservedPvc.Volume(pvc.size, pvc.capacity, pvc.className, pvc.stalledExpansion),
+                new ObservedPvc.Volume(pvc.size, pvc.capacity, pvc.className, pvc.stalledExpansion, pvc.pendingRequest),
                 new ObservedPvc.Host(pvc.node, cluster.nodeState(pvc.node)));
     }
 
@@ -124,6 +124,7 @@ final class ModelObserver {
             case STARTED -> member.started;
             case CRASHING -> cluster.isBad(member);
             case REPELLED -> REPELLED.equals(trouble);
+            case AWAITS_VOLUME -> cluster.awaitsVolume(id);
             case TERMINATING -> member.terminating;
             case TERMINAL -> member.terminal;
             case STOPPED -> (member.terminal || member.terminating) && !hasProcess;
@@ -148,6 +149,9 @@ final class ModelObserver {
     private @Nullable String trouble(int id, ClusterModel.Member member, @Nullable ModelPvc pvc) {
         if (member.terminal) {
             return cluster.rejected.contains(id) ? "its node rejected it (OutOfcpu)" : null;
+        }
+        if (cluster.awaitsVolume(id)) {
+            return "cannot be scheduled: pod has unbound immediate PersistentVolumeClaims";
         }
         if (member.node == null && cluster.unschedulable.contains(id)) {
             return "cannot be scheduled: insufficient capacity";

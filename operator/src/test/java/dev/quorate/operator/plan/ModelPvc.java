@@ -37,6 +37,10 @@ final class ModelPvc {
 
     @Nullable
     String className;
+
+    /** What the PVC asks for, if the cluster cannot provide it. Such a PVC never gets a volume. */
+    @Nullable
+    String pendingRequest;
     /** The node on which a server process really runs on this volume, whatever the API server reports. */
     @Nullable
     String processNode;

@@ -5,9 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.crds.BackupSource;
 import dev.quorate.crds.BackupStorage;
 import dev.quorate.crds.BootstrapSpec;
+import dev.quorate.crds.LogVolumeSpec;
 import dev.quorate.crds.PvcStorage;
 import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.meta.Owner;
+import dev.quorate.operator.plan.state.Problem;
+import dev.quorate.operator.plan.state.Problem.Reason;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -17,7 +21,7 @@ import org.junit.jupiter.api.Test;
  * stands in for the restore Job by changing the restore annotation on the PVC.
  */
 class RestoreRulesTest {
-    private static final BootstrapSpec FROM_BACKUP = new BootstrapSpec(
+    static final BootstrapSpec FROM_BACKUP = new BootstrapSpec(
             new BackupSource(new BackupStorage(null, new PvcStorage("backups", null), null, null), "a.qbk"));
 
     private final ClusterModel cluster = new ClusterModel(3, new Owner("zk", "cr"));
@@ -54,6 +58,54 @@ class RestoreRulesTest {
 
         assertThat(cluster.serving()).containsExactly(1, 2, 3, 4, 5);
         assertThat(cluster.pvcs.values()).allMatch(pvc -> pvc.restore == null);
+    }
+
+    /** The Job runs once for each marked PVC. */
+    @Test
+    void onlyTheDataPvcIsMarkedForTheRestore() {
+        cluster.spec = Specs.with(cluster.spec, cluster.spec.storage().withLog(new LogVolumeSpec("1Gi", null)));
+        run(FROM_BACKUP);
+
+        assertThat(first().restore).isNotNull();
+        assertThat(cluster.pvc("log-zk-1").restore).isNull();
+    }
+
+    @Test
+    void savedManifestIsToldWhichAnnotationHoldsTheRestoreBack() {
+        cluster.bootstrapped = "earlier";
+        run(FROM_BACKUP);
+        assertThat(problem().reason()).isEqualTo(Reason.RestoreFailed);
+        assertThat(problem().message()).endsWith("annotate ensemble zk quorate.dev/founded-");
+        assertThat(cluster.pvcs).isEmpty();
+
+        cluster.bootstrapped = null;
+        run(FROM_BACKUP);
+        assertThat(first().restore).isEqualTo(Labels.RESTORE_PENDING);
+    }
+
+    @Test
+    void savedManifestWithoutABackupIsToldAboutTheAnnotationToo() {
+        cluster.bootstrapped = "earlier";
+        run(null);
+
+        assertThat(problem().reason()).isEqualTo(Reason.DataLost);
+        assertThat(problem().message()).contains("quorate.dev/founded", "empty ensemble");
+    }
+
+    @Test
+    void lostDataIsNotReplacedByTheBackupWithoutAuthorization() {
+        run(null);
+        List.of(1, 2, 3).forEach(cluster::podDeleted);
+        List.of(1, 2, 3).forEach(cluster::pvcDeleted);
+        run(FROM_BACKUP);
+
+        assertThat(cluster.pvcs).isEmpty();
+        assertThat(problem().reason()).isEqualTo(Reason.DataLost);
+        assertThat(problem().message()).contains("a.qbk", "found-again").doesNotContain("empty", "recreate");
+    }
+
+    private Problem problem() {
+        return Diagnosis.of(cluster.observe()).getFirst();
     }
 
     private ModelPvc first() {

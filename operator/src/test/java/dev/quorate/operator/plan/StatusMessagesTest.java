@@ -2,6 +2,7 @@ package dev.quorate.operator.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.crds.ResourceSpec;
 import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.plan.pods.UnreachableMembers;
 import dev.quorate.operator.plan.state.ObservedPod;
@@ -12,9 +13,12 @@ import dev.quorate.operator.plan.state.Problem.Severity;
 import dev.quorate.operator.plan.state.TestState;
 import dev.quorate.operator.plan.step.Step;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that healthy changes are not reported as faults, and that faults are reported with their real cause. */
 class StatusMessagesTest {
@@ -122,6 +126,80 @@ class StatusMessagesTest {
                 .containsExactly(2);
         assertThat(UnreachableMembers.of(withReportsOf(2, 3))).as("no leader").isEmpty();
         assertThat(UnreachableMembers.of(withReportsOf())).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void badImageOnASingleVoterIsAHaltedUpdateAndHeals(int replicas) {
+        cluster.spec = Specs.spec(replicas, "i:1");
+        operator.rounds();
+        cluster.spec = Specs.spec(replicas, ClusterModel.BAD);
+        cluster.deletePod(1);
+        operator.rounds();
+        cluster.nowMs += 601_000;
+
+        assertThat(first().reason()).isEqualTo(Reason.RollHalted);
+        assertThat(messages()).contains("changes spec.image", "(image i:1)").doesNotContain("Quorum is lost");
+
+        cluster.spec = Specs.spec(replicas, "i:1");
+        operator.rounds();
+        assertThat(cluster.serving()).hasSize(replicas);
+    }
+
+    @Test
+    void unschedulableChangeOnASingleMemberNamesTheField() {
+        cluster.spec = Specs.spec(1, "i:1");
+        operator.rounds();
+        cluster.unschedulable.add(1);
+        cluster.spec = cluster.spec.toBuilder()
+                .resources(new ResourceSpec(Map.of("cpu", "500"), null))
+                .build();
+        operator.rounds();
+
+        assertThat(first().reason()).isEqualTo(Reason.RollHalted);
+        assertThat(messages())
+                .contains("changes spec.resources", "insufficient capacity")
+                .doesNotContain("Quorum is lost");
+
+        cluster.spec = cluster.spec.toBuilder().paused(true).build();
+        assertThat(first().reason()).isEqualTo(Reason.PodTrouble);
+    }
+
+    @Test
+    void nodeLostDuringTheUpdateOfASingleMemberIsALostQuorum() {
+        cluster.spec = Specs.spec(1, "i:1");
+        operator.rounds();
+        cluster.spec = Specs.spec(1, ClusterModel.BAD);
+        operator.rounds();
+        cluster.nodeFails(1);
+
+        assertThat(first().reason()).isEqualTo(Reason.QuorumLost);
+    }
+
+    @Test
+    void emptyLearnerIsNotNamedAsAVoterToBringBack() {
+        operator.rounds();
+        cluster.unschedulable.add(4);
+        cluster.replace.add(3);
+        operator.rounds();
+        List.of(1, 2, 3).forEach(cluster::podDeleted);
+        List.of(1, 2, 3).forEach(cluster::pvcDeleted);
+        cluster.unschedulable.clear();
+        operator.rounds();
+
+        assertThat(first().reason()).isEqualTo(Reason.QuorumLost);
+        assertThat(first().message())
+                .contains("the PVCs of all voters are gone", "No member is left to recover from")
+                .doesNotContain("Bring back");
+    }
+
+    @Test
+    void singleVoterAndObserverAreSingular() {
+        cluster.spec = Specs.spec(1, "i:1");
+        operator.rounds();
+        cluster.spec = Specs.spec(4, "i:1");
+
+        assertThat(messages()).contains("Scaling from 1 voter to 3 voters and 1 observer.");
     }
 
     private ObservedState withReportsOf(Integer... ids) {

@@ -398,4 +398,25 @@ class TlsRulesTest {
         after(cluster, Duration.ZERO);
         assertThat(cluster.objects).doesNotContainKey(key);
     }
+
+    @Test
+    void statusSaysRequiredOnlyOnceNoMemberAcceptsPlainText() {
+        var cluster = running(3, tls("{clients: Optional}"));
+        var operator = new ModelActuator(cluster);
+        cluster.annotations.put(TlsAnnotations.DISCONNECT_CLIENTS, "true");
+        cluster.spec = cluster.spec.toBuilder().tls(TlsSpec.defaults()).build();
+
+        for (int round = 0;
+                !Objects.requireNonNull(Diagnosis.tls(cluster.observe()))
+                        .clients()
+                        .equals("Required");
+                round++) {
+            assertThat(round).isLessThan(100);
+            operator.round();
+            cluster.settle();
+        }
+
+        assertThat(cluster.serving()).hasSize(3);
+        assertThat(cluster.tls.modes()).containsExactly(TlsModes.of(TlsSpec.defaults()));
+    }
 }

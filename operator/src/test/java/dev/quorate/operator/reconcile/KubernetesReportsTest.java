@@ -2,11 +2,14 @@ package dev.quorate.operator.reconcile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.plan.state.ObservedPvc.StalledExpansion;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -49,6 +52,31 @@ class KubernetesReportsTest {
                 .contains(new StalledExpansion(true, "ControllerResizeError: quota", Instant.EPOCH));
         assertThat(stalled("allocatedResourceStatuses: {storage: NodeResizeInfeasible}"))
                 .contains(new StalledExpansion(true, "NodeResizeInfeasible", Instant.EPOCH));
+    }
+
+    @Test
+    void onlyAPvcThatNeverHadAVolumeOrASourceIsPending() {
+        assertThat(pendingRequest("", "", "Pending")).isEqualTo("1Gi ReadWriteOnce");
+        assertThat(pendingRequest("quorate.dev/storage-request: 1M ReadWriteOnce", "", "Pending"))
+                .as("changed by a webhook")
+                .isEqualTo("1M ReadWriteOnce");
+
+        assertThat(pendingRequest("", "", "Bound")).isNull();
+        assertThat(pendingRequest("", "", "Lost")).isNull();
+        assertThat(pendingRequest("pv.kubernetes.io/bind-completed: 'yes'", "", "Pending"))
+                .isNull();
+        for (String source :
+                List.of("volumeName: pv", "dataSource: {name: s}", "dataSourceRef: {name: s}", "selector: {}")) {
+            assertThat(pendingRequest("", ", " + source, "Pending")).as(source).isNull();
+        }
+    }
+
+    private static @Nullable String pendingRequest(String annotations, String spec, String phase) {
+        var pvc = Serialization.unmarshal("""
+                metadata: {name: data-zk-1, uid: u, annotations: {%s}}
+                spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}%s}
+                status: {phase: %s}""".formatted(annotations, spec, phase), PersistentVolumeClaim.class);
+        return ObservedStateMapper.pvc(1, pvc, new Owner("zk", "cr")).volume().pendingRequest();
     }
 
     private static Optional<StalledExpansion> stalled(String status) {

@@ -8,6 +8,7 @@ import dev.quorate.operator.plan.state.ObservedPod;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
 import io.fabric8.kubernetes.api.model.PodBuilder;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -285,6 +286,27 @@ class ObservedStateMapperTest {
             pvc.getMetadata().getAnnotations().put(Labels.NODE_CLAIM, recordedFor);
         }
         return pvc;
+    }
+
+    @Test
+    void podAwaitsAVolumeOnlyIfTheSchedulerSaysSo() {
+        assertThat(unschedulable("pod has unbound immediate PersistentVolumeClaims. not found"))
+                .contains(ObservedPod.Flag.AWAITS_VOLUME);
+        assertThat(unschedulable("3 node(s) didn't find available persistent volumes to bind"))
+                .contains(ObservedPod.Flag.AWAITS_VOLUME);
+        assertThat(unschedulable("3 Insufficient cpu")).doesNotContain(ObservedPod.Flag.AWAITS_VOLUME);
+    }
+
+    private static Set<ObservedPod.Flag> unschedulable(String message) {
+        return observed(pod("Pending", "")
+                        .editStatus()
+                        .addNewCondition()
+                        .withType("PodScheduled")
+                        .withStatus("False")
+                        .withMessage(message)
+                        .endCondition()
+                        .endStatus())
+                .flags();
     }
 
     private static ObservedPod observed(PodBuilder pod) {

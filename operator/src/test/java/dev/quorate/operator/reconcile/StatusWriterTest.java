@@ -16,6 +16,8 @@ import dev.quorate.operator.act.MemberStatusMapper;
 import dev.quorate.operator.act.MemberStatuses;
 import dev.quorate.operator.desired.config.Credentials;
 import dev.quorate.operator.desired.config.InputHash;
+import dev.quorate.operator.desired.config.PodInputs;
+import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.desired.meta.ResourceNames;
 import dev.quorate.operator.plan.Diagnosis;
@@ -27,6 +29,7 @@ import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedPod.Flag;
 import dev.quorate.operator.plan.state.ObservedPvc;
 import dev.quorate.operator.plan.state.ObservedState;
+import dev.quorate.operator.plan.state.ObservedState.PlanningInputs;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.state.TestPod;
 import dev.quorate.operator.plan.state.TestPvc;
@@ -41,6 +44,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -245,6 +249,108 @@ class StatusWriterTest {
                 observed(SPEC, Set.of(1, 2), 0), DONE, Optional.empty(), before, 1, NOON.plusSeconds(60));
         assertThat(condition(after, "Ready").lastTransitionTime()).isEqualTo("2026-01-01T12:01:00Z");
         assertThat(condition(after, "Available").lastTransitionTime()).isEqualTo("2026-01-01T12:00:00Z");
+    }
+
+    @Test
+    void handOverIsNoOutageUntilThePodsLeaveTheService() {
+        ObservedState settled = observed(SPEC, Set.of(1, 2, 3), 0);
+        EnsembleStatus before = status(settled, DONE, null);
+        ObservedState electing = new TestState(settled)
+                .reports(Map.of(
+                        1,
+                                new TestReport(1)
+                                        .role(Role.LOOKING, 0)
+                                        .flag(MemberReport.Flag.IN_SYNC, false)
+                                        .build(),
+                        2, new TestReport(2).role(Role.LEADER, 2).build(),
+                        3, new TestReport(3).role(Role.FOLLOWER, 1).build()))
+                .build();
+
+        assertCondition(status(electing, DONE, before), "Available", Status.True, "QuorumServes");
+        assertCondition(status(with(electing, Set.of(2, 3)), DONE, before), "Available", Status.True, "QuorumServes");
+
+        EnsembleStatus outage = status(with(electing, Set.of(2)), DONE, before);
+        assertCondition(outage, "Available", Status.False, "NoQuorum");
+        assertCondition(status(electing, DONE, outage), "Available", Status.False, "NoQuorum");
+        assertCondition(status(observed(SPEC, Set.of(1), 0), DONE, before), "Available", Status.False, "NoQuorum");
+    }
+
+    @Test
+    void newEnsembleWhosePodDoesNotStartIsNotCalledUnbroken() {
+        EnsembleStatus starting = status(newWith(new TestPod(1).unreadyFor(1_000)), DONE, null);
+        assertCondition(starting, "Degraded", Status.False, "Sound");
+        assertThat(condition(starting, "Degraded").message()).doesNotContain("Nothing is broken");
+
+        for (TestPod failing : List.of(
+                new TestPod(1).unreadyFor(601_000),
+                new TestPod(1).unreadyFor(1_000).flag(Flag.CRASHING, true))) {
+            assertCondition(status(newWith(failing), DONE, null), "Degraded", Status.True, "MemberNotReady");
+        }
+    }
+
+    private static ObservedState newWith(TestPod pod) {
+        return new TestState(observed(SPEC, Set.of(), 0))
+                .bootstrapped(null, null)
+                .pvcs(Map.of(1, new TestPvc(1).cluster("cr", null).build()))
+                .pods(Map.of(
+                        1, pod.createdFrom(InputHash.of(SPEC), null, "config").build()))
+                .build();
+    }
+
+    @Test
+    void imageIsThatOfThePods() {
+        ObservedState observed = observed(SPEC, Set.of(1, 2, 3), 0);
+        var pods = new TreeMap<>(observed.pods());
+        pods.replaceAll((id, pod) -> new TestPod(pod)
+                .createdFrom(
+                        null,
+                        PodInputs.of(
+                                SPEC.toBuilder().image(id == 1 ? "i:2" : "i:1").build()),
+                        "config")
+                .build());
+
+        assertThat(status(new TestState(observed).pods(pods).build(), DONE, null)
+                        .image())
+                .isEqualTo("i:1, i:2");
+    }
+
+    @Test
+    void replaceAnnotationIsEchoedOnceItsMembersHaveLeft() {
+        EnsembleStatus done = status(replacing(4, Set.of(1, 2, 3)), DONE, null);
+        assertThat(done.replaced()).isEqualTo("zk-4");
+        assertThat(status(replacing(4, Set.of()), DONE, done).replaced())
+                .as("in an outage")
+                .isEqualTo("zk-4");
+
+        assertThat(status(replacing(2, Set.of(1, 2, 3)), DONE, done).replaced())
+                .as("a member")
+                .isNull();
+        assertThat(status(replacing(2, Set.of()), DONE, done).replaced()).isNull();
+        assertThat(status(replacing(9, Set.of(1, 2, 3)), DONE, done).replaced())
+                .as("never a member")
+                .isNull();
+    }
+
+    /** Member 4 has left the ensemble. */
+    private static ObservedState replacing(int id, Set<Integer> inSync) {
+        ObservedState observed = observed(SPEC, inSync, 0);
+        var reports = new TreeMap<>(observed.reports());
+        reports.replaceAll((member, report) -> new TestReport(member)
+                .knowing(TestReport.committed(2, 4, List.of(1, 2, 3), List.of()))
+                .build());
+        PlanningInputs none = PlanningInputs.NONE;
+        return new TestState(observed)
+                .reports(reports)
+                .build()
+                .with(new PlanningInputs(
+                        NOON,
+                        new TreeSet<>(Set.of(id)),
+                        none.timers(),
+                        none.nodes(),
+                        Map.of(Labels.REPLACE, "zk-" + id),
+                        "default",
+                        none.logPvcs(),
+                        none.refusals()));
     }
 
     private static EnsembleStatus status(ObservedState observed, Decision decision, @Nullable EnsembleStatus before) {

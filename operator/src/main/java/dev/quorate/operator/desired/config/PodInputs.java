@@ -3,6 +3,7 @@ package dev.quorate.operator.desired.config;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -12,9 +13,11 @@ import dev.quorate.crds.JvmSpec;
 import dev.quorate.crds.PodTemplate;
 import dev.quorate.crds.ResourceSpec;
 import dev.quorate.operator.desired.tls.TlsModes;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,6 +72,19 @@ public record PodInputs(
         } catch (JsonProcessingException e) {
             throw new IllegalStateException("Cannot serialize the Pod inputs", e);
         }
+    }
+
+    /** Returns the paths of the spec fields in which the other inputs differ, sorted. */
+    public List<String> differences(PodInputs other) {
+        JsonNode own = JSON.valueToTree(this);
+        JsonNode others = JSON.valueToTree(other);
+        return Stream.concat(own.propertyStream(), others.propertyStream())
+                .map(Map.Entry::getKey)
+                .filter(field -> !own.path(field).equals(others.path(field)))
+                .map(field -> "spec." + field)
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     /** Returns the spec with these inputs in place of its own. */

@@ -71,6 +71,12 @@ public final class Labels {
     public static final String STORAGE_CLASS = "quorate.dev/storage-class";
 
     /**
+     * Annotation on PVCs: the size, access mode and StorageClass that the spec asked for at their creation. An admission
+     * webhook may change each of them, which must not make the operator create the PVC again and again.
+     */
+    public static final String STORAGE_REQUEST = "quorate.dev/storage-request";
+
+    /**
      * Annotation on Ensembles: authorizes a new bootstrap after all data was lost. The value is any word not used
      * before.
      */

@@ -11,6 +11,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.StdConverter;
 import io.fabric8.kubernetes.api.model.Quantity;
+import java.math.BigDecimal;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PodApi {
     private static final int MAX_QUANTITY_DIGITS = 64;
+    private static final BigDecimal MIN_MEMORY_LIMIT_BYTES = BigDecimal.valueOf(1_000_000);
 
     private static final ObjectMapper STRICT = JsonMapper.builder()
             .annotationIntrospector(new JacksonAnnotationIntrospector() {
@@ -97,6 +99,15 @@ public final class PodApi {
                 base.set(field.getKey(), field.getValue());
             }
         }
+    }
+
+    /** Returns why no container can start with this memory limit. Zero means no limit. */
+    public static Optional<String> memoryLimitProblem(String resourcesPath, Quantity limit) {
+        BigDecimal bytes = Quantity.getAmountInBytes(limit);
+        return bytes.signum() == 0 || bytes.compareTo(MIN_MEMORY_LIMIT_BYTES) >= 0
+                ? Optional.empty()
+                : Optional.of(resourcesPath + ".limits.memory: '" + limit
+                        + "' is less than a megabyte, so the container cannot start: use a value such as 512Mi or 1Gi");
     }
 
     /** Arithmetic on a number such as 1e999999999 would exhaust the heap, which all ensembles share. */

@@ -1,6 +1,7 @@
 package dev.quorate.operator.desired.storage;
 
 import dev.quorate.crds.LogVolumeSpec;
+import dev.quorate.crds.StorageSpec;
 import dev.quorate.operator.desired.meta.ClusterIdentity;
 import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.meta.ResourceNames;
@@ -12,6 +13,7 @@ import io.fabric8.kubernetes.api.model.VolumeBuilder;
 import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.fabric8.kubernetes.api.model.VolumeMountBuilder;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * Builds the separate volume for a member's transaction log. Whether a member has one is fixed when its PVCs are
@@ -50,12 +52,15 @@ public final class LogVolumes {
     }
 
     /** Returns the log PVC that belongs to a new data PVC. */
-    public static PersistentVolumeClaim pvc(String name, PersistentVolumeClaim data, LogVolumeSpec log) {
+    public static PersistentVolumeClaim pvc(String name, PersistentVolumeClaim data, StorageSpec storage) {
+        LogVolumeSpec log = Objects.requireNonNull(storage.log());
         return new PersistentVolumeClaimBuilder(data)
                 .editMetadata()
                 .withName(name)
                 .removeFromAnnotations(Labels.SEPARATE_LOG)
+                .removeFromAnnotations(Labels.RESTORE)
                 .removeFromAnnotations(Labels.STORAGE_CLASS)
+                .addToAnnotations(Labels.STORAGE_REQUEST, StorageRequests.ofLog(storage))
                 .addToAnnotations(log.className() == null ? Map.of() : Map.of(Labels.STORAGE_CLASS, log.className()))
                 .endMetadata()
                 .editSpec()

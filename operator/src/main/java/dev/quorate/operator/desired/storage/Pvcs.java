@@ -1,7 +1,6 @@
 package dev.quorate.operator.desired.storage;
 
 import dev.quorate.crds.EnsembleSpec;
-import dev.quorate.crds.StorageSpec.AccessMode;
 import dev.quorate.crds.StorageSpec.ClaimPolicy;
 import dev.quorate.operator.desired.meta.ClusterIdentity;
 import dev.quorate.operator.desired.meta.Labels;
@@ -15,7 +14,6 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 
 /** Builds the members' PVCs. They outlive all other objects, so their annotations hold the durable state. */
@@ -28,6 +26,7 @@ public final class Pvcs {
                 spec.storage().claimPolicy() == ClaimPolicy.Delete ? List.of(owner.reference()) : List.of();
         var annotations = new TreeMap<>(
                 Map.of(Labels.CLUSTER_ID, identity.clusterId(), Labels.FOUNDERS, identity.initialMembersText()));
+        annotations.put(Labels.STORAGE_REQUEST, StorageRequests.ofData(spec.storage()));
         if (spec.storage().className() != null) {
             annotations.put(Labels.STORAGE_CLASS, spec.storage().className());
         }
@@ -35,7 +34,7 @@ public final class Pvcs {
             annotations.put(Labels.SEPARATE_LOG, "true");
         }
         var labels = new TreeMap<>(Map.of(Labels.ENSEMBLE, names.ensemble(), Labels.MEMBER_ID, Integer.toString(id)));
-        AccessMode accessMode = Objects.requireNonNullElse(spec.storage().accessMode(), AccessMode.ReadWriteOnce);
+
         ObjectMeta metadata = new ObjectMetaBuilder()
                 .withName(names.pvc(id))
                 .withNamespace(names.namespace())
@@ -46,7 +45,7 @@ public final class Pvcs {
         return new PersistentVolumeClaimBuilder()
                 .withMetadata(owner.common().addTo(metadata))
                 .withNewSpec()
-                .withAccessModes(accessMode.name())
+                .withAccessModes(StorageRequests.accessMode(spec.storage()))
                 .withStorageClassName(spec.storage().className())
                 .withNewResources()
                 .withRequests(Map.of("storage", new Quantity(spec.storage().size())))

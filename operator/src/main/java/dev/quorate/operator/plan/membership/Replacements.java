@@ -9,6 +9,7 @@ import dev.quorate.operator.plan.state.ObservedPvc;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.step.MemberContacts;
 import dev.quorate.operator.plan.storage.LogVolumeRules;
+import dev.quorate.operator.plan.storage.UnboundPvcRules;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.Set;
@@ -56,6 +57,8 @@ public final class Replacements {
                 replaced.put(id, "it may run next to a member that is no longer being replaced");
             } else if (isDisplaced(observed, membership, id)) {
                 replaced.put(id, "a member that was restarted may run next to it");
+            } else if (UnboundPvcRules.outdated(observed, id).findAny().isPresent()) {
+                replaced.put(id, "its PVC never got a volume, and spec.storage has changed");
             }
         }
         return replaced;

@@ -6,6 +6,7 @@ import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.NodeTrouble;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedState;
+import dev.quorate.operator.plan.storage.UnboundPvcRules;
 import org.jspecify.annotations.Nullable;
 
 /** Explains why a member's Pod is not serving. The node comes first, because its state causes most other symptoms. */
@@ -16,6 +17,9 @@ public final class PodCauses {
     public static @Nullable Explanation trouble(ObservedState observed, ObservedPod pod) {
         NodeTrouble node = observed.planningInputs().nodes().troubles().get(pod.id());
         Explanation trouble = pod.status().trouble();
+        if (trouble != null && node == null) {
+            return withUnboundPvcs(observed, pod, trouble);
+        }
         if (trouble == null || node == null || pod.node() != null) {
             return trouble;
         }
@@ -32,7 +36,18 @@ public final class PodCauses {
         return observed.planningInputs().isNodeNotReady(pod.id())
                 ? Explanation.of("is on node " + pod.node() + ", which is not Ready. ")
                         .then(ReplacementAdvice.of(observed, pod.id()))
-                : Explanation.of(progress(pod, observed.report(pod.id()).orElse(null)));
+                : withUnboundPvcs(
+                        observed,
+                        pod,
+                        Explanation.of(progress(pod, observed.report(pod.id()).orElse(null))));
+    }
+
+    /** The scheduler names neither the PVC nor its StorageClass. */
+    private static Explanation withUnboundPvcs(ObservedState observed, ObservedPod pod, Explanation cause) {
+        return UnboundPvcRules.explain(observed, pod.id())
+                .filter(pvcs -> pod.flags().contains(ObservedPod.Flag.AWAITS_VOLUME))
+                .map(pvcs -> cause.then(". ").then(pvcs))
+                .orElse(cause);
     }
 
     private static String progress(ObservedPod pod, @Nullable MemberReport report) {

@@ -1,6 +1,8 @@
 package dev.quorate.operator.plan.recovery;
 
+import dev.quorate.operator.desired.meta.ClusterIdentity;
 import dev.quorate.operator.plan.pods.PodCauses;
+import dev.quorate.operator.plan.rollout.RollingUpdate;
 import dev.quorate.operator.plan.state.Explanation;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.Membership;
@@ -8,8 +10,12 @@ import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedPvc;
 import dev.quorate.operator.plan.state.ObservedPvc.NodeState;
 import dev.quorate.operator.plan.state.ObservedState;
+import dev.quorate.operator.plan.state.Plurals;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.state.Problem.Reason;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -35,25 +41,62 @@ public final class QuorumLoss {
         return left(membership, lost) < membership.quorum() ? lost : new TreeMap<>();
     }
 
-    /** Describes the loss of quorum and how to recover from it. */
-    public static Problem problem(ObservedState observed, Membership membership, SortedMap<Integer, Explanation> lost) {
-        long left = left(membership, lost);
-        Explanation missing = lost.entrySet().stream()
-                .filter(each -> membership.voters().contains(each.getKey()))
-                .map(each -> Explanation.of(observed.names().pod(each.getKey()) + " (")
-                        .then(each.getValue())
+    /** Describes the loss of quorum and how to recover from it, unless reverting a spec change would end it. */
+    public static Optional<Problem> problem(
+            ObservedState observed, Membership membership, SortedMap<Integer, Explanation> lost) {
+        List<Integer> voters = membership.voters().stream()
+                .filter(id -> !isEmptyLearner(observed, membership, id))
+                .toList();
+        if (voters.isEmpty() && !membership.voters().isEmpty()) {
+            return Optional.of(new Problem(
+                    Reason.QuorumLost,
+                    "Quorum is lost: the PVCs of all voters are gone, and no data had reached the joining "
+                            + Plurals.noun(membership.voters().size(), "member") + " "
+                            + observed.names().pods(membership.voters())
+                            + ". No member is left to recover from: " + QuorumRecovery.START_OVER));
+        }
+        List<Integer> missing =
+                voters.stream().filter(id -> lost.containsKey(id)).toList();
+        int quorum = voters.size() / 2 + 1;
+        int left = voters.size() - missing.size();
+        long revertible = missing.stream()
+                .filter(id -> RollingUpdate.failsOnUnprovenSpec(observed, id))
+                .count();
+        if (missing.isEmpty() || left + revertible >= quorum) {
+            return Optional.empty();
+        }
+        Explanation causes = missing.stream()
+                .map(id -> Explanation.of(observed.names().pod(id) + " (")
+                        .then(Objects.requireNonNull(lost.get(id)))
                         .then(")"))
                 .reduce((some, next) -> some.then(", ").then(next))
-                .orElse(Explanation.of(""));
-        return new Problem(
+                .orElseThrow();
+        String need = voters.size() == 1
+                ? "the only voter must be running with its data. Bring back "
+                : quorum + " of " + voters.size() + " voters must be running with their data, and only " + left
+                        + " can. Bring back at least " + (quorum - left) + " of ";
+        return Optional.of(new Problem(
                 Reason.QuorumLost,
-                Explanation.of("Quorum is lost: " + membership.quorum() + " of "
-                                + membership.voters().size() + " voters must be running with their data, and only "
-                                + left
-                                + " can. Bring back at least " + (membership.quorum() - left) + " of ")
-                        .then(missing)
+                Explanation.of("Quorum is lost: " + need)
+                        .then(causes)
                         .then(". ")
-                        .then(QuorumRecovery.advice(observed, membership, lost)));
+                        .then(QuorumRecovery.advice(observed, membership, lost))));
+    }
+
+    /** A membership that is guessed from the PVCs takes a joining member for a voter, even if it never got any data. */
+    private static boolean isEmptyLearner(ObservedState observed, Membership membership, int id) {
+        ObservedPvc pvc = observed.pvcs().get(id);
+        ClusterIdentity identity = pvc == null ? null : pvc.recorded().identity();
+        return membership.isGuess()
+                && pvc != null
+                && identity != null
+                && !identity.initialMembers().contains(id)
+                && pvc.recorded().inputs() == null
+                && (pvc.volume().pendingRequest() != null
+                        || observed.report(id)
+                                .filter(report -> (report.data().epoch() == 0 || !report.bootstrapped())
+                                        && report.data().quarantined() == null)
+                                .isPresent());
     }
 
     private static long left(Membership membership, SortedMap<Integer, Explanation> lost) {

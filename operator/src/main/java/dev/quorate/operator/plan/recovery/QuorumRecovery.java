@@ -24,6 +24,9 @@ import java.util.stream.Collectors;
  * every lost member, and every other member must have reported its last zxid.
  */
 public final class QuorumRecovery {
+    static final String START_OVER =
+            "restore the PVCs from a backup, or delete the Ensemble and its PVCs to start over";
+
     private QuorumRecovery() {}
 
     /** Starts the recovery once the spec names exactly the lost members and all other members respond. */
@@ -101,8 +104,7 @@ public final class QuorumRecovery {
         boolean none = silent.isEmpty() && newest(observed, membership, lost).isEmpty();
         Optional<ObservedPod> restored = none ? restored(observed, lost) : Optional.empty();
         if (none && restored.isEmpty()) {
-            return Explanation.of(intactPvcsWarning(observed, lost)
-                    + "restore their PVCs from a backup, or delete the Ensemble and " + "its PVCs to start over");
+            return Explanation.of(intactPvcsWarning(observed, lost) + START_OVER);
         }
         SortedSet<Integer> spared = named(observed, membership);
         spared.removeAll(lost.keySet());
@@ -170,6 +172,10 @@ public final class QuorumRecovery {
         intactPvcsWarning.removeIf(id -> !observed.pvcs().containsKey(id)
                 || observed.pvcs().get(id).terminating()
                 || observed.report(id).isPresent());
+        if (intactPvcsWarning.size() == 1) {
+            return "Do not delete anything: the PVC of " + observed.names().pods(intactPvcsWarning) + " still exists. "
+                    + "Bring this member back first. Only if it is also permanently lost, ";
+        }
         return intactPvcsWarning.isEmpty()
                 ? "No member is left to recover from: "
                 : "Do not delete anything: the PVCs of " + observed.names().pods(intactPvcsWarning) + " still exist. "

@@ -1,5 +1,6 @@
 package dev.quorate.operator.plan.rollout;
 
+import dev.quorate.operator.desired.config.PodInputs;
 import dev.quorate.operator.plan.state.Membership;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedPvc;
@@ -74,16 +75,37 @@ public final class RollingUpdate {
 
     /** Returns the Pod that halts the rolling update because it has the new spec and is not becoming Ready. */
     public static Optional<ObservedPod> haltingPod(ObservedState observed, Membership membership) {
-        if (outdated(observed, membership).isEmpty()) {
-            return Optional.empty();
-        }
-        long limitMs = observed.spec().readyTimeoutSeconds() * 1000L;
+        boolean othersWait = !outdated(observed, membership).isEmpty();
         return updated(observed, membership).stream()
-                .filter(pod -> !observed.isReady(pod.id())
-                        && (pod.status().trouble() != null
-                                || pod.crashing()
-                                || pod.status().unreadyMs() > limitMs))
+                .filter(pod -> othersWait ? isStuck(observed, pod) : failsOnUnprovenSpec(observed, pod.id()))
                 .findFirst();
+    }
+
+    /** Whether the Pod is failing, or its member has not become Ready in time. */
+    public static boolean isStuck(ObservedState observed, ObservedPod pod) {
+        return !observed.isReady(pod.id())
+                && (isFailing(pod) || pod.status().unreadyMs() > observed.spec().readyTimeoutSeconds() * 1000L);
+    }
+
+    /**
+     * Whether the member is stuck with another spec than the one with which it was last Ready, and neither its node nor
+     * its volume explains that. Reverting the spec should then bring it back.
+     */
+    public static boolean failsOnUnprovenSpec(ObservedState observed, int id) {
+        ObservedPod pod = observed.pods().get(id);
+        PodInputs proven = StartupSpecSelector.ranWith(observed, id).orElse(null);
+        return pod != null
+                && proven != null
+                && isStuck(observed, pod)
+                && (observed.isCurrent(pod)
+                        ? !observed.isCurrent(proven)
+                        : !proven.equals(pod.origin().inputs()))
+                && !pod.terminating()
+                && !observed.planningInputs().nodes().troubles().containsKey(id)
+                && !observed.losesVolume(id)
+                && observed.report(id)
+                        .map(report -> report.election().exclusionReason())
+                        .isEmpty();
     }
 
     /** Whether the Pod has the new spec while others still have the old one. */

@@ -115,7 +115,8 @@ public final class StartupSpecSelector {
                 .filter(state -> observed.refusals().allowsPod(state.spec()));
     }
 
-    private static Optional<PodInputs> ranWith(ObservedState observed, int id) {
+    /** Returns the inputs with which the member was last Ready. */
+    public static Optional<PodInputs> ranWith(ObservedState observed, int id) {
         return Optional.ofNullable(observed.pvcs().get(id))
                 .map(pvc -> pvc.recorded().inputs());
     }

@@ -36,6 +36,8 @@ public record ObservedPod(
         CRASHING,
         /** The scheduler names anti-affinity as a cause of why it has no node. */
         REPELLED,
+        /** The scheduler names a PVC without a volume as a cause of why it has no node. */
+        AWAITS_VOLUME,
         TERMINATING,
         /** Its phase is Failed or Succeeded, so it never restarts. This does not prove that its processes have exited. */
         TERMINAL,
@@ -81,6 +83,11 @@ public record ObservedPod(
 
     public ObservedPod {
         flags = Set.copyOf(flags);
+    }
+
+    public ObservedPod withTrouble(Explanation trouble) {
+        var troubled = new Status(status.ip, status.unreadyMs, status.exitCode, trouble);
+        return new ObservedPod(id, name, uid, node, flags, origin, troubled, labels);
     }
 
     public boolean ours() {

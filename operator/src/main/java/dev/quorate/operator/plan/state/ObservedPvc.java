@@ -52,12 +52,14 @@ public record ObservedPvc(
      * @param capacity the provisioned size, or null if no volume is bound yet
      * @param className the StorageClass that the spec asked for, or else the PVC's own, or null
      * @param stalledExpansion why the volume has not reached the requested size, or null if Kubernetes reports no cause
+     * @param pendingRequest the storage that the PVC was created for, or null if it has or had a volume and may hold data
      */
     public record Volume(
             String size,
             @Nullable String capacity,
             @Nullable String className,
-            @Nullable StalledExpansion stalledExpansion) {}
+            @Nullable StalledExpansion stalledExpansion,
+            @Nullable String pendingRequest) {}
 
     /** The node on which the member's process may be running, or null if the last process has exited, and its state. */
     public record Host(@Nullable String node, NodeState state) {

@@ -4,6 +4,7 @@ import dev.quorate.operator.desired.config.PodInputs;
 import dev.quorate.operator.desired.meta.ClusterIdentity;
 import dev.quorate.operator.desired.meta.CommonMetadata;
 import dev.quorate.operator.desired.meta.Labels;
+import dev.quorate.operator.plan.state.Plurals;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.state.VoterBudget;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -63,6 +64,7 @@ public sealed interface Step {
                 case MarkPvcsRemoved unused -> StepReason.GiveUpClaims;
                 case UnmarkPvcs unused -> StepReason.KeepClaims;
                 case DeletePvc unused -> StepReason.DeleteClaim;
+                case DeleteUnboundPvcs unused -> StepReason.DeleteClaim;
                 case ExpandPvc unused -> StepReason.GrowVolume;
                 case RaiseFeatureLevel unused -> StepReason.RaiseLevel;
             };
@@ -160,7 +162,7 @@ public sealed interface Step {
         @Override
         public String summary() {
             return "Lowering the PodDisruptionBudget to cover "
-                    + VoterBudget.voters(budget).orElseThrow() + " voters";
+                    + Plurals.count(VoterBudget.voters(budget).orElseThrow(), "voter");
         }
     }
 
@@ -327,7 +329,7 @@ public sealed interface Step {
             return "Recovering the quorum from the data of member " + member.id()
                     + (lost.isEmpty()
                             ? ""
-                            : ", and removing the lost members "
+                            : ", and removing the lost " + Plurals.noun(lost.size(), "member") + " "
                                     + lost.stream().map(String::valueOf).collect(Collectors.joining(", ")));
         }
     }
@@ -336,7 +338,7 @@ public sealed interface Step {
     record ChangeSettings(List<Contact> members, SortedMap<String, String> settings) implements Action {
         @Override
         public String summary() {
-            return "Applying dynamic settings to members "
+            return "Applying dynamic settings to " + Plurals.noun(members.size(), "member") + " "
                     + members.stream()
                             .map(member -> Integer.toString(member.id()))
                             .collect(Collectors.joining(", "))
@@ -441,6 +443,19 @@ public sealed interface Step {
         @Override
         public String summary() {
             return "Deleting PVC " + pvc + " of a removed member because spec.storage.claimPolicy is Delete";
+        }
+    }
+
+    /**
+     * Deletes PVCs if they have still never had a volume.
+     *
+     * @param uidsByPvc the uid of each PVC, by name
+     */
+    record DeleteUnboundPvcs(SortedMap<String, String> uidsByPvc) implements Action {
+        @Override
+        public String summary() {
+            return "Deleting " + String.join(", ", uidsByPvc.keySet())
+                    + ", which never had a volume, to apply spec.storage";
         }
     }
 

@@ -61,7 +61,7 @@ public enum StepReason {
     GiveUpClaims,
     /** The operator clears the removal mark from the PVCs of current members. */
     KeepClaims,
-    /** The operator deletes the PVC of a removed member. */
+    /** The operator deletes the PVC of a removed member, or one that never had a volume and differs from the spec. */
     DeleteClaim,
     /** The operator raises the storage request of a PVC. */
     GrowVolume,

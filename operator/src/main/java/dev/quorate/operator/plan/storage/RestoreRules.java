@@ -57,7 +57,10 @@ public final class RestoreRules {
                         Reason.Restoring,
                         Explanation.of("Restoring the backup into PVC " + pvc.name() + ". To follow it: ")
                                 .thenCommand(kubectl + "logs -f " + job)
-                                .then(". If no such Job appears, see the operator's log"))
+                                .then(". If no such Job appears, see the operator's log")
+                                .then(UnboundPvcRules.explain(observed, pvc.id())
+                                        .map(Explanation.of(". ")::then)
+                                        .orElse(Explanation.of(""))))
                 : new Problem(Reason.RestoreFailed, failure(observed, pvc));
     }
 

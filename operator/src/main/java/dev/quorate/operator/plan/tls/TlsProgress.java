@@ -13,8 +13,10 @@ import dev.quorate.operator.plan.state.ObservedTls;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.state.Problem.Reason;
 import dev.quorate.operator.plan.state.TlsReport;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -31,18 +33,29 @@ public final class TlsProgress {
 
     private TlsProgress() {}
 
-    /** Returns {@code status.tls}. The modes are those of the spec that members can be given now. */
+    /** Returns {@code status.tls}. A mode is reported only once no member runs, or may come back, with a weaker one. */
     public static TlsStatus status(ObservedState observed, ObservedState applicable) {
-        TlsModes modes = TlsModes.of(applicable.spec().tls());
+        List<TlsModes> used = ObservedTls.modes(observed);
+        List<TlsModes> modes =
+                used.isEmpty() ? List.of(TlsModes.of(applicable.spec().tls())) : used;
         Optional<CertificateBundle> current = current(observed);
         return new TlsStatus(
-                modes.peers().name(),
-                modes.admin().name(),
-                modes.clients().name(),
+                weakest(modes, TlsModes::peers),
+                weakest(modes, TlsModes::admin),
+                weakest(modes, TlsModes::clients),
                 current.map(bundle -> phase(observed, bundle))
                         .orElse(Phase.Missing)
                         .name(),
                 current.map(bundle -> bundle.notAfter().toString()).orElse(null));
+    }
+
+    /** The modes of a port are declared in order, from plain text to TLS only. */
+    private static <M extends Enum<M>> String weakest(List<TlsModes> modes, Function<TlsModes, M> port) {
+        return modes.stream()
+                .map(port)
+                .min(Comparator.naturalOrder())
+                .orElseThrow()
+                .name();
     }
 
     private static Optional<CertificateBundle> current(ObservedState observed) {

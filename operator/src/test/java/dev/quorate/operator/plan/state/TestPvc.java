@@ -39,7 +39,7 @@ public final class TestPvc {
 
     public ObservedPvc build() {
         var ownership = new Ownership(PvcOwner.NONE, "1");
-        var volume = new Volume(size, size, null, null);
+        var volume = new Volume(size, size, null, null, null);
         return new ObservedPvc(id, TestState.NAMES.pvc(id), "u" + id, Set.of(), ownership, recorded, volume, host);
     }
 
