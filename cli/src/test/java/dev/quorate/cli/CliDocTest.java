@@ -54,17 +54,16 @@ class CliDocTest {
                 .containsExactlyInAnyOrderElementsOf(names);
     }
 
-    /** Only adds lines, so that an update cannot hide that a released name is gone. */
+    /** Only adds lines, and only to the first section, so that an update cannot change a released one. */
     private static void addToSurface(SortedSet<String> names) throws IOException {
         var lines = new ArrayList<>(Files.readAllLines(SURFACE));
-        var all = new TreeSet<>(names);
-        lines.stream().filter(line -> line.startsWith("cli-")).forEach(all::add);
-        int start = IntStream.range(0, lines.size())
-                .filter(i -> lines.get(i).startsWith("cli-"))
+        var added = new TreeSet<>(names);
+        lines.forEach(added::remove);
+        int heading = IntStream.range(0, lines.size())
+                .filter(i -> lines.get(i).startsWith("["))
                 .findFirst()
                 .orElseThrow();
-        lines.removeAll(all);
-        lines.addAll(start, all);
+        lines.addAll(heading + 1, added);
         Files.write(SURFACE, lines);
     }
 
