@@ -46,6 +46,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class MigrationSourcesTest {
     private static final Path RELEASES =
             Path.of("../cli/target/zookeeper-releases").toAbsolutePath();
+    private static final String CURRENT = "3.9";
     private static final List<ACL> OPEN = ZooDefs.Ids.OPEN_ACL_UNSAFE;
     private static final int SESSION_TIMEOUT_MS = 40_000;
 
@@ -56,13 +57,57 @@ class MigrationSourcesTest {
 
     static Stream<String> releases() {
         return Boolean.getBoolean("quorate.full")
-                ? Stream.of("3.4.14", "3.5.10", "3.6.4", "3.8.4")
+                ? Stream.of("3.4.14", "3.5.10", "3.6.4", "3.7.2", "3.8.4")
                 : Stream.of("3.4.14");
     }
 
     @ParameterizedTest
     @MethodSource("releases")
     void olderRelease(String release) throws Exception {
+        try (var hosts = new HostMigration(folder, prepare(release))) {
+            migrateAndCompare(hosts, !release.startsWith("3.4"));
+        }
+    }
+
+    static Stream<String> releasesAndCurrent() {
+        return Stream.concat(releases(), Stream.of(CURRENT));
+    }
+
+    /** The leader's snapshot is fuzzy. The load runs all over a large tree, so that it leaves traces in it. */
+    @ParameterizedTest
+    @MethodSource("releasesAndCurrent")
+    void parentsAreRecreatedAndAclsAreNewDuringTheSnapshot(String release) throws Exception {
+        try (var hosts = new HostMigration(folder, prepare(release));
+                ZooKeeper client = connect(hosts)) {
+            var parents = new ArrayList<String>();
+            for (int i = 0; i < 15; i++) {
+                String top = client.create("/top" + i, null, OPEN, CreateMode.PERSISTENT);
+                client.multi(IntStream.range(0, 1000)
+                        .mapToObj(child -> Op.create(top + "/" + child, new byte[800], OPEN, CreateMode.PERSISTENT))
+                        .toList());
+                parents.add(top + "/parent");
+            }
+            var before = new TreeMap<String, Seen>();
+            try (var churn = new ParentChurn(hosts, parents)) {
+                hosts.migrate((line, tool) -> {
+                            if (line.startsWith("Step 2")) {
+                                churn.close();
+                                parents.forEach(parent -> before.putAll(read(client, parent)));
+                            }
+                        })
+                        .assertSucceeded();
+            }
+            var after = new TreeMap<String, Seen>();
+            parents.forEach(parent -> after.putAll(read(client, parent)));
+            assertThat(after).hasSize(2 * parents.size()).isEqualTo(before);
+            assertThat(client.getChildren("/top0", false)).hasSize(1001);
+        }
+    }
+
+    private EnsembleProcesses prepare(String release) throws IOException {
+        if (release.equals(CURRENT)) {
+            return EnsembleProcesses.prepare(HostMigration.zooKeeperOptions(folder, 3));
+        }
         Stream<String> own = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
                 .filter(entry -> !new File(entry).getName().startsWith("zookeeper-"));
         Stream<String> jars = Stream.of("zookeeper-", "zookeeper-jute-")
@@ -70,9 +115,7 @@ class MigrationSourcesTest {
         var servers = EnsembleProcesses.prepare(HostMigration.zooKeeperOptions(folder, 3)
                 .runFrom(Stream.concat(jars, own).collect(Collectors.joining(File.pathSeparator))));
         editConfigs(servers, text -> text.replaceAll(":participant;.*|minSessionTimeout=.*", "")); // for 3.4
-        try (var hosts = new HostMigration(folder, servers)) {
-            migrateAndCompare(hosts, !release.startsWith("3.4"));
-        }
+        return servers;
     }
 
     @Test
@@ -107,7 +150,6 @@ class MigrationSourcesTest {
                     hosts,
                     true,
                     "--quorum-jaas-config=" + jaas,
-                    "--name-wait=1ms",
                     "--stop-command=echo \"ACTION: stop ZooKeeper server $ZK_ID on $ZK_HOST\"",
                     "--start-command=false");
 
@@ -196,14 +238,14 @@ class MigrationSourcesTest {
                                 writer.awaitWrites(200);
                                 writer.close();
                             } else if (line.startsWith("Step 4")) {
-                                before.putAll(read(client));
+                                before.putAll(read(client, "/"));
                             }
                         },
                         arguments);
             }
             run.assertSucceeded();
             assertThat(before).hasSizeGreaterThan(20).containsKey("/own");
-            assertThat(read(client)).isEqualTo(before);
+            assertThat(read(client, "/")).isEqualTo(before);
             return run.output();
         }
     }
@@ -212,12 +254,12 @@ class MigrationSourcesTest {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Returns all znodes but the configuration and its parent. It waits for the client to reconnect. */
-    private static Map<String, Seen> read(ZooKeeper client) {
+    /** Returns a subtree without the configuration and its parent. It waits for the client to reconnect. */
+    private static Map<String, Seen> read(ZooKeeper client, String top) {
         var znodes = new TreeMap<String, Seen>();
         await().atMost(HostMigration.LIMIT)
                 .ignoreException(KeeperException.ConnectionLossException.class)
-                .untilAsserted(() -> read(client, "/", znodes));
+                .untilAsserted(() -> read(client, top, znodes));
         znodes.keySet().removeAll(List.of("/zookeeper", "/zookeeper/config"));
         return znodes;
     }

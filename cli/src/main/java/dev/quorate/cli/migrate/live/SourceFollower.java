@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * could commit a write that no quorum of ZooKeeper's disks has.
  *
  * <p>The cut-over sends two <i>markers</i> through it: {@link #pin} proves that the leader still has a quorum, and
- * {@link #seal} marks the end of ZooKeeper's history. A marker is a request of a session that does not exist. It
+ * {@link #seal} marks the end of ZooKeeper's history. A third one ends the synchronization. A marker is a request of a session that does not exist. It
  * changes nothing, and comes back as a proposal.
  */
 final class SourceFollower implements Closeable {
@@ -45,8 +45,10 @@ final class SourceFollower implements Closeable {
 
     private static final int PIN_MARKER = 1;
     private static final int SEAL_MARKER = 2;
+    private static final int SYNC_MARKER = 3;
+    private static final Duration SYNC_LIMIT = Duration.ofMinutes(2);
 
-    private record Queued(TxnLogEntry entry, int bytes) {
+    private record Queued(TxnLogEntry entry, int bytes, long receivedNs) {
         long zxid() {
             return entry.getHeader().getZxid();
         }
@@ -64,6 +66,10 @@ final class SourceFollower implements Closeable {
 
     private @Nullable String configuration;
     private volatile long lastQueuedZxid;
+    private boolean exact;
+    /** The oldest proposal without a commit. */
+    private volatile @Nullable Queued oldestProposed;
+
     private volatile boolean pinned;
     private volatile long sealZxid;
     private volatile boolean committedAfterSeal;
@@ -82,35 +88,55 @@ final class SourceFollower implements Closeable {
             }
             snapshotZxid = first.getZxid();
             ZooKeeperState state = link.readSnapshot();
-            // Every transaction that has left a trace in the snapshot is committed before NEWLEADER.
             QuorumPacket packet = link.read();
             for (; packet.getType() != LearnerLink.NEWLEADER; packet = link.read()) {
                 track(packet);
             }
             link.acknowledge(packet.getZxid());
             configuration = packet.getData() == null ? null : new String(packet.getData(), StandardCharsets.UTF_8);
-            lastQueuedZxid = Math.max(lastQueuedZxid, Math.max(snapshotZxid, packet.getZxid()));
+            awaitExactState();
             synchronizedZxid = lastQueuedZxid;
             var caughtUp = new ArrayList<Queued>();
             committed.drainTo(caughtUp);
             Thread.ofPlatform().name("zookeeper-follower").daemon().start(this::follow);
             caughtUp.forEach(queued -> state.apply(release(queued)));
             return state;
+        } catch (SourceChangedException e) {
+            throw e;
         } catch (IOException e) {
             throw lost(e);
+        }
+    }
+
+    /**
+     * Reads on until every transaction that has left a trace in the fuzzy snapshot is queued. NEWLEADER does not prove
+     * that, because ZooKeeper 3.4 queues it before it writes the snapshot. A marker sent after the snapshot does.
+     */
+    private void awaitExactState() throws IOException {
+        sendMarker(SYNC_MARKER);
+        long startNs = System.nanoTime();
+        while (!exact) {
+            if (System.nanoTime() - startNs > SYNC_LIMIT.toNanos()) {
+                throw new IOException("it has not committed a request within " + SYNC_LIMIT.toSeconds() + " s");
+            }
+            receive();
+        }
+    }
+
+    private void receive() throws IOException {
+        QuorumPacket packet = link.read();
+        track(packet);
+        if (packet.getType() == LearnerLink.COMMIT) {
+            link.acknowledge(packet.getZxid());
+        } else if (packet.getType() == LearnerLink.PING) {
+            link.answerPing(packet);
         }
     }
 
     private void follow() {
         try {
             while (true) {
-                QuorumPacket packet = link.read();
-                track(packet);
-                if (packet.getType() == LearnerLink.COMMIT) {
-                    link.acknowledge(packet.getZxid());
-                } else if (packet.getType() == LearnerLink.PING) {
-                    link.answerPing(packet);
-                }
+                receive();
             }
         } catch (IOException e) {
             end = lost(e);
@@ -128,7 +154,8 @@ final class SourceFollower implements Closeable {
 
     private void track(QuorumPacket packet) throws IOException {
         if (packet.getType() == LearnerLink.PROPOSAL && sealZxid == 0) {
-            onProposal(new Queued(Transactions.decode(packet.getData()), packet.getData().length + OVERHEAD_BYTES));
+            byte[] data = packet.getData();
+            onProposal(new Queued(Transactions.decode(data), data.length + OVERHEAD_BYTES, System.nanoTime()));
         } else if (packet.getType() == LearnerLink.COMMIT && sealZxid == 0) {
             onCommit(packet.getZxid());
         } else if (packet.getType() == LearnerLink.COMMIT && packet.getZxid() >= sealZxid) {
@@ -155,6 +182,7 @@ final class SourceFollower implements Closeable {
         }
         lastProposedZxid = zxid;
         proposed.add(proposal);
+        oldestProposed = proposed.peek();
         if (isMarker(proposal, SEAL_MARKER)) {
             // A client may have been answered before the commit reaches this learner, so all proposals count.
             sealZxid = zxid;
@@ -168,8 +196,10 @@ final class SourceFollower implements Closeable {
         if (proposal == null || proposal.zxid() != zxid) {
             throw new IOException("it committed " + Zxid.text(zxid) + " out of order");
         }
+        oldestProposed = proposed.peek();
         committed.add(proposal);
         lastQueuedZxid = zxid;
+        exact |= isMarker(proposal, SYNC_MARKER);
         if (isMarker(proposal, PIN_MARKER)) {
             pinned = true;
         }
@@ -238,6 +268,12 @@ final class SourceFollower implements Closeable {
 
     long lastQueuedZxid() {
         return lastQueuedZxid;
+    }
+
+    /** Returns how long the oldest proposal has waited for its commit. */
+    Duration stall() {
+        Queued oldest = oldestProposed;
+        return oldest == null ? Duration.ZERO : Duration.ofNanos(System.nanoTime() - oldest.receivedNs());
     }
 
     boolean isPinned() {

@@ -44,29 +44,42 @@ import org.junit.jupiter.api.Test;
 class SourceFollowerTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final int LEADERINFO = 17;
-    private static final long START = Zxid.of(1, 0);
+    private static final long EPOCH_START = Zxid.of(1, 0);
+    /** The marker that ends the synchronization. */
+    private static final long START = EPOCH_START + 2;
 
     private Socket leader;
     private SourceFollower follower;
     private ZooKeeperState state;
 
     @BeforeEach
-    void synchronize() throws IOException {
+    void synchronize() throws Exception {
         try (var port = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             var socket = new Socket(port.getInetAddress(), port.getLocalPort());
             leader = port.accept();
             leader.setSoTimeout((int) LIMIT.toMillis());
-            send(LEADERINFO, START, null);
-            send(LearnerLink.SNAP, START, null);
+            send(LEADERINFO, EPOCH_START, null);
+            send(LearnerLink.SNAP, EPOCH_START, null);
             var archive = BinaryOutputArchive.getArchive(leader.getOutputStream());
             SerializeUtils.serializeSnapshot(new DataTree(), archive, Map.of());
             archive.writeString("BenWasHere", "signature");
-            send(LearnerLink.NEWLEADER, START, null);
+            send(LearnerLink.NEWLEADER, EPOCH_START, null);
             var server = new SourceServer(1, "localhost", port.getLocalPort(), 1, 0, true);
             follower = new SourceFollower(LearnerLink.open(server, socket, LearnerLink.FOLLOWERINFO, 99));
         }
-        state = follower.synchronize();
+        var synchronizing = new FutureTask<>(follower::synchronize);
+        Thread.ofPlatform().daemon().start(synchronizing);
         receive();
+        receive();
+        assertThat(receive().getZxid()).isEqualTo(EPOCH_START);
+        // As in ZooKeeper 3.4, a transaction that ran during the snapshot follows NEWLEADER.
+        propose(
+                new TxnHeader(7, 0, EPOCH_START + 1, 0, ZooDefs.OpCode.create),
+                new CreateTxn("/late", new byte[0], ZooDefs.Ids.OPEN_ACL_UNSAFE, false, 1));
+        send(LearnerLink.COMMIT, EPOCH_START + 1, null);
+        proposeMarker(START);
+        send(LearnerLink.COMMIT, START, null);
+        state = synchronizing.get();
         receive();
         assertThat(receive().getZxid()).isEqualTo(START);
     }
@@ -75,6 +88,23 @@ class SourceFollowerTest {
     void close() throws IOException {
         follower.close();
         leader.close();
+    }
+
+    @Test
+    void stateIncludesTransactionsThatFollowNewLeader() {
+        assertThat(state.tree().getNode("/late")).isNotNull();
+        assertThat(follower.synchronizedZxid()).isEqualTo(START);
+    }
+
+    @Test
+    void writesStallFromAProposalUntilItsCommit() throws Exception {
+        proposeCreate(1);
+        await().atMost(LIMIT).until(() -> follower.stall().isPositive());
+
+        send(LearnerLink.COMMIT, START + 1, null);
+        receive();
+
+        assertThat(follower.stall()).isZero();
     }
 
     @Test
@@ -132,7 +162,7 @@ class SourceFollowerTest {
         proposeCreate(3);
         await().atMost(LIMIT).until(follower::hasEnded);
 
-        assertThatThrownBy(follower::check).hasMessageContaining("gap before 0x100000003");
+        assertThatThrownBy(follower::check).hasMessageContaining("gap before 0x100000005");
     }
 
     @Test
@@ -158,10 +188,12 @@ class SourceFollowerTest {
 
     private void proposeSeal(int counter) throws IOException {
         follower.seal();
+        proposeMarker(START + counter);
+    }
+
+    private void proposeMarker(long zxid) throws IOException {
         var request = ByteBuffer.wrap(receive().getData());
-        propose(
-                new TxnHeader(request.getLong(), request.getInt(), START + counter, 0, ZooDefs.OpCode.error),
-                new ErrorTxn(-112));
+        propose(new TxnHeader(request.getLong(), request.getInt(), zxid, 0, ZooDefs.OpCode.error), new ErrorTxn(-112));
     }
 
     /** The digest is that of no real tree. */
