@@ -61,7 +61,7 @@ public final class ExportCommand extends CliCommand {
     @Option(names = "--allow-session-loss", description = "After --wait, continue although some have not.")
     private boolean allowSessionLoss;
 
-    @Option(names = "--reopen", description = "End the fence, and serve clients again.")
+    @Option(names = "--reopen", description = "Serve clients again after a fence, or after an aborted migration.")
     private boolean reopen;
 
     @Mixin
@@ -108,7 +108,7 @@ public final class ExportCommand extends CliCommand {
 
     private void reopen() {
         confirm.require(
-                terminal(), "Serve clients again? If ZooKeeper has started from the export, both would accept writes.");
+                terminal(), "Serve clients again? If ZooKeeper serves the same clients, both would accept writes.");
         output.print(terminal(), liveExport().reopen(), "The ensemble serves clients");
     }
 

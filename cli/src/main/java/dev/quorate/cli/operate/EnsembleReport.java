@@ -58,7 +58,7 @@ public record EnsembleReport(boolean healthy, List<Row> members, List<String> pr
             problems.add("Writes that add data are refused, because no quorum has free disk space");
         }
         if (isInPhase(responding, MigrationStatus.Phase.IMPORTING)) {
-            problems.add("Clients are refused, because the ensemble is importing from ZooKeeper (see quorate migrate)");
+            problems.add(describeImport(responding));
         } else if (isInPhase(responding, MigrationStatus.Phase.FENCED)) {
             problems.add("Clients are refused, because the ensemble is fenced for an export (see quorate export)");
         }
@@ -77,6 +77,18 @@ public record EnsembleReport(boolean healthy, List<Row> members, List<String> pr
             addProblems(report, digest, problems);
         }
         return new EnsembleReport(problems.isEmpty(), rows, problems);
+    }
+
+    /** The members cannot tell whether the tool still runs. */
+    private static String describeImport(List<Admin.Member> members) {
+        boolean hasCopy = members.stream()
+                .map(member -> member.status().migration())
+                .anyMatch(migration -> migration != null && migration.batches() > 0);
+        return hasCopy
+                ? "Clients are refused, because a migration from ZooKeeper has not committed. If 'quorate migrate' has"
+                        + " exited, run it again, or with --abort"
+                : "Clients are refused, because a migration from ZooKeeper was aborted, or has copied nothing yet. Run"
+                        + " 'quorate migrate' again, or open the empty ensemble with 'quorate export --reopen'";
     }
 
     private static boolean isInPhase(List<Admin.Member> members, MigrationStatus.Phase phase) {

@@ -43,6 +43,7 @@ final class HostMigration implements AutoCloseable {
     final EnsembleProcesses zooKeeper;
     final EnsembleProcesses quorate;
     private final Path token;
+    private boolean movesNames = true;
 
     /** Reacts to a line of the tool before the administrator does. */
     interface Observer {
@@ -101,10 +102,15 @@ final class HostMigration implements AutoCloseable {
                 EnsembleProcesses.ownClassPath());
     }
 
+    /** From now on no name moves, and the tool has to give ZooKeeper's ports to the members. */
+    void onTheSameHosts() {
+        movesNames = false;
+    }
+
     /** Like a DNS name that the administrator points to a member while its server is stopped. */
     InetSocketAddress resolve(InetSocketAddress name) {
         for (MemberProcess server : zooKeeper.members()) {
-            if (server.clientPort() == name.getPort() && !server.isAlive()) {
+            if (movesNames && server.clientPort() == name.getPort() && !server.isAlive()) {
                 return address(quorate.member((server.id() - 1) % 3 + 1));
             }
         }
@@ -153,8 +159,13 @@ final class HostMigration implements AutoCloseable {
         var words = new ArrayList<>(List.of(
                 "migrate",
                 "--zookeeper-config=" + zooKeeper.member(1).folder().resolve("zoo.cfg"),
+                "--timeout=60s",
                 "--token-file=" + token));
         quorate.members().forEach(member -> words.add("--endpoints=" + member.adminAddress()));
+        if (movesNames) { // only the test's clients see these names
+            zooKeeper.members().forEach(server -> words.add("--assume-redirected=" + server.id()));
+            words.add("--name-wait=1ms");
+        }
         return words;
     }
 

@@ -5,6 +5,7 @@ import dev.quorate.admin.MigrationStatus;
 import dev.quorate.cli.command.Examples;
 import dev.quorate.cli.kube.KubeCommand;
 import dev.quorate.cli.migrate.kube.MigrationState.Phase;
+import dev.quorate.cli.migrate.live.LiveMigration;
 import dev.quorate.cli.migrate.live.MigrationOptions;
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
@@ -128,7 +129,7 @@ public final class MigrateStatefulSetCommand extends KubeCommand {
         follow();
     }
 
-    private Survey survey() {
+    private Survey survey() throws InterruptedException {
         String name = statefulSet;
         if (name == null || name.isEmpty()) {
             throw CliException.usage("Name ZooKeeper's StatefulSet with --from-statefulset");
@@ -161,12 +162,13 @@ public final class MigrateStatefulSetCommand extends KubeCommand {
                 client.network().v1().networkPolicies().list().getItems());
     }
 
-    private void requireEmptyAndReady(Ensemble ensemble) {
+    private void requireEmptyAndReady(Ensemble ensemble) throws InterruptedException {
         if (condition(ensemble, "Ready", Condition.Status.True).isEmpty()) {
             throw new CliException(
                     ExitCode.CONFLICT, "The Ensemble " + kube().name() + " is not Ready: see " + statusCommand());
         }
-        MemberStatus leader = kube().admin().serving().getFirst().status();
+        MemberStatus leader =
+                LiveMigration.awaitQuorum(kube().admin(), terminal()).getFirst().status();
         MigrationStatus migration = leader.migration();
         if (migration == null || leader.level() < FeatureLevel.TWO) {
             throw new CliException(ExitCode.CONFLICT, "A live migration needs an Ensemble at feature level 2");

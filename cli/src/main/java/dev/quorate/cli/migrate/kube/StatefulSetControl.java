@@ -17,7 +17,6 @@ import io.fabric8.kubernetes.client.dsl.Resource;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -195,9 +194,11 @@ final class StatefulSetControl implements SourceControl {
         }
     }
 
+    /** The alias selects the members' Pods, whose readiness the cut-over confirms in its next step. */
     @Override
-    public void redirect(Collection<SourceServer> stopped) throws IOException {
-        run(() -> stopped.forEach(server -> redirectAlias(new ZooKeeperPod(server))));
+    public @Nullable String redirect(SourceServer stopped) throws IOException {
+        run(() -> redirectAlias(new ZooKeeperPod(stopped)));
+        return null;
     }
 
     private void redirectAlias(ZooKeeperPod pod) {
@@ -282,7 +283,7 @@ final class StatefulSetControl implements SourceControl {
     }
 
     @Override
-    public List<String> retire() throws IOException {
+    public Retirement retire() throws IOException {
         if (state.phase() == Phase.UNTOUCHED) {
             throw new CliException(
                     ExitCode.CONFLICT,
@@ -313,7 +314,7 @@ final class StatefulSetControl implements SourceControl {
                                 + " keeps the StatefulSet from being created again."
                         : "Nothing keeps the StatefulSet from being created again. It would be a second, writable ensemble.");
         notes.addAll(Managers.describe(state.originalStatefulSet(), plan.guarded()));
-        return notes;
+        return new Retirement(notes, List.of());
     }
 
     /** The pravega operator deletes PVCs by the Pods' labels when its resource is deleted. */

@@ -20,7 +20,6 @@ import java.util.Set;
 final class CutOver {
     private static final Duration STEP_LIMIT = Duration.ofSeconds(60);
     private static final Duration SEAL_WATCH = Duration.ofSeconds(1);
-    private static final Duration REPORT_INTERVAL = Duration.ofSeconds(10);
 
     private final SourceEnsemble zooKeeper;
     private final SourceControl control;
@@ -31,7 +30,7 @@ final class CutOver {
     /** The servers that were seen stopped. None of them may run again. */
     private final Set<SourceServer> stopped = new LinkedHashSet<>();
 
-    private long pauseStartNs;
+    private volatile long pauseStartNs;
 
     CutOver(SourceEnsemble zooKeeper, Attempt attempt, Terminal terminal, Duration maxPause) {
         this.zooKeeper = zooKeeper;
@@ -46,7 +45,7 @@ final class CutOver {
     void run() throws IOException, InterruptedException {
         control.prepare();
         List<SourceServer> followers = narrow();
-        control.redirect(List.copyOf(stopped));
+        awaitNames();
         try (StandIn standIn = pin()) {
             breakQuorum(followers);
             follower.seal();
@@ -58,7 +57,7 @@ final class CutOver {
         attempt.requireRightDigest();
     }
 
-    /** Returns the time since the last follower was seen stopped. */
+    /** Returns the time since ZooKeeper has stopped committing writes. */
     Duration pause() {
         return Duration.ofNanos(System.nanoTime() - pauseStartNs);
     }
@@ -70,32 +69,47 @@ final class CutOver {
         List<SourceServer> followers = new ArrayList<>(zooKeeper.stopOrder(follower.leader()));
         for (SourceServer observer : source.servers()) {
             if (!observer.voter()) {
-                stopOne(List.of(observer));
+                redirect(stopOne(List.of(observer), this::check));
             }
         }
         while (followers.size() + 1 > source.quorum()) {
-            followers.remove(stopOne(followers));
+            SourceServer spare = stopOne(followers, this::check);
+            followers.remove(spare);
+            redirect(spare);
         }
         return followers;
     }
 
-    /** Asks for the first of these servers to be stopped, and returns the one that has stopped. */
-    private SourceServer stopOne(List<SourceServer> candidates) throws IOException, InterruptedException {
-        List<SourceServer> down = zooKeeper.inState(State.STOPPED, candidates);
-        if (down.isEmpty()) {
-            control.stop(candidates.getFirst());
-        }
-        long reportedNs = System.nanoTime();
-        while (down.isEmpty()) {
+    /** No further server is stopped until clients can reach Quorate in place of this one. */
+    private void redirect(SourceServer server) throws IOException, InterruptedException {
+        Waits.reporting(terminal, () -> {
             check();
-            if (System.nanoTime() - reportedNs > REPORT_INTERVAL.toNanos()) {
-                reportedNs = System.nanoTime();
-                terminal.note("Waiting for " + candidates.getFirst() + " to stop"
-                        + (control.state(candidates.getFirst()) == State.UNKNOWN ? "; its state is unknown" : "")
-                        + ". " + attempt.describeLag());
-            }
-            Waits.pause();
-            down = zooKeeper.inState(State.STOPPED, candidates);
+            return control.redirect(server);
+        });
+    }
+
+    private void awaitNames() throws IOException, InterruptedException {
+        Duration wait = control.nameWait();
+        if (wait.isPositive()) {
+            terminal.note("Waiting " + wait.toSeconds() + " s for the clients' DNS caches");
+            Waits.until(wait, () -> !check());
+        }
+    }
+
+    /** Asks for the first of these servers to be stopped, and returns the one that has stopped. */
+    private SourceServer stopOne(List<SourceServer> candidates, Waits.Condition check)
+            throws IOException, InterruptedException {
+        var down = new ArrayList<>(zooKeeper.inState(State.STOPPED, candidates));
+        if (down.isEmpty()) {
+            SourceServer first = candidates.getFirst();
+            control.stop(first);
+            Waits.reporting(terminal, () -> {
+                if (check.holds() && down.addAll(zooKeeper.inState(State.STOPPED, candidates))) {
+                    return null;
+                }
+                return first + " to stop" + (control.state(first) == State.UNKNOWN ? "; its state is unknown" : "")
+                        + ". " + attempt.describeLag();
+            });
         }
         control.stop(down.getFirst()); // one that has crashed must not be restarted either
         stopped.add(down.getFirst());
@@ -127,8 +141,14 @@ final class CutOver {
 
     private void breakQuorum(List<SourceServer> followers) throws IOException, InterruptedException {
         terminal.note("Step 4 of 6: stop one more server. Writes then pause until clients reach Quorate");
-        stopOne(followers);
-        pauseStartNs = System.nanoTime();
+        // Writes can stall long before the stop is proven, as when the server shuts down slowly.
+        stopOne(followers, () -> {
+            if (follower.stall().compareTo(maxPause) > 0) {
+                throw tooLong("a server to stop");
+            }
+            return check();
+        });
+        pauseStartNs = System.nanoTime() - follower.stall().toNanos();
     }
 
     /** A leader without a quorum still answers reads and pings, so it must be gone before Quorate expires sessions. */
@@ -160,12 +180,17 @@ final class CutOver {
 
     private void duringPause(String what, Waits.Condition condition) throws IOException, InterruptedException {
         if (!Waits.until(maxPause.minus(pause()), () -> check() && condition.holds())) {
-            throw new CliException(ExitCode.UNREACHABLE, "--max-pause has passed while waiting for " + what);
+            throw tooLong(what);
         }
+    }
+
+    private static CliException tooLong(String what) {
+        return new CliException(ExitCode.UNREACHABLE, "--max-pause has passed while waiting for " + what);
     }
 
     /** Returns true, or fails. */
     private boolean check() throws IOException, InterruptedException {
+        control.check();
         List<SourceServer> restarted = zooKeeper.inState(State.RUNNING, stopped);
         if (!restarted.isEmpty()) {
             throw new CliException(

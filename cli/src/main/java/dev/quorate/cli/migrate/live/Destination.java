@@ -13,6 +13,7 @@ import dev.quorate.ensemble.tree.model.ImportChange;
 import dev.quorate.ensemble.wire.ImportCodec;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -48,8 +49,17 @@ final class Destination {
     private long batches;
     private long sourceZxid;
 
-    /** @param members the leader first */
-    Destination(Admin admin, List<Endpoint> members) {
+    /** Returns an attempt that has not begun. It knows every member that responds, and asks the leader first. */
+    static Destination of(Admin admin) {
+        return new Destination(
+                admin,
+                admin.members().stream()
+                        .sorted(Comparator.comparing(member -> member.status().role() != MemberStatus.Role.LEADER))
+                        .map(Admin.Member::endpoint)
+                        .toList());
+    }
+
+    private Destination(Admin admin, List<Endpoint> members) {
         this.admin = admin;
         this.members = members;
     }
@@ -70,7 +80,17 @@ final class Destination {
 
     /** Fails if the ensemble refuses the token. Only for an attempt that has not begun, so that nothing changes. */
     void requireAccess() throws InterruptedException {
+        send(inquiry(), "Superseded", RETRY_LIMIT);
+    }
+
+    /** Logs a transaction that changes nothing. Only for an attempt that has not begun. */
+    void touch() throws InterruptedException {
         send(inquiry(), "Superseded", INQUIRY_LIMIT);
+    }
+
+    /** Returns the status of each member that responds. */
+    List<MemberStatus> statuses() {
+        return Admin.responding(admin.poll()).stream().map(Admin.Member::status).toList();
     }
 
     /**

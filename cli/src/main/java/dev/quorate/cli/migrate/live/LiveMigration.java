@@ -12,10 +12,11 @@ import dev.quorate.ensemble.tree.model.FeatureLevel;
 import dev.quorate.ensemble.zab.Zxid;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.stream.Collectors;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a live migration from ZooKeeper to Quorate: the copy, the cut-over, the commit, and the retirement of
@@ -28,6 +29,7 @@ public final class LiveMigration {
     private static final int MAX_COPIES = 3;
     private static final Duration LEADER_WAIT = Duration.ofSeconds(10);
     private static final Duration MEMBER_WAIT = Duration.ofSeconds(10);
+    private static final Duration ELECTION_WAIT = Duration.ofSeconds(60);
     private static final Duration RESTORE_WAIT = Duration.ofMinutes(3);
 
     private final SourceEnsemble zooKeeper;
@@ -48,7 +50,7 @@ public final class LiveMigration {
         if (options.isDryRun() && options.isAbort()) {
             throw CliException.usage("Use only one of --dry-run and --abort");
         }
-        List<Admin.Member> members = admin.serving();
+        List<Admin.Member> members = awaitQuorum(admin, terminal);
         MigrationStatus state = members.getFirst().status().migration();
         if (state == null || members.getFirst().status().level() < FeatureLevel.TWO) {
             throw new CliException(ExitCode.CONFLICT, "A live migration needs a Quorate ensemble at feature level 2");
@@ -57,8 +59,7 @@ public final class LiveMigration {
             throw new CliException(
                     ExitCode.CONFLICT, "The Quorate ensemble must be empty, but it has znodes or sessions");
         }
-        var destination = new Destination(
-                admin, members.stream().map(Admin.Member::endpoint).toList());
+        Destination destination = Destination.of(admin);
         try {
             if (options.isDryRun()) {
                 printPlan(state.phase(), destination);
@@ -78,6 +79,24 @@ public final class LiveMigration {
                             + Units.bytes(Runtime.getRuntime().maxMemory())
                             + ": give this command twice ZooKeeper's heap",
                     e);
+        }
+    }
+
+    /** Like {@link Admin#serving}, but waits for an election to end. */
+    public static List<Admin.Member> awaitQuorum(Admin admin, Terminal terminal) throws InterruptedException {
+        long startNs = System.nanoTime();
+        for (boolean isFirst = true; ; isFirst = false) {
+            try {
+                return admin.serving();
+            } catch (CliException e) {
+                admin.members(); // fails unless some member responds
+                if (System.nanoTime() - startNs > ELECTION_WAIT.toNanos()) {
+                    throw e;
+                } else if (isFirst) {
+                    terminal.note("Waiting up to " + ELECTION_WAIT.toSeconds() + " s for Quorate to elect a leader");
+                }
+                Waits.pause();
+            }
         }
     }
 
@@ -102,6 +121,7 @@ public final class LiveMigration {
             terminal.println("5. Copy the last transactions, and stop "
                     + names(Stream.concat(order.stream().skip(spare + 1L), Stream.of(link.leader()))));
             terminal.println("6. Commit. Quorate admits the clients");
+            zooKeeper.control().describe().forEach(terminal::println);
             terminal.println("Nothing was changed");
         }
     }
@@ -116,15 +136,20 @@ public final class LiveMigration {
     }
 
     private static String names(Stream<SourceServer> servers) {
-        return servers.map(SourceServer::toString).collect(Collectors.joining(", "));
+        return SourceServer.names(servers.toList());
     }
 
     private void abort(Phase phase, Destination destination) throws IOException, InterruptedException {
         if (phase != Phase.IMPORTING && phase != Phase.IMPORTED) {
             terminal.println("No migration has begun");
         } else if (destination.begin()) {
-            restore();
-            terminal.println("Aborted. Quorate is empty, and stays closed to clients");
+            List<String> problems = restore();
+            terminal.println("Aborted. Quorate is empty, and stays closed to clients. Migrate again, or open it without"
+                    + " data with 'export --reopen'");
+            if (!problems.isEmpty()) {
+                terminal.flush();
+                throw new CliException(ExitCode.UNHEALTHY, String.join(". ", problems));
+            }
         } else {
             throw new CliException(
                     ExitCode.CONFLICT,
@@ -136,6 +161,9 @@ public final class LiveMigration {
         if (phase != Phase.IMPORTED && terminal.devices().in() != Terminal.Device.TERMINAL) {
             options.confirm().require(terminal, "The migration stops ZooKeeper."); // rather now than after the copy
         }
+        if (phase != Phase.IMPORTED) {
+            zooKeeper.control().requireUsable();
+        }
         if (phase == Phase.NONE) {
             requireAllMembers(first);
             zooKeeper.joinLeader(LEADER_WAIT).close(); // a wrong address must not close Quorate to clients
@@ -144,10 +172,11 @@ public final class LiveMigration {
             terminal.note("An earlier migration did not commit. Starting over");
         }
         Destination destination = first;
+        CompletableFuture<String> pause = null;
         for (int copies = 1; destination.begin(); copies++) {
             // An earlier run may have crashed after it took ZooKeeper's quorum away.
             if (phase == Phase.IMPORTING && !zooKeeper.hasRunningQuorum()) {
-                restore();
+                restore().forEach(problem -> terminal.note("Warning: " + problem));
             }
             Attempt attempt;
             try {
@@ -162,11 +191,11 @@ public final class LiveMigration {
                 continue;
             }
             try (attempt) {
-                cutOver(attempt, destination);
+                pause = cutOver(attempt, destination);
             }
             break;
         }
-        retire();
+        retire(pause);
     }
 
     /** Returns a current copy whose cut-over the user has confirmed. */
@@ -174,6 +203,7 @@ public final class LiveMigration {
         var attempt = new Attempt(zooKeeper.joinLeader(LEADER_WAIT), destination, terminal, options);
         try {
             attempt.copy(zooKeeper.source());
+            zooKeeper.control().describe().forEach(terminal::note);
             if (options.confirm().isNeeded() && !terminal.ask("Begin the cut-over, which stops ZooKeeper?")) {
                 throw new CliException(
                         ExitCode.NOT_CONFIRMED,
@@ -187,7 +217,9 @@ public final class LiveMigration {
         }
     }
 
-    private void cutOver(Attempt attempt, Destination destination) throws IOException, InterruptedException {
+    /** Returns after the commit, with the report of the pause that is still being measured. */
+    private CompletableFuture<String> cutOver(Attempt attempt, Destination destination)
+            throws IOException, InterruptedException {
         var cutOver = new CutOver(zooKeeper, attempt, terminal, options.maxPause());
         boolean commitSent = false;
         try (var signals = new InterruptOnSignal()) {
@@ -204,18 +236,30 @@ public final class LiveMigration {
                     destination.requireNotSuperseded(); // this process may have slept through another one's commit
                 }
                 if (!commitSent || voidCommit(destination)) {
-                    terminal.note("Aborting: " + (e instanceof InterruptedException ? "interrupted" : e.getMessage()));
-                    restore();
-                    throw e;
+                    String cause = e instanceof InterruptedException ? "interrupted" : String.valueOf(e.getMessage());
+                    terminal.note("Aborting: " + cause);
+                    String problems = String.join(". ", restore());
+                    if (problems.isEmpty()) {
+                        throw e;
+                    }
+                    terminal.note("Warning: " + problems); // after a signal, the process exits before the error
+                    throw new CliException(exitCode(e), "Aborted: " + cause + ". " + problems, e);
                 }
             }
-            terminal.println(String.format(
-                    Locale.ROOT,
-                    "Migrated at ZooKeeper's zxid %s. Quorate admits clients after a pause of %.1f s",
-                    Zxid.text(attempt.follower().sealZxid()),
-                    cutOver.pause().toMillis() / 1000.0));
+            CompletableFuture<String> pause = ClientPause.watch(admin, cutOver::pause);
+            terminal.println("Migrated at ZooKeeper's zxid "
+                    + Zxid.text(attempt.follower().sealZxid()) + ". Quorate admits clients");
             terminal.flush();
+            return pause;
         }
+    }
+
+    private static ExitCode exitCode(Throwable failure) {
+        return switch (failure) {
+            case CliException expected -> expected.exitCode();
+            case SourceChangedException lost -> ExitCode.UNREACHABLE;
+            default -> ExitCode.FAILED;
+        };
     }
 
     /** Decides a commit whose outcome is unknown. Returns false if it has taken effect. */
@@ -231,25 +275,39 @@ public final class LiveMigration {
         }
     }
 
-    private void restore() throws IOException, InterruptedException {
+    /** Returns when ZooKeeper serves again, with what is still wrong. */
+    private List<String> restore() throws IOException, InterruptedException {
         zooKeeper.control().restore();
         if (!Waits.until(RESTORE_WAIT, zooKeeper::hasLeader)) {
-            throw new CliException(
-                    ExitCode.UNREACHABLE,
-                    "The migration is aborted, but ZooKeeper has no leader yet. Its data is whole: start its servers");
+            var sentences = new ArrayList<>(List.of(
+                    "The migration is aborted, but ZooKeeper has no leader yet. Its data is whole: start its servers"));
+            sentences.addAll(zooKeeper.control().awaitRestored());
+            throw new CliException(ExitCode.UNREACHABLE, String.join(". ", sentences));
         }
         terminal.note("ZooKeeper has a leader again, and all its data");
+        return zooKeeper.control().awaitRestored();
     }
 
-    private void retire() throws IOException, InterruptedException {
-        zooKeeper.control().retire().forEach(terminal::println);
+    /** @param pause null if an earlier run has committed */
+    private void retire(@Nullable CompletableFuture<String> pause) throws IOException, InterruptedException {
+        SourceControl.Retirement retirement = zooKeeper.control().retire();
+        if (pause != null) {
+            terminal.println(pause.join());
+        }
+        retirement.advice().forEach(terminal::println);
+        var problems = new ArrayList<>(retirement.failures());
         List<SourceServer> running =
                 zooKeeper.inState(State.RUNNING, zooKeeper.source().servers());
         if (!running.isEmpty()) {
+            problems.add("ZooKeeper still runs on " + names(running.stream())
+                    + ". Stop it: with a quorum it would accept writes that Quorate never sees");
+        }
+        if (!problems.isEmpty()) {
+            terminal.flush();
             throw new CliException(
                     ExitCode.UNHEALTHY,
-                    "The migration is committed, but ZooKeeper still runs on " + names(running.stream())
-                            + ". Stop it: with a quorum it would accept writes that Quorate never sees");
+                    "The migration is committed, but not complete. " + String.join(". ", problems)
+                            + ". Correct that, and run this command again to check");
         }
         terminal.println("The migration is complete. All ZooKeeper servers are stopped");
     }

@@ -3,10 +3,12 @@ package dev.quorate.cli.migrate.live;
 import dev.quorate.cli.command.CliCommand;
 import dev.quorate.cli.command.Connects;
 import dev.quorate.cli.command.Examples;
+import dev.quorate.cli.connect.Admin;
 import dev.quorate.cli.terminal.CliException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
+import java.security.Security;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;
@@ -47,7 +49,8 @@ public final class MigrateCommand extends CliCommand {
     @Option(
             names = "--stop-command",
             paramLabel = "COMMAND",
-            description = "A shell command that stops one server for good, and points its address to Quorate.")
+            description = "A shell command that stops one server for good, and points its name to Quorate. On a host"
+                    + " with a member, the tool moves the port itself.")
     private @Nullable String stopCommand;
 
     @Option(
@@ -65,8 +68,8 @@ public final class MigrateCommand extends CliCommand {
     @Option(
             names = "--name-wait",
             paramLabel = "DURATION",
-            description = "With --stop-command: how long clients may remember an old address. Default: 1m.")
-    private Duration nameWait = Duration.ofMinutes(1);
+            description = "How long clients may remember an old address. Default: 1m, or none if only ports move.")
+    private @Nullable Duration nameWait;
 
     @Option(
             names = "--assume-stopped",
@@ -74,6 +77,13 @@ public final class MigrateCommand extends CliCommand {
             split = ",",
             description = "A server whose host is switched off. If it does run, writes can be lost.")
     private Set<Long> assumedStopped = new HashSet<>();
+
+    @Option(
+            names = "--assume-redirected",
+            paramLabel = "ID",
+            split = ",",
+            description = "A server whose client address the tool neither moves nor checks, as behind a load balancer.")
+    private Set<Long> assumedRedirected = new HashSet<>();
 
     @Mixin
     private MigrationOptions options = new MigrationOptions();
@@ -85,19 +95,30 @@ public final class MigrateCommand extends CliCommand {
         }
         Map<String, String> lines = Source.lines(zooKeeperConfig);
         Source source = Source.of(lines, jaasFile);
-        for (long id : assumedStopped) {
-            if (source.servers().stream().noneMatch(server -> server.id() == id)) {
-                throw CliException.usage("--assume-stopped: " + zooKeeperConfig + " has no server." + id);
-            }
-        }
+        requireServers("--assume-stopped", assumedStopped, source);
+        requireServers("--assume-redirected", assumedRedirected, source);
+        // Names move while this command runs, and the JVM would remember them for 30 s.
+        Security.setProperty("networkaddress.cache.ttl", "1");
+        Security.setProperty("networkaddress.cache.negative.ttl", "1");
+        Admin admin = target().admin();
         String dataDir = lines.get("dataDir");
         var control = new HostControl(
                 source,
                 InetAddress::getByName,
                 new HostControl.Hooks(stopCommand, startCommand, retireCommand, nameWait),
+                HostControl.Limits.DEFAULT,
+                new ClientAddresses(source, lines, assumedRedirected, admin, InetAddress::getByName, terminal()),
                 assumedStopped,
                 dataDir == null ? null : Path.of(dataDir),
                 terminal());
-        new LiveMigration(source, control, target().admin(), terminal(), options).run();
+        new LiveMigration(source, control, admin, terminal(), options).run();
+    }
+
+    private void requireServers(String option, Set<Long> ids, Source source) {
+        for (long id : ids) {
+            if (source.servers().stream().noneMatch(server -> server.id() == id)) {
+                throw CliException.usage(option + ": " + zooKeeperConfig + " has no server." + id);
+            }
+        }
     }
 }

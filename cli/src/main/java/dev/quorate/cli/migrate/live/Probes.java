@@ -8,10 +8,13 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Probes a ZooKeeper server over the network: whether a port accepts connections, and what {@code srvr} replies. */
 final class Probes {
     private static final int TIMEOUT_MS = 500;
+    private static final Pattern ZXID = Pattern.compile("^Zxid: 0x([0-9a-f]{1,16})$", Pattern.MULTILINE);
 
     private Probes() {}
 
@@ -43,6 +46,12 @@ final class Probes {
     /** A Quorate member may have taken over the port. */
     static boolean isServingZooKeeper(String srvr) {
         return srvr.startsWith("Zookeeper version:") && !srvr.contains("-quorate-");
+    }
+
+    /** Returns the zxid in a reply to {@code srvr}, or -1 if it has none. */
+    static long zxid(String srvr) {
+        Matcher line = ZXID.matcher(srvr);
+        return line.find() ? Long.parseUnsignedLong(line.group(1), 16) : -1;
     }
 
     static boolean isNotServing(String srvr) {

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,10 +57,14 @@ public record Source(List<SourceServer> servers, QuorumSecurity security) {
         }
     }
 
+    /** Returns 0 unless the key has a valid port. */
+    static int port(Map<String, String> lines, String key) {
+        String text = lines.getOrDefault(key, "");
+        return text.matches("[0-9]{1,5}") && Integer.parseInt(text) <= 65_535 ? Integer.parseInt(text) : 0;
+    }
+
     private static List<SourceServer> servers(Map<String, String> lines) {
-        String portText = lines.getOrDefault("clientPort", "");
-        int clientPort =
-                portText.matches("[0-9]{1,5}") && Integer.parseInt(portText) <= 65_535 ? Integer.parseInt(portText) : 0;
+        int clientPort = port(lines, "clientPort");
         var servers = new ArrayList<SourceServer>();
         lines.forEach((key, value) -> {
             if (key.matches("(group|weight)\\..*|oraclePath")) {
@@ -70,7 +75,16 @@ public record Source(List<SourceServer> servers, QuorumSecurity security) {
             }
         });
         servers.sort(Comparator.comparingLong(SourceServer::id));
-        return List.copyOf(servers);
+        // Several servers on one host cannot all have this file's clientPort.
+        Map<String, Long> sharers =
+                servers.stream().collect(Collectors.groupingBy(each -> address(each, lines), Collectors.counting()));
+        return servers.stream()
+                .map(each -> sharers.getOrDefault(address(each, lines), 0L) > 1 ? each.withoutClientPort() : each)
+                .toList();
+    }
+
+    private static String address(SourceServer server, Map<String, String> lines) {
+        return server.clientHost(lines.get(SERVER_PREFIX + server.id())) + ":" + server.clientPort();
     }
 
     List<SourceServer> voters() {

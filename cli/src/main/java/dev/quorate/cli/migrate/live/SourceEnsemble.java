@@ -21,13 +21,17 @@ record SourceEnsemble(Source source, SourceControl control) {
     /** ZooKeeper's own ids are far below it. */
     private static final long UNUSED_ID = 1_000_000_000;
 
+    private static final int ELECTION_FACTOR = 9;
+
     /**
      * Connects to the leader, which is the only server that listens on its quorum port.
      *
+     * @param limit does not count during an election, up to a multiple of it
      * @throws SourceChangedException if no server accepts a learner within the time
      */
     LearnerLink joinLeader(Duration limit) throws IOException, InterruptedException {
         long startNs = System.nanoTime();
+        long electingNs = startNs;
         var problems = new TreeMap<Long, String>();
         do {
             for (SourceServer voter : source.voters()) {
@@ -50,10 +54,26 @@ record SourceEnsemble(Source source, SourceControl control) {
                 }
             }
             Thread.sleep(Duration.ofMillis(250));
-        } while (System.nanoTime() - startNs < limit.toNanos());
+            if (mayBeElecting()) {
+                electingNs = System.nanoTime();
+            }
+        } while (System.nanoTime() - electingNs < limit.toNanos()
+                && System.nanoTime() - startNs < ELECTION_FACTOR * limit.toNanos());
         throw new SourceChangedException(
                 "No ZooKeeper server accepts a learner: " + String.join("; ", problems.values())
                         + ". Check that ZooKeeper has a leader, and its quorum TLS and SASL settings");
+    }
+
+    /** Returns whether a quorum runs, of which no server is known to serve. */
+    private boolean mayBeElecting() throws IOException {
+        List<SourceServer> running = inState(State.RUNNING, source.voters());
+        for (SourceServer voter : running) {
+            InetAddress address = control.address(voter);
+            if (address != null && Probes.isServingZooKeeper(Probes.srvr(address, voter.clientPort()))) {
+                return false;
+            }
+        }
+        return running.size() >= source.quorum();
     }
 
     LearnerLink join(SourceServer leader, int role, long id) throws IOException {

@@ -4,6 +4,10 @@ import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.ensemble.tree.model.InvalidServerLineException;
 import dev.quorate.ensemble.tree.model.ServerLine;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One server of the ZooKeeper ensemble.
@@ -13,6 +17,8 @@ import dev.quorate.ensemble.tree.model.ServerLine;
  * @param clientPort its client port without TLS, or 0 if that is unknown
  */
 public record SourceServer(long id, String host, int quorumPort, int electionPort, int clientPort, boolean voter) {
+    private static final Pattern OBSERVER = Pattern.compile(":observer($|[|;])", Pattern.CASE_INSENSITIVE);
+
     /**
      * Parses a {@code server.N} line.
      *
@@ -20,8 +26,7 @@ public record SourceServer(long id, String host, int quorumPort, int electionPor
      */
     public static SourceServer parse(String key, String value, int defaultClientPort) {
         try {
-            // Of several addresses, any one reaches the server. ZooKeeper accepts tabs and a final semicolon.
-            ServerLine line = ServerLine.parse(key, value.replaceAll("\\|[^;]*|\t|;+$", ""));
+            ServerLine line = parseLine(key, value);
             return new SourceServer(
                     line.number(),
                     line.host(),
@@ -32,6 +37,31 @@ public record SourceServer(long id, String host, int quorumPort, int electionPor
         } catch (InvalidServerLineException e) {
             throw new CliException(ExitCode.USAGE, String.valueOf(e.getMessage()), e);
         }
+    }
+
+    /** Of several addresses, the first reaches the server, and any may carry its role. */
+    private static ServerLine parseLine(String key, String value) throws InvalidServerLineException {
+        String text = value.replaceAll("\\s", "").replaceFirst(";+$", ""); // as ZooKeeper accepts it
+        ServerLine first = ServerLine.parse(key, text.replaceFirst("\\|[^;]*", ""));
+        return first.withVote(!OBSERVER.matcher(text).find());
+    }
+
+    /** Returns the host at which clients find this server, whose {@code server.N} line has this value. */
+    String clientHost(@Nullable String value) {
+        try {
+            String own = value == null ? "" : parseLine("server." + id, value).clientHost();
+            return own.isEmpty() ? host : own;
+        } catch (InvalidServerLineException e) {
+            throw new IllegalArgumentException(e);
+        }
+    }
+
+    SourceServer withoutClientPort() {
+        return new SourceServer(id, host, quorumPort, electionPort, 0, voter);
+    }
+
+    static String names(List<SourceServer> servers) {
+        return servers.stream().map(SourceServer::toString).collect(Collectors.joining(", "));
     }
 
     @Override

@@ -1,18 +1,40 @@
 package dev.quorate.cli.migrate.live;
 
+import dev.quorate.cli.terminal.Terminal;
 import java.io.IOException;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /** Polls for conditions in other processes. */
 final class Waits {
     private static final Duration INTERVAL = Duration.ofMillis(50);
+    private static final Duration REPORT_INTERVAL = Duration.ofSeconds(10);
 
     /** A condition, which ends the wait with a failure by throwing. */
     interface Condition {
         boolean holds() throws IOException, InterruptedException;
     }
 
+    /** Something that is waited for. */
+    interface Pending {
+        /** Returns the words that follow "Waiting for", or null when the wait is over. */
+        @Nullable
+        String describe() throws IOException, InterruptedException;
+    }
+
     private Waits() {}
+
+    /** Waits without a limit, and says from time to time what for. */
+    static void reporting(Terminal terminal, Pending pending) throws IOException, InterruptedException {
+        long reportedNs = System.nanoTime();
+        for (String what = pending.describe(); what != null; what = pending.describe()) {
+            if (System.nanoTime() - reportedNs > REPORT_INTERVAL.toNanos()) {
+                reportedNs = System.nanoTime();
+                terminal.note("Waiting for " + what);
+            }
+            pause();
+        }
+    }
 
     /** Returns false if the limit passes first. */
     static boolean until(Duration limit, Condition condition) throws IOException, InterruptedException {

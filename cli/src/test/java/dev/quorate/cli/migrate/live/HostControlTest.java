@@ -3,9 +3,12 @@ package dev.quorate.cli.migrate.live;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.cli.connect.Admin;
 import dev.quorate.cli.migrate.live.SourceControl.State;
 import dev.quorate.cli.terminal.Terminal;
 import dev.quorate.cli.terminal.Terminal.Device;
+import dev.quorate.ensemble.zab.Zxid;
+import dev.quorate.testkit.FreePorts;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,6 +21,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.apache.jute.BinaryOutputArchive;
+import org.apache.zookeeper.server.quorum.QuorumPacket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -29,11 +37,13 @@ import org.junit.jupiter.api.Test;
 class HostControlTest {
     private static final InetAddress OLD_HOST = InetAddress.ofLiteral("127.0.0.1");
     private static final InetAddress MEMBER_HOST = InetAddress.ofLiteral("127.0.0.2");
+    private static final int LEADERINFO = 17;
 
     private final List<ServerSocket> ports = new ArrayList<>();
     private final List<SourceServer> servers = new ArrayList<>();
     private final Map<String, InetAddress> movedNames = new HashMap<>();
     private final ByteArrayOutputStream output = new ByteArrayOutputStream();
+    private final Admin noMembers = new Admin(List.of(), false, () -> "", null, Duration.ofSeconds(1));
 
     @BeforeEach
     void listen() throws IOException {
@@ -45,6 +55,7 @@ class HostControlTest {
 
     @AfterEach
     void close() throws IOException {
+        noMembers.close();
         for (ServerSocket port : ports) {
             port.close();
         }
@@ -52,13 +63,57 @@ class HostControlTest {
 
     private HostControl control(Long... assumedStopped) {
         var devices = new Terminal.Devices(Device.PIPE, Device.PIPE, Device.PIPE);
+        var terminal = new Terminal(InputStream.nullInputStream(), output, output, devices, Map.of());
+        var source = new Source(servers, QuorumSecurity.NONE);
+        HostControl.Resolver resolver = host -> movedNames.getOrDefault(host, OLD_HOST);
         return new HostControl(
-                new Source(servers, QuorumSecurity.NONE),
-                host -> movedNames.getOrDefault(host, OLD_HOST),
+                source,
+                resolver,
                 new HostControl.Hooks(null, null, null, Duration.ZERO),
+                new HostControl.Limits(Duration.ZERO, Duration.ZERO),
+                new ClientAddresses(source, Map.of(), Set.of(), noMembers, resolver, terminal),
                 Set.of(assumedStopped),
                 null,
-                new Terminal(InputStream.nullInputStream(), output, output, devices, Map.of()));
+                terminal);
+    }
+
+    @Test
+    void addressThatCannotBeCheckedNeedsATerminalOrTheFlag() {
+        assertThatThrownBy(control()::requireUsable).hasMessageContaining("--assume-redirected 1");
+    }
+
+    @Test
+    void abortGivesTheAddressBackBeforeTheStartAndNamesTheServerThatStaysDown() throws Exception {
+        ports.getFirst().close();
+        HostControl control = control();
+
+        control.restore();
+
+        assertThat(output.toString(StandardCharsets.UTF_8))
+                .containsSubsequence("back to ZooKeeper", "ACTION: start ZooKeeper server 1");
+        assertThat(control.awaitRestored()).singleElement().asString().endsWith("ZooKeeper server 1 (zk1)");
+    }
+
+    @Test
+    void leaderIsAwaitedBeyondTheLimitWhileAQuorumRunsAndNoneServes() throws Exception {
+        int quorumPort = FreePorts.next();
+        servers.set(0, new SourceServer(1, "zk1", quorumPort, servers.getFirst().electionPort(), 0, true));
+        var zooKeeper = new SourceEnsemble(new Source(servers, QuorumSecurity.NONE), control());
+        var joining = new FutureTask<>(() -> zooKeeper.joinLeader(Duration.ofSeconds(2)));
+        Thread.ofPlatform().daemon().start(joining);
+
+        assertThatThrownBy(() -> joining.get(3, TimeUnit.SECONDS)).isInstanceOf(TimeoutException.class);
+
+        try (var port = new ServerSocket(quorumPort, 1, OLD_HOST)) {
+            port.setSoTimeout(60_000);
+            try (var leader = port.accept()) {
+                new QuorumPacket(LEADERINFO, Zxid.of(7, 0), null, null)
+                        .serialize(BinaryOutputArchive.getArchive(leader.getOutputStream()), "");
+                try (LearnerLink link = joining.get()) {
+                    assertThat(link.epoch()).isEqualTo(7);
+                }
+            }
+        }
     }
 
     @Test

@@ -8,6 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests reading the configuration of the ZooKeeper to migrate, and which ensembles are refused. */
 class SourceTest {
@@ -51,6 +53,35 @@ class SourceTest {
     void readsLinesWithTabsAndAFinalSemicolon() throws IOException {
         assertThat(read(SERVERS.replace(":3888\n", ":\t3888;\n")).servers())
                 .isEqualTo(read(SERVERS).servers());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "zk9:2888:3888|10.0.0.9:2888:3888:observer",
+                "zk9:2888:3888|10.0.0.9:2888:3888:observer;0.0.0.0:2181",
+                "zk9:2888:3888:observer|10.0.0.9:2888:3888;2181",
+                "zk9:2888:3888 | [::9]:2888:3888:OBSERVER | 10.0.0.9:2888:3888;"
+            })
+    void roleOnAnyAddressCounts(String line) throws IOException {
+        Source source = read("clientPort=2181\n" + SERVERS.replace("zk9:2888:3888:observer", line));
+
+        assertThat(source.servers().getLast()).isEqualTo(new SourceServer(9, "zk9", 2888, 3888, 2181, false));
+        source.requireSameVoters(SERVERS);
+    }
+
+    @Test
+    void hostNamedObserverIsAVoter() {
+        assertThat(SourceServer.parse("server.1", "zk1:2888:3888|observer:2888:3888;observer:2181", 0)
+                        .voter())
+                .isTrue();
+    }
+
+    @Test
+    void clientPortIsUnknownIfSeveralServersOnOneHostWouldShareIt() throws IOException {
+        Source source = read("clientPort=2181\nserver.1=a:2888:3888\nserver.2=a:2889:3889\nserver.3=b:2888:3888");
+
+        assertThat(source.servers()).extracting(SourceServer::clientPort).containsExactly(0, 0, 2181);
     }
 
     @Test
