@@ -1,7 +1,9 @@
 package dev.quorate.admin;
 
 import com.fasterxml.jackson.annotation.JsonEnumDefaultValue;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state of a live move from or to Apache ZooKeeper. It is the response to a {@link MigrationRequest}.
@@ -12,6 +14,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
  * @param empty whether the tree has no sessions, and no znodes but the built-in ones
  * @param contentDigest the digest of the sessions, and of all znodes but {@code /zookeeper/config}
  * @param sessionsNotExportable how many sessions have a password that ZooKeeper would refuse
+ * @param support null in the response to a step, and if the member's release does not report it
  */
 public record MigrationStatus(
         Phase phase,
@@ -20,7 +23,20 @@ public record MigrationStatus(
         @HexNumber long sourceZxid,
         boolean empty,
         @HexNumber long contentDigest,
-        long sessionsNotExportable) {
+        long sessionsNotExportable,
+
+        @MayBeAbsent @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+        Support support) {
+
+    /**
+     * The settings of one member that ZooKeeper's data may need.
+     *
+     * @param ttlZnodes {@code extendedTypesEnabled}
+     * @param hardQuotas {@code enforceQuota}
+     * @param sasl whether any SASL mechanism is configured
+     * @param maxRequestBytes {@code jute.maxbuffer}
+     */
+    public record Support(boolean ttlZnodes, boolean hardQuotas, boolean sasl, int maxRequestBytes) {}
 
     /** Clients are served in every phase but {@link #IMPORTING} and {@link #FENCED}. */
     public enum Phase {

@@ -183,7 +183,7 @@ public final class Server implements AutoCloseable {
                 words::answer,
                 latencies.request,
                 metrics.clients());
-        var pages = pages(ask, metrics);
+        var pages = pages(ask, metrics, config);
         http = new HttpServer(
                 network,
                 adminRoutes(ask, pages, new CommandPages(diagnostics), config.secrets()),
@@ -313,7 +313,7 @@ public final class Server implements AutoCloseable {
         return loop;
     }
 
-    private AdminPages pages(LoopGateway ask, ZooKeeperMetrics zooKeeperMetrics) {
+    private AdminPages pages(LoopGateway ask, ZooKeeperMetrics zooKeeperMetrics, Config config) {
         var metrics = new MetricsPage(zooKeeperMetrics);
         metrics.addCounter(
                 "peer_messages_unwritable",
@@ -330,6 +330,7 @@ public final class Server implements AutoCloseable {
                 live::overrides,
                 this::tlsStatus,
                 transport::keyIds,
+                ComponentSettings.migrationSupport(config),
                 build,
                 FeatureLevels.SUPPORTED.highest());
     }

@@ -1,5 +1,7 @@
 package dev.quorate.cli.migrate;
 
+import dev.quorate.admin.MemberStatus;
+import dev.quorate.admin.MigrationStatus;
 import dev.quorate.cli.migrate.Finding.Kind;
 import dev.quorate.cli.migrate.files.ZooKeeperState;
 import dev.quorate.cli.terminal.Units;
@@ -7,11 +9,13 @@ import dev.quorate.ensemble.config.ConfigReview;
 import dev.quorate.ensemble.offline.OfflineTree;
 import dev.quorate.ensemble.tree.ZnodePaths;
 import dev.quorate.ensemble.tree.model.AuthIdentity;
+import dev.quorate.ensemble.tree.model.ServerLine;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.server.DataNode;
@@ -29,28 +33,41 @@ public final class Compatibility {
     /** Any member has this much heap, so advice to provide less is noise. */
     private static final long SMALL_HEAP_BYTES = 64L << 20;
 
+    private static final String NEEDS_ADMIN_PORT = "status, migrate and backup must reach each member's admin port";
+    private static final String PORT_IN_USE = "beside a running ZooKeeper, start with another port";
+
+    private final List<MemberStatus> members;
     private final Map<Finding, Affected> affected = new LinkedHashMap<>();
     private int largestZnodeBytes;
 
     private record Affected(long znodes, String example) {}
 
-    private Compatibility() {}
+    private Compatibility(List<MemberStatus> members) {
+        this.members = members;
+    }
 
-    /** @param converted the same tree in Quorate's form */
-    public static List<Finding> ofData(ZooKeeperState state, OfflineTree converted) {
-        var check = new Compatibility();
+    /**
+     * @param converted the same tree in Quorate's form
+     * @param members the destination, if it runs. A setting that all of them have is not reported
+     */
+    public static List<Finding> ofData(ZooKeeperState state, OfflineTree converted, List<MemberStatus> members) {
+        var check = new Compatibility(members);
         state.forEach((path, node) -> check.visit(state, path, node));
         var findings = new ArrayList<Finding>();
         check.affected.forEach((finding, where) -> findings.add(new Finding(
                 finding.kind(),
                 finding.text() + " (" + Units.count(where.znodes(), "znode") + ", such as " + where.example() + ")")));
-        if (check.largestZnodeBytes > ConfigReview.DEFAULT_MAX_BUFFER_BYTES) {
+        if (check.largestZnodeBytes > ConfigReview.DEFAULT_MAX_BUFFER_BYTES
+                && !check.allSupport(
+                        support -> support.maxRequestBytes() >= check.largestZnodeBytes + REQUEST_OVERHEAD_BYTES)) {
             findings.add(new Finding(
                     Kind.SETTING,
                     "jute.maxbuffer=" + (check.largestZnodeBytes + REQUEST_OVERHEAD_BYTES)
                             + " or more, to write the largest znode"));
         }
-        heapAdvice(converted.sizeBytes()).ifPresent(findings::add);
+        if (!check.allMembers(member -> holds(member, converted.sizeBytes()))) {
+            heapAdvice(converted.sizeBytes()).ifPresent(findings::add);
+        }
         long hurried = state.sessions().values().stream()
                 .filter(timeoutMs -> timeoutMs < SHORT_TIMEOUT_MS)
                 .count();
@@ -61,6 +78,22 @@ public final class Compatibility {
                             + " the move"));
         }
         return findings;
+    }
+
+    private boolean allMembers(Predicate<MemberStatus> test) {
+        return !members.isEmpty() && members.stream().allMatch(test);
+    }
+
+    private boolean allSupport(Predicate<MigrationStatus.Support> test) {
+        return allMembers(member -> Optional.ofNullable(member.migration())
+                .map(MigrationStatus::support)
+                .filter(test)
+                .isPresent());
+    }
+
+    private static boolean holds(MemberStatus member, long treeBytes) {
+        MemberStatus.TreeSize size = member.treeSize();
+        return size != null && size.limitBytes() > treeBytes;
     }
 
     static Optional<Finding> heapAdvice(long treeBytes) {
@@ -83,10 +116,12 @@ public final class Compatibility {
                     "clients cannot use a path above 65,535 characters or 500 segments, or an invalid one",
                     path);
         }
-        if (state.ttlMsOf(node) != 0) {
+        if (state.ttlMsOf(node) != 0 && !allSupport(MigrationStatus.Support::ttlZnodes)) {
             add(Kind.SETTING, "extendedTypesEnabled=true, to create TTL znodes", path);
         }
-        if (ZnodePaths.isQuotaPath(path) && path.endsWith("/zookeeper_limits")) {
+        if (ZnodePaths.isQuotaPath(path)
+                && path.endsWith("/zookeeper_limits")
+                && !allSupport(MigrationStatus.Support::hardQuotas)) {
             add(Kind.SETTING, "enforceQuota=true, if hard quotas are to refuse writes", path);
         }
         List<ACL> acl = state.tree().getACL(node);
@@ -102,9 +137,16 @@ public final class Compatibility {
         switch (scheme) {
             case "world", "digest" -> {}
             case "ip" -> add(Kind.WARNING, "ip ACLs match only if the members see the same client addresses", path);
-            case AuthIdentity.SASL -> add(Kind.SETTING, "java.security.auth.login.config, for sasl ACLs", path);
-            case AuthIdentity.X509 ->
-                add(Kind.SETTING, "secureClientPort and ssl.trustStore.location, for x509 ACLs", path);
+            case AuthIdentity.SASL -> {
+                if (!allSupport(MigrationStatus.Support::sasl)) {
+                    add(Kind.SETTING, "java.security.auth.login.config, for sasl ACLs", path);
+                }
+            }
+            case AuthIdentity.X509 -> {
+                if (!allMembers(member -> member.tls() != null && member.tls().client() != null)) {
+                    add(Kind.SETTING, "secureClientPort and ssl.trustStore.location, for x509 ACLs", path);
+                }
+            }
             default -> add(Kind.PROBLEM, "ACL entries of the scheme '" + scheme + "' match no client here", path);
         }
     }
@@ -126,7 +168,41 @@ public final class Compatibility {
         if (!review.ignoredKeys().isEmpty()) {
             findings.add(new Finding(Kind.WARNING, "no effect here: " + String.join(", ", review.ignoredKeys())));
         }
-        review.settings().forEach(line -> findings.add(new Finding(Kind.SETTING, line)));
+        review.settings().forEach(line -> findings.add(ofSetting(line)));
         return findings;
+    }
+
+    /** Some of ZooKeeper's lines describe that one server, or would keep this tool from the members. */
+    private static Finding ofSetting(String line) {
+        String key = line.split("=", 2)[0];
+        String value = line.substring(Math.min(line.length(), key.length() + 1));
+        return switch (key) {
+            case "admin.enableServer" ->
+                value.equalsIgnoreCase("true") ? new Finding(Kind.SETTING, line) : leaveOut(line, NEEDS_ADMIN_PORT);
+            case "admin.serverAddress" ->
+                ServerLine.isLoopback(value) ? leaveOut(line, NEEDS_ADMIN_PORT) : ofAddress(line, value);
+            case "admin.serverPort" -> value.equals("0") ? leaveOut(line, NEEDS_ADMIN_PORT) : noted(line, PORT_IN_USE);
+            case "clientPort" -> noted(line, PORT_IN_USE + ". 'quorate migrate' moves the member to this one");
+            case "secureClientPort", "metricsProvider.httpPort" -> noted(line, PORT_IN_USE);
+            case "metricsProvider.className" ->
+                value.endsWith("PrometheusMetricsProvider")
+                        ? noted(line, "beside a running ZooKeeper, with another metricsProvider.httpPort")
+                        : new Finding(Kind.SETTING, line);
+            case "clientPortAddress", "secureClientPortAddress", "metricsProvider.httpHost" -> ofAddress(line, value);
+            case "dynamicConfigFile" -> leaveOut(line, "it lists ZooKeeper's servers. Write the members' own lines");
+            default -> new Finding(Kind.SETTING, line);
+        };
+    }
+
+    private static Finding ofAddress(String line, String host) {
+        return ServerLine.isWildcard(host) ? new Finding(Kind.SETTING, line) : noted(line, "each member needs its own");
+    }
+
+    private static Finding noted(String line, String note) {
+        return new Finding(Kind.SETTING, line + " (" + note + ")");
+    }
+
+    private static Finding leaveOut(String line, String reason) {
+        return new Finding(Kind.WARNING, "leave out " + line + ": " + reason);
     }
 }

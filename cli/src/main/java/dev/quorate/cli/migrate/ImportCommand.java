@@ -135,7 +135,7 @@ public final class ImportCommand extends CliCommand {
     private Converted convert(List<ServerFiles> servers, @Nullable ConfigReview config) throws IOException {
         History history = sources.readNewest(servers, terminal());
         OfflineTree tree = TreeConversion.convert(history.state(), history.lastZxid());
-        var findings = new ArrayList<>(Compatibility.ofData(history.state(), tree));
+        var findings = new ArrayList<>(Compatibility.ofData(history.state(), tree, List.of()));
         if (config != null) {
             findings.addAll(Compatibility.ofConfig(config));
         }

@@ -217,6 +217,35 @@ class ImportTest {
     }
 
     @Test
+    void checkDoesNotRecommendLinesThatBreakTheMigration() throws IOException {
+        var server = server("zk").create("/a").stop();
+        Path dynamic = Files.writeString(folder.resolve("zoo.cfg.dynamic"), "server.1=127.0.0.1:2888:3888");
+        Path config = Files.writeString(folder.resolve("zoo.cfg"), """
+                dataDir=%s
+                dynamicConfigFile=%s
+                clientPort=2181
+                clientPortAddress=127.0.0.1
+                admin.enableServer=false
+                admin.serverAddress=localhost
+                admin.serverPort=8080
+                metricsProvider.httpPort=7000
+                """.formatted(server.dataDir, dynamic));
+
+        assertThat(new Cli()
+                        .ok(line("import", "--check", "--zookeeper-config", config))
+                        .out())
+                .contains(
+                        "warning: leave out admin.enableServer=false",
+                        "warning: leave out admin.serverAddress=localhost",
+                        "warning: leave out dynamicConfigFile=",
+                        "setting: clientPort=2181 (beside a running ZooKeeper",
+                        "setting: admin.serverPort=8080 (beside a running ZooKeeper",
+                        "setting: metricsProvider.httpPort=7000 (beside a running ZooKeeper",
+                        "setting: clientPortAddress=127.0.0.1 (each member needs its own)")
+                .doesNotContain("setting: admin.enableServer", "setting: dynamicConfigFile");
+    }
+
+    @Test
     void ensembleOnSeveralHostsPassesTheCheckAndIsToldAboutThePeerKey() throws IOException {
         var server = server("zk").create("/a").stop();
         Path config = Files.writeString(folder.resolve("zoo.cfg"), """

@@ -9,6 +9,7 @@ import dev.quorate.cli.terminal.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Does what {@code quorate import --check} does, with all waivers, for a data directory that holds one file. */
@@ -22,7 +23,7 @@ final class SingleFileImport {
         try {
             History history = History.read(ServerFiles.list(directory, directory), new History.Waivers(true, true));
             assertThat(Compatibility.ofData(
-                            history.state(), TreeConversion.convert(history.state(), history.lastZxid())))
+                            history.state(), TreeConversion.convert(history.state(), history.lastZxid()), List.of()))
                     .doesNotContainNull();
             return null;
         } catch (CliException refused) {

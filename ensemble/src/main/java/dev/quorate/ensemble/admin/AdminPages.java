@@ -1,6 +1,7 @@
 package dev.quorate.ensemble.admin;
 
 import dev.quorate.admin.BuildInfo;
+import dev.quorate.admin.MigrationStatus;
 import dev.quorate.admin.Routes;
 import dev.quorate.admin.TlsStatus;
 import java.util.List;
@@ -35,11 +36,12 @@ public final class AdminPages {
             Supplier<SortedMap<String, String>> settings,
             Supplier<TlsStatus> tls,
             Supplier<List<String>> peerKeyIds,
+            MigrationStatus.Support support,
             BuildInfo build,
             int supportedLevel) {
         this.loop = loop;
         this.metricsPage = metricsPage;
-        this.statusPage = new StatusPage(build, supportedLevel, settings, tls, peerKeyIds);
+        this.statusPage = new StatusPage(build, supportedLevel, settings, tls, peerKeyIds, support);
     }
 
     /** Handles one request. The reply may be sent later and from another thread. */

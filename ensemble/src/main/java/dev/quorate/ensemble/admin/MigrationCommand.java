@@ -112,7 +112,7 @@ public final class MigrationCommand {
 
     private static CommandResult toResult(Outcome outcome) {
         if (outcome instanceof Outcome.Migrated migrated) {
-            return new CommandResult(200, status(migrated.report()));
+            return new CommandResult(200, status(migrated.report(), null));
         }
         if (outcome instanceof Outcome.MigrationRefused refused) {
             return CommandResult.error(409, refused.reason(), refused.message());
@@ -122,7 +122,7 @@ public final class MigrationCommand {
                 : CommandResult.error(500, "The step failed: see this member's log");
     }
 
-    static MigrationStatus status(MigrationReport report) {
+    static MigrationStatus status(MigrationReport report, MigrationStatus.@Nullable Support support) {
         var migration = report.migration();
         return new MigrationStatus(
                 MigrationStatus.Phase.valueOf(migration.phase().name()),
@@ -131,6 +131,7 @@ public final class MigrationCommand {
                 migration.sourceZxid(),
                 report.empty(),
                 report.contentDigest(),
-                report.sessionsNotExportable());
+                report.sessionsNotExportable(),
+                support);
     }
 }

@@ -3,6 +3,7 @@ package dev.quorate.ensemble.admin;
 import dev.quorate.admin.AdminJson;
 import dev.quorate.admin.BuildInfo;
 import dev.quorate.admin.MemberStatus;
+import dev.quorate.admin.MigrationStatus;
 import dev.quorate.admin.TlsStatus;
 import dev.quorate.ensemble.member.ExclusionReason;
 import dev.quorate.ensemble.member.port.DataLoss;
@@ -22,13 +23,16 @@ final class StatusPage {
     private final Supplier<SortedMap<String, String>> settings;
     private final Supplier<TlsStatus> tls;
     private final Supplier<List<String>> peerKeyIds;
+    private final MigrationStatus.Support support;
 
     StatusPage(
             BuildInfo build,
             int supportedLevel,
             Supplier<SortedMap<String, String>> settings,
             Supplier<TlsStatus> tls,
-            Supplier<List<String>> peerKeyIds) {
+            Supplier<List<String>> peerKeyIds,
+            MigrationStatus.Support support) {
+        this.support = support;
         this.peerKeyIds = peerKeyIds;
         this.tls = tls;
         this.build = build;
@@ -94,7 +98,7 @@ final class StatusPage {
                 tls.get(),
                 peerKeyIds.get(),
                 heap(),
-                MigrationCommand.status(tree.migration()),
+                MigrationCommand.status(tree.migration(), support),
                 settings.get());
     }
 

@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.config;
 
+import dev.quorate.admin.MigrationStatus;
 import dev.quorate.ensemble.member.port.ClientSecurity;
 import dev.quorate.ensemble.member.port.MemberSettings;
 import dev.quorate.ensemble.member.port.MemberSettings.ServerLine;
@@ -60,5 +61,14 @@ public final class ComponentSettings {
                 .clientPortListener(clientPortListener)
                 .security(security)
                 .build();
+    }
+
+    /** Returns the settings that {@code quorate migrate} compares with ZooKeeper's data. */
+    public static MigrationStatus.Support migrationSupport(Config config) {
+        return new MigrationStatus.Support(
+                config.get(Settings.EXTENDED_TYPES_ENABLED),
+                config.get(Settings.ENFORCE_QUOTA),
+                config.sasl() != null,
+                config.get(Settings.JUTE_MAXBUFFER));
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonToken;
 import dev.quorate.admin.BuildInfo;
+import dev.quorate.admin.MigrationStatus;
 import dev.quorate.admin.TlsStatus;
 import dev.quorate.ensemble.TlsMetrics;
 import dev.quorate.ensemble.member.Status;
@@ -67,7 +68,8 @@ class AdminPagesTest {
                         + "\"adminPort\":\"plain\",\"dialsWithTls\":false,\"plainSessions\":1,\"tlsSessions\":0,"
                         + "\"client\":null,\"quorum\":null},\"peerKeyIds\":[],"
                         + "\"heap\":{},\"migration\":{\"phase\":\"none\",\"attempt\":\"0x0\",\"batches\":0,"
-                        + "\"sourceZxid\":\"0x0\",\"empty\":true,\"contentDigest\":\"0x0\",\"sessionsNotExportable\":0},"
+                        + "\"sourceZxid\":\"0x0\",\"empty\":true,\"contentDigest\":\"0x0\",\"sessionsNotExportable\":0,"
+                        + "\"support\":{\"ttlZnodes\":true,\"hardQuotas\":false,\"sasl\":false,\"maxRequestBytes\":1024}},"
                         + "\"settings\":{\"snapCount\":\"500\"}}\n");
         assertThat(fields(page.substring(page.indexOf('{')))).contains("stayOutReason", "digest");
     }
@@ -270,6 +272,7 @@ class AdminPagesTest {
                         () -> new TreeMap<>(Map.of("snapCount", "500")),
                         () -> new TlsStatus(0, "plain", "plain", "plain", false, 1, 0, null, null),
                         List::of,
+                        new MigrationStatus.Support(true, false, false, 1024),
                         new BuildInfo("1.2.3", "abc123", ""),
                         2)
                 .get(path, (code, type, body) -> response.complete(code + " " + type + " " + body));

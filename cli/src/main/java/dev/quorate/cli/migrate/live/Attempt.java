@@ -74,7 +74,7 @@ final class Attempt implements AutoCloseable {
         OfflineTree converted = TreeConversion.convert(state, follower.synchronizedZxid());
         summary = Units.count(converted.znodeCount(), "znode") + " and "
                 + Units.count(converted.sessionCount(), "session");
-        List<Finding> findings = Compatibility.ofData(state, converted);
+        List<Finding> findings = Compatibility.ofData(state, converted, destination.statuses());
         findings.forEach(finding -> terminal.note(finding.toString()));
         if (!options.allowsProblems() && findings.stream().anyMatch(each -> each.kind() == Finding.Kind.PROBLEM)) {
             throw new CliException(
