@@ -27,7 +27,7 @@ import software.amazon.awssdk.utils.SdkAutoCloseable;
 
 /**
  * Asks the providers of the AWS SDK's default chain, in its order. The SDK's own chain joins all failures into one text,
- * which does not tell a provider that failed from one that nobody has configured.
+ * which does not tell a provider that failed from one that is not configured.
  */
 final class S3Credentials implements AwsCredentialsProvider, AutoCloseable {
     /** Several causes must fit into the error of a Job. */
