@@ -42,6 +42,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * quorum TLS with SASL. The data, ACL and stat of every znode must be the same afterward. For a tree of a million
  * znodes, only the count is checked.
  */
+@Tag("full")
 class MigrationSourcesTest {
     private static final Path RELEASES =
             Path.of("../cli/target/zookeeper-releases").toAbsolutePath();
@@ -62,7 +63,6 @@ class MigrationSourcesTest {
 
     @ParameterizedTest
     @MethodSource("releases")
-    @Tag("full")
     void olderRelease(String release) throws Exception {
         try (var hosts = new HostMigration(folder, prepare(release))) {
             migrateAndCompare(hosts, !release.startsWith("3.4"));
@@ -119,7 +119,6 @@ class MigrationSourcesTest {
     }
 
     @Test
-    @Tag("full")
     void fiveVotersAndAnObserver() throws Exception {
         var servers = EnsembleProcesses.prepare(HostMigration.zooKeeperOptions(folder, 6));
         editConfigs(servers, text -> text.replaceAll("(server\\.6=.*):participant", "$1:observer"));
@@ -129,7 +128,6 @@ class MigrationSourcesTest {
     }
 
     @Test
-    @Tag("full")
     void quorumTlsAndSaslWithShellCommands() throws Exception {
         Path jaas = jaas("jaas.conf", "secret");
         var options = HostMigration.zooKeeperOptions(folder, 3);
@@ -162,7 +160,6 @@ class MigrationSourcesTest {
     }
 
     @Test
-    @Tag("full")
     void millionZnodes() throws Exception {
         var servers = EnsembleProcesses.prepare(HostMigration.zooKeeperOptions(folder, 3));
         try (var hosts = new HostMigration(folder, servers);

@@ -14,6 +14,7 @@ import java.time.Duration;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests {@code quorate migrate} with members on ZooKeeper's hosts, where the tool itself moves the client ports. A
  * failed command, a crash and the final move share one pair of ensembles.
  */
+@Tag("full")
 class SameHostsMigrationTest {
     private static final int SESSION_TIMEOUT_MS = 40_000;
     private static final String STOP = "--stop-command=echo \"ACTION: stop ZooKeeper server $ZK_ID\"";
