@@ -164,12 +164,6 @@ final class ConfigReader {
         }
     }
 
-    private void checkZeroSessionTimeout(Setting<Integer> setting) {
-        if (file.has(setting) && file.parse(setting) == 0) {
-            file.warning(setting + "=0 is not a timeout: using the default of " + values.get(setting) + " ms");
-        }
-    }
-
     private static SettingValues unlessPositive(SettingValues parsed, Setting<Integer> setting, int fallback) {
         return parsed.get(setting) > 0 ? parsed : parsed.with(setting, fallback);
     }
@@ -339,8 +333,6 @@ final class ConfigReader {
     }
 
     private void checkSessionTimeouts() {
-        checkZeroSessionTimeout(Settings.MIN_SESSION_TIMEOUT_MS);
-        checkZeroSessionTimeout(Settings.MAX_SESSION_TIMEOUT_MS);
         int minMs = values.get(Settings.MIN_SESSION_TIMEOUT_MS);
         int maxMs = values.get(Settings.MAX_SESSION_TIMEOUT_MS);
         if (minMs > maxMs) {

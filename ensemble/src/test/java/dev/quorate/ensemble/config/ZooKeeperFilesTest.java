@@ -229,12 +229,6 @@ class ZooKeeperFilesTest {
                 .hasMessageContaining("different roles");
     }
 
-    @Test
-    void sessionTimeoutOfZeroIsReplacedWithAWarning() throws Exception {
-        assertThat(load("clientPort=1\nminSessionTimeout=0").warnings())
-                .containsExactly("minSessionTimeout=0 is not a timeout: using the default of 6000 ms");
-    }
-
     private Config load(String lines) throws Exception {
         return load(lines, Map.of(), new Properties());
     }
