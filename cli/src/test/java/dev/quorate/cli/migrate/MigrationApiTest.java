@@ -10,8 +10,12 @@ import dev.quorate.admin.MigrationRequest;
 import dev.quorate.admin.MigrationStatus;
 import dev.quorate.admin.RequestRefusedException;
 import dev.quorate.cli.Cli;
+import dev.quorate.cli.backup.format.BackupWriter;
+import dev.quorate.cli.backup.history.PointInTime;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.ensemble.InProcessEnsemble;
+import dev.quorate.ensemble.offline.HistoryReplay;
+import dev.quorate.ensemble.offline.OfflineDataDir;
 import dev.quorate.ensemble.tree.ZooKeeperPassword;
 import dev.quorate.ensemble.tree.model.Acl;
 import dev.quorate.ensemble.tree.model.Bytes;
@@ -23,6 +27,7 @@ import dev.quorate.testkit.FreePorts;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -193,7 +198,12 @@ class MigrationApiTest {
 
             send(ensemble, 1, MigrationRequest.begin(ATTEMPT));
             Path backup = folder.resolve("importing.qbk");
-            ensemble.cli().ok(line("backup", backup));
+            // The command refuses to write this backup, but that of release 0.2.0 does not.
+            var copy = new OfflineDataDir(ensemble.dataDir(1), null)
+                    .replay(PointInTime.NOW.request(), bytes -> {}, HistoryReplay.Listener.NONE);
+            try (var file = Files.newOutputStream(backup)) {
+                BackupWriter.write(copy, null, Instant.now(), file, () -> {});
+            }
 
             assertThat(new Cli().fails(ExitCode.CONFLICT, line("restore", backup, "--data-dir", folder.resolve("new"))))
                     .contains("during an import");
