@@ -61,7 +61,7 @@ final class CommitProcessor {
                     entry.zxid(), reconfig, failed.error(), replica.tree().configuration(), clock.monotonicMs());
         }
         reconfigLog.onApplied(entry, outcome, replica.tree().membership());
-        requests.onApplied(entry.zxid(), txn, outcome);
+        requests.onApplied(entry, txn, outcome);
     }
 
     /** Continues the snapshot in progress, which is exact only between transactions. */

@@ -47,10 +47,15 @@ public final class Loop {
 
         /** Called after all inputs of a batch, to submit pending writes and flush output. */
         void endBatch();
+
+        /** Whether another batch must follow soon, even without an input. */
+        default boolean hasBacklog() {
+            return false;
+        }
     }
 
     public void start() {
-        ticks = thread.scheduleWithFixedDelay(() -> batch(this::tickWhenDue), 0, TICK_MS, TimeUnit.MILLISECONDS);
+        ticks = thread.scheduleWithFixedDelay(this::tick, 0, TICK_MS, TimeUnit.MILLISECONDS);
     }
 
     /** Queues an input. Any thread may call this, and it never blocks. Inputs are dropped after {@link #stop}. */
@@ -76,15 +81,24 @@ public final class Loop {
         stoppedLatch.await();
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // batch() catches every exception
+    private void tick() {
+        batch(this::tickWhenDue);
+        scheduleRemainingWork();
+    }
+
     private void step() {
         batch(() -> {
             tickWhenDue();
             drain();
         });
         scheduled.set(false);
+        scheduleRemainingWork();
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // batch() catches every exception
+    private void scheduleRemainingWork() {
         // schedule() instead of execute(), so that the thread's other work runs before the next batch.
-        if (!inputs.isEmpty() && !stopped && scheduled.compareAndSet(false, true)) {
+        if (!stopped && (!inputs.isEmpty() || member.hasBacklog()) && scheduled.compareAndSet(false, true)) {
             thread.schedule(this::step, 0, TimeUnit.MILLISECONDS);
         }
     }

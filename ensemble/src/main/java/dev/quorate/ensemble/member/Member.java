@@ -148,10 +148,16 @@ public final class Member implements Loop.Handler {
         if (!driver.isRunning()) {
             return;
         }
+        clients.serveWaiting();
         roles.duties().submitPending();
         commits.endBatch();
         clients.flush();
         context.transport().flush();
+    }
+
+    @Override
+    public boolean hasBacklog() {
+        return driver.isRunning() && clients.hasWaitingReads();
     }
 
     /**

@@ -7,6 +7,7 @@ import dev.quorate.ensemble.member.replica.Forwarder;
 import dev.quorate.ensemble.member.replica.Replica;
 import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.ensemble.tree.model.Txn;
+import dev.quorate.ensemble.zab.Entry;
 import java.util.List;
 
 /** The writes and syncs that arrived at this member and wait for the leader. Completes them as the tree advances. */
@@ -43,7 +44,9 @@ final class PendingRequests {
         forwarder.skipTo(replica.tree().origin(forwarder.origin().id()));
     }
 
-    void onApplied(long zxid, Txn txn, Outcome outcome) {
+    void onApplied(Entry entry, Txn txn, Outcome outcome) {
+        long zxid = entry.zxid();
+        clients.onApplied(entry, txn);
         if (outcome instanceof Outcome.Migrated) {
             clients.onMigrated();
         }

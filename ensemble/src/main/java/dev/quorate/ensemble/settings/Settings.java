@@ -102,8 +102,8 @@ public final class Settings {
             "globalOutstandingLimit",
             clamped(1, 10_000_000, "requests"),
             "10000",
-            "Unanswered requests of all clients. At the limit, clients that have any are paused; at twice the "
-                    + "limit, all are.");
+            "Unanswered requests of all clients. At the limit, clients with more than their share are paused; at "
+                    + "twice the limit, all are.");
     public static final Setting<Long> OUTSTANDING_BYTES = optional(
             "quorate.outstandingBytesLimit",
             number(1 << 20, 1L << 40, "bytes"),

@@ -23,6 +23,8 @@ class LoopTest {
     private final CompletableFuture<Throwable> error = new CompletableFuture<>();
     private final CountDownLatch ticked = new CountDownLatch(3);
     private int batches;
+    private int backlog;
+    private final CountDownLatch backlogDone = new CountDownLatch(1);
     private int handledAtFirstTick = -1;
 
     private final Loop loop = new Loop(
@@ -36,6 +38,14 @@ class LoopTest {
                 @Override
                 public void endBatch() {
                     batches++;
+                    if (--backlog == 0) {
+                        backlogDone.countDown();
+                    }
+                }
+
+                @Override
+                public boolean hasBacklog() {
+                    return backlog > 0;
                 }
             },
             thread,
@@ -48,6 +58,12 @@ class LoopTest {
 
     private <T> T onThread(Callable<T> what) throws Exception {
         return thread.submit(what).get(10, TimeUnit.SECONDS);
+    }
+
+    @Test
+    void backlogGetsBatchesWithoutInputsOrTicks() throws Exception {
+        loop.post(() -> backlog = 100);
+        assertThat(backlogDone.await(60, TimeUnit.SECONDS)).isTrue();
     }
 
     @Test

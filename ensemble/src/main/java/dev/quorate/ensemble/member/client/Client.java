@@ -16,6 +16,9 @@ public final class Client {
     private final ClientOutput output;
     private final SessionLease lease;
     private final RequestPipeline pipeline;
+    private final FairQueue.Share readShare = new FairQueue.Share();
+    private final WriteScheduler.Account writeAccount = new WriteScheduler.Account();
+    private @Nullable RateLimit rateLimit;
     private Caller caller;
     private int identityBytes;
     private boolean closed;
@@ -54,6 +57,28 @@ public final class Client {
 
     RequestPipeline pipeline() {
         return pipeline;
+    }
+
+    FairQueue.Share readShare() {
+        return readShare;
+    }
+
+    WriteScheduler.Account writeAccount() {
+        return writeAccount;
+    }
+
+    @Nullable
+    RateLimit rateLimit() {
+        return rateLimit;
+    }
+
+    /** Puts the connection into the group that shares this limit, or into none. */
+    void setRateLimit(@Nullable RateLimit limit) {
+        RateLimit previous = rateLimit;
+        rateLimit = limit;
+        if (previous != null && previous != limit && previous.remove(this)) {
+            pipeline.onAdmitted();
+        }
     }
 
     Caller caller() {
@@ -129,6 +154,9 @@ public final class Client {
     /** Marks the client as closed and drops its unanswered requests. */
     void markClosed() {
         closed = true;
+        if (rateLimit != null) {
+            rateLimit.remove(this);
+        }
         pipeline.clear();
     }
 }

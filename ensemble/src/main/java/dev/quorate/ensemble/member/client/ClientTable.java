@@ -12,7 +12,9 @@ import dev.quorate.ensemble.metrics.SessionMetrics;
 import dev.quorate.ensemble.tree.model.Migration;
 import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.ensemble.tree.model.Session;
+import dev.quorate.ensemble.tree.model.Txn;
 import dev.quorate.ensemble.tree.model.WatchEvent;
+import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.MemberMessage;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -57,6 +59,8 @@ public final class ClientTable implements ClientListener {
     private final ServingState serving;
     private final ReadOnlyMode readOnly;
     private final ReadScheduler reads;
+    private final WriteScheduler writes;
+    private final Throttle throttle;
     private final SessionLiveness liveness;
     private final SessionHandshake handshake;
     private final RequestPipeline.Services pipelineServices;
@@ -103,11 +107,25 @@ public final class ClientTable implements ClientListener {
         this.serving = new ServingState(settings.noQuorumLimitMs(), clock.monotonicMs());
         this.readOnly = new ReadOnlyMode(settings, replica);
         this.reads = new ReadScheduler(replica, settings.reads(), new KeeperZnodes(settings::zone), clock);
+        this.writes = new WriteScheduler(forwarder, clock);
+        this.throttle = new Throttle(clock);
         this.liveness = new SessionLiveness(clock, replica);
         this.handshake = new SessionHandshake(settings, forwarder, syncs, replica, new EstablishedSessions(), refusals);
         var audit = new WriteAudit(settings.security().audit());
         this.pipelineServices = new RequestPipeline.Services(
-                settings, forwarder, syncs, replica, reads, diskPressure, serving, refusals, audit, slow, this::close);
+                settings,
+                forwarder,
+                syncs,
+                replica,
+                reads,
+                writes,
+                throttle,
+                diskPressure,
+                serving,
+                refusals,
+                audit,
+                slow,
+                this::close);
         this.authGate = new AuthGate(pipelineServices, authentication, metrics, this::process);
     }
 
@@ -228,6 +246,23 @@ public final class ClientTable implements ClientListener {
         }
     }
 
+    /** Counts a transaction of any member, after it is applied. */
+    public void onApplied(Entry entry, Txn txn) {
+        boolean own = txn.origin().equals(forwarder.origin());
+        writes.onApplied(txn.caller().sessionId(), entry.payload().size(), own, entry.timeMs());
+    }
+
+    /** Gives waiting clients their turns. Call this once in each batch, before its writes are sent. */
+    public void serveWaiting() {
+        reads.serveWaiting();
+        writes.serveWaiting();
+    }
+
+    /** Whether reads wait only for the next batch. */
+    public boolean hasWaitingReads() {
+        return reads.hasWaiting();
+    }
+
     /** Ends a batch: writes the queued output and renews the budget for reads. */
     public void flush() {
         output.flush();
@@ -285,10 +320,11 @@ public final class ClientTable implements ClientListener {
         return readOnly.isActive();
     }
 
-    /** Resumes waiting reads and pings, and disconnects clients that this member may no longer serve. */
+    /** Resumes throttled requests and waiting pings, and disconnects clients that this member may no longer serve. */
     public void tick() {
         long nowMs = slow.readClock();
-        reads.resumeWaiting(client -> client.pipeline().drain());
+        throttle.tick(nowMs);
+        writes.tick(nowMs);
         liveness.retryDeferredPings();
         serving.tick(nowMs);
         if (readOnly.isActive()) {
@@ -378,6 +414,11 @@ public final class ClientTable implements ClientListener {
 
     int connections() {
         return byConnection.size();
+    }
+
+    @Nullable
+    Client find(ClientConnection connection) {
+        return byConnection.get(connection);
     }
 
     Client newClient(ClientConnection connection) {

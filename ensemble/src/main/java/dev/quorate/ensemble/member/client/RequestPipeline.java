@@ -25,22 +25,25 @@ import org.jspecify.annotations.Nullable;
  * submitted to the leader.
  *
  * <p>A read must see all earlier writes of its session and none of the later ones. A read that follows a write is
- * therefore answered right after that write is applied, before the next transaction. A write is <em>held</em>, instead
- * of submitted, while one of these is true:
+ * therefore answered right after that write is applied, before the next transaction.
+ *
+ * <p>Requests <em>start</em> in order, and are <em>held</em> until then. Any request is held while it exceeds the
+ * client's {@link RateLimit}. A write is also held, instead of submitted, while one of these is true:
  *
  * <ul>
- *   <li>An earlier write is held.
  *   <li>A <em>barrier</em> precedes it. Syncs and reconfigs are barriers, because they are answered at a later zxid,
  *       and the reads behind them would see the write.
  *   <li>The oldest request is a read that cannot be answered yet.
  *   <li>The reads ahead of it have large replies, which the client may have to consume first.
  *   <li>The client's identities make its writes in flight too large.
  *   <li>Another connection is taking over the session.
+ *   <li>The {@link WriteScheduler} lets other clients go first.
  * </ul>
  *
  * <p>Pings, auth requests and SASL requests bypass the pipeline.
  */
 final class RequestPipeline {
+    private static final int MAX_LIGHT_REQUESTS = 4;
     private static final long MAX_REPLY_BYTES_BEFORE_WRITE = 1 << 20;
     /** Identities are copied into each write, so small requests could otherwise use a hundred times their size. */
     private static final long MAX_IDENTITY_BYTES_IN_FLIGHT = 1 << 20;
@@ -69,6 +72,8 @@ final class RequestPipeline {
             SyncRequests syncs,
             Replica replica,
             ReadScheduler reads,
+            WriteScheduler writes,
+            Throttle throttle,
             DiskPressure diskPressure,
             ServingState serving,
             RefusalLog refusals,
@@ -84,6 +89,9 @@ final class RequestPipeline {
         /** Set while the write is held. */
         private @Nullable Command heldCommand;
 
+        /** Whether the request has passed the client's rate limit. */
+        private boolean admitted;
+
         private boolean submitted;
         /** Set, together with {@link #zxid}, once the write is applied on this member. */
         private @Nullable Outcome outcome;
@@ -91,7 +99,7 @@ final class RequestPipeline {
         private @Nullable QuotaViolation quotaViolation;
         private @Nullable Refusal refusal;
         private boolean syncReleased;
-        /** The estimated reply size of a read that arrived behind a write in flight; otherwise 0. */
+        /** The estimated reply size of a read that started behind a write in flight; otherwise 0. */
         private long replyBytes;
 
         Pending(int xid, Request request) {
@@ -130,18 +138,20 @@ final class RequestPipeline {
     private final Client client;
     private final Services services;
     private final ArrayDeque<Pending> queue = new ArrayDeque<>();
+    /** The tail of the queue that has not started. */
+    private final ArrayDeque<Pending> held = new ArrayDeque<>(2);
     /** The number of queued writes that are submitted. */
     private int writesInFlight;
     /** The sum of {@link Pending#replyBytes} over the queue. */
     private long queuedReplyBytes;
-    /** The number of queued barriers. */
+    /** The number of barriers that have started. */
     private int barriers;
     /** The number of connections that are trying to resume this session. */
     private int takeovers;
-    /** True if any queued write is held. */
-    private boolean holdingWrites;
-    /** True if a barrier is known to precede all held writes. It saves scanning the queue after every reply. */
-    private boolean blockedByBarrier;
+    /** True while the first held request waits for {@link #onAdmitted}. */
+    private boolean throttled;
+
+    private long throttledSinceMs;
     /** When the requests that are being added reached this member. */
     private long arrivalMs;
 
@@ -167,12 +177,12 @@ final class RequestPipeline {
             case Request.CloseSession close ->
                 submitOrHold(enqueue(xid, request), new Command.CloseSession(client.sessionId(), false));
             case Request.Sync sync -> {
-                barriers++;
+                // It covers the writes that were committed before it was sent, so it need not wait for its start.
                 Pending pending = enqueue(xid, request);
                 pending.submittedMs = services.slow().nowMs();
                 services.syncs().add(pending);
             }
-            case Request.Read read -> addRead(xid, read);
+            case Request.Read read -> enqueue(xid, request);
             case Request.Unknown unknown -> enqueue(xid, request);
             case Request.Malformed malformed -> enqueue(xid, request);
             case Request.Ping ping -> throw new IllegalArgumentException("Pings are not queued");
@@ -181,9 +191,29 @@ final class RequestPipeline {
         }
     }
 
-    /** Answers all requests that can be answered now, then submits the writes that no longer need to be held. */
+    /** Answers all requests that can be answered now, and starts those that no longer need to be held. */
     void drain() {
         drain(services.serving().isServing() || client.isReadOnly());
+    }
+
+    /** Lets the request pass that has waited for the rate limit. */
+    void onAdmitted() {
+        throttled = false;
+        Pending next = held.peek();
+        if (next != null) {
+            next.admitted = true;
+            drain();
+        }
+    }
+
+    /** Returns when the first held request began to wait for the rate limit. */
+    long throttledSinceMs() {
+        return throttledSinceMs;
+    }
+
+    /** Whether the client has so few unanswered requests that serving them at once cannot harm others. */
+    boolean isLight() {
+        return queue.size() <= MAX_LIGHT_REQUESTS;
     }
 
     /** Holds further writes while another connection tries to resume the session. */
@@ -234,11 +264,13 @@ final class RequestPipeline {
             services.slow().onEnded(oldest);
         }
         queue.clear();
+        held.clear();
     }
 
     private Pending enqueue(int xid, Request request) {
         Pending pending = new Pending(xid, request);
         queue.add(pending);
+        held.add(pending);
         return pending;
     }
 
@@ -257,14 +289,6 @@ final class RequestPipeline {
         if (request instanceof Request.CloseSession) {
             pending.outcome = new Outcome.SessionClosed(client.sessionId());
             pending.zxid = services.replica().tree().lastZxid();
-        }
-    }
-
-    private void addRead(int xid, Request.Read read) {
-        Pending pending = enqueue(xid, read);
-        if (writesInFlight > 0) {
-            pending.replyBytes = services.replica().tree().estimateReplyBytes(read, client.caller());
-            queuedReplyBytes += pending.replyBytes;
         }
     }
 
@@ -301,25 +325,9 @@ final class RequestPipeline {
         if (services.forwarder().bytes() >= services.settings().maxUnappliedBytes()) {
             services.refusals().onUnappliedBytesLimit(client);
             close();
-        } else if (!holdingWrites) {
-            drain();
-        }
-        if (client.isClosed()) {
-            return;
-        }
-        if (holdingWrites
-                || takeovers > 0
-                || barriers > 0
-                || queue.element().request instanceof Request.Read
-                || queuedReplyBytes > MAX_REPLY_BYTES_BEFORE_WRITE
-                || exceedsIdentityBudget()) {
-            write.heldCommand = command;
-            holdingWrites = true;
         } else {
-            submit(write, command);
-        }
-        if (write.isBarrier()) {
-            barriers++;
+            write.heldCommand = command;
+            drain();
         }
     }
 
@@ -331,35 +339,51 @@ final class RequestPipeline {
         boolean hasFlags = services.replica().tree().hasLevel(FeatureLevel.TWO);
         int flags = hasFlags ? services.settings().txnFlags() : TxnFlags.NONE;
         var submission = services.replica().tree().submission(write.caller, command);
-        services.forwarder().submit(submission.caller(), submission.command(), flags, write);
+        var unapplied = services.forwarder().submit(submission.caller(), submission.command(), flags, write);
+        services.writes().onSubmitted(client, unapplied.bytes());
     }
 
-    private void submitHeldWrites() {
-        if (takeovers > 0 || blockedByBarrier) {
-            return;
+    /** Starts the first held request, unless it must wait. */
+    private boolean tryStart(Pending next) {
+        if (!passesRateLimit(next)) {
+            return false;
         }
-        boolean first = true;
-        long replyBytesAhead = 0;
-        for (Pending pending : queue) {
-            if (first && pending.request instanceof Request.Read) {
-                return;
+        Command command = next.heldCommand;
+        if (command != null) {
+            if (mustHoldWrite() || !services.writes().admit(client)) {
+                return false;
             }
-            replyBytesAhead += pending.replyBytes;
-            Command command = pending.heldCommand;
-            if (command != null) {
-                if (replyBytesAhead > MAX_REPLY_BYTES_BEFORE_WRITE || exceedsIdentityBudget()) {
-                    return;
-                }
-                pending.heldCommand = null;
-                submit(pending, command);
-            }
-            if (pending.isBarrier()) {
-                blockedByBarrier = true;
-                return;
-            }
-            first = false;
+            next.heldCommand = null;
+            submit(next, command);
+        } else if (writesInFlight > 0 && next.request instanceof Request.Read read) {
+            next.replyBytes = services.replica().tree().estimateReplyBytes(read, next.caller);
+            queuedReplyBytes += next.replyBytes;
         }
-        holdingWrites = false;
+        if (next.isBarrier()) {
+            barriers++;
+        }
+        held.remove();
+        return true;
+    }
+
+    private boolean passesRateLimit(Pending next) {
+        if (!next.admitted && !throttled) {
+            next.admitted = next.request instanceof Request.CloseSession
+                    || services.throttle().admit(client);
+            if (!next.admitted) {
+                throttled = true;
+                throttledSinceMs = services.throttle().nowMs();
+            }
+        }
+        return next.admitted;
+    }
+
+    private boolean mustHoldWrite() {
+        return takeovers > 0
+                || barriers > 0
+                || queue.element().request instanceof Request.Read
+                || queuedReplyBytes > MAX_REPLY_BYTES_BEFORE_WRITE
+                || exceedsIdentityBudget();
     }
 
     private boolean exceedsIdentityBudget() {
@@ -367,15 +391,26 @@ final class RequestPipeline {
     }
 
     private void drain(boolean mayRead) {
-        Pending next = queue.peek();
-        while (next != null && !client.isClosed() && tryAnswer(next, mayRead)) {
+        if (client.isClosed()) {
+            return;
+        }
+        boolean mayAnswer = answerStarted(mayRead);
+        while (!held.isEmpty() && tryStart(held.element())) {
+            mayAnswer = mayAnswer && answerStarted(mayRead);
+        }
+    }
+
+    /** Returns false if a request that has started must keep waiting. */
+    private boolean answerStarted(boolean mayRead) {
+        while (queue.size() > held.size()) {
+            Pending next = queue.element();
+            if (!tryAnswer(next, mayRead)) {
+                return false;
+            }
             onAnswered(next);
             queue.poll(); // the queue is already empty if the answer closed the client
-            next = queue.peek();
         }
-        if (holdingWrites) {
-            submitHeldWrites();
-        }
+        return true;
     }
 
     private void onAnswered(Pending pending) {
@@ -385,7 +420,6 @@ final class RequestPipeline {
         }
         if (pending.isBarrier()) {
             barriers--;
-            blockedByBarrier = false;
         }
     }
 

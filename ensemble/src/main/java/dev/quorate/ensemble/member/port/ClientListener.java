@@ -25,7 +25,7 @@ public interface ClientListener {
     /** A connection that was {@link ClientConnection#isFull full} can take replies again. */
     void onDrained(ClientConnection connection);
 
-    /** The client is reading its replies. This shows that it is alive while the server is not reading its requests. */
+    /** The client receives replies. This shows that it is alive while the server is not reading its requests. */
     void onReadProgress(ClientConnection connection);
 
     /** The connection has closed. Its session stays open. */

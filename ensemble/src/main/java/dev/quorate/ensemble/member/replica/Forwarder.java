@@ -44,6 +44,11 @@ public final class Forwarder {
             this.payload = payload;
             this.callback = callback;
         }
+
+        /** Returns the size of the encoded transaction. */
+        public int bytes() {
+            return payload.size();
+        }
     }
 
     private final Origin origin;
@@ -73,6 +78,11 @@ public final class Forwarder {
     /** Returns the number of unapplied writes. */
     public int size() {
         return unapplied.size();
+    }
+
+    /** Returns the sequence number of the last write that was submitted. */
+    public long lastSeq() {
+        return lastSeq;
     }
 
     /** Returns the size of the unapplied writes, including those of disconnected clients. */

@@ -43,6 +43,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Partia
     private static final int REPLY_HEADER_BYTES = 128;
     private static final int PROGRESS_CHECK_MS = 1_000;
     private static final int MAX_BLOCKED_MS = 2_000;
+    private static final long ACTIVITY_REPORT_NS = 100_000_000;
 
     /** The state of the connection, which determines how a packet is interpreted. */
     private enum Phase {
@@ -61,14 +62,19 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Partia
     private final LoopConnection connection;
     private final ConnectionMeter meter;
     private final ArrayDeque<Outgoing> outgoing = new ArrayDeque<>();
+    /** The requests that are decoded and not passed to the loop. The socket is not read while any must wait. */
     private List<ClientRequest> batch = new ArrayList<>();
+    /** The size of the requests in the batch that {@link #outstandingBytes} does not include yet. */
     private long batchBytes;
+
     private int outstanding;
     private long outstandingBytes;
+    private long activityReportedNs = System.nanoTime();
     private Phase phase = Phase.NEW;
     private boolean knownToLoop;
     private boolean withReadOnly;
     private boolean awaitingAdmission;
+    private boolean awaitingWhileIdle;
     private int admissionWaitCount;
     private boolean monitoringProgress;
     private long stalledMs;
@@ -148,8 +154,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Partia
         }
         if (batchBytes >= CHUNK_BYTES) {
             // Netty reads a socket many times before it completes, so the limits would be checked too late.
-            submit();
-            updateAutoRead();
+            resume();
         }
     }
 
@@ -186,8 +191,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Partia
 
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
-        submit();
-        updateAutoRead();
+        resume();
     }
 
     @Override
@@ -211,8 +215,11 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Partia
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
+        submit(batch.size()); // it may end with a CloseSession
         phase = Phase.CLOSING;
         outgoing.clear();
+        batch.clear();
+        server.admission().cancel(this);
         releasePartialRequest();
         releaseRequests(outstanding);
         if (knownToLoop) {
@@ -281,7 +288,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Partia
     void resumeLater() {
         channel.eventLoop().execute(() -> {
             awaitingAdmission = false;
-            updateAutoRead();
+            resume();
         });
     }
 
@@ -337,22 +344,47 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Partia
         batch.add(new ClientRequest(decoded.xid(), decoded.request()));
     }
 
-    /** Passes the decoded requests to the loop. They wait here until the session is established. */
-    private void submit() {
+    /** Passes on as many requests as the limits allow, and then decides whether to read more. */
+    private void resume() {
+        submit(server.admission().allowance(outstanding));
+        updateAutoRead();
+    }
+
+    /** Passes up to this many decoded requests to the loop. They wait here until the session is established. */
+    private void submit(int allowance) {
         if (batch.isEmpty() || phase != Phase.CONNECTED) {
             return;
         }
-        var requests = batch;
-        batch = new ArrayList<>(Math.min(requests.size(), 64));
-        outstanding += requests.size();
-        outstandingBytes += batchBytes;
-        server.admission().acquire(requests.size(), batchBytes);
-        long readNs = System.nanoTime();
-        meter.onSubmitted(requests.size(), batchBytes, readNs);
+        int count = Math.min(allowance, batch.size());
+        long bytes = batchBytes;
         batchBytes = 0;
+        outstandingBytes += bytes;
+        server.admission().acquire(count, bytes);
+        meter.onReceived(bytes);
+        if (count == 0) {
+            return;
+        }
+        List<ClientRequest> requests = takeRequests(count);
+        if (outstanding == 0) {
+            server.admission().onBusyChanged(true);
+        }
+        outstanding += count;
+        long readNs = System.nanoTime();
+        meter.onSubmitted(count, readNs);
         server.loop()
                 .execute(() -> server.clients()
                         .onRequests(connection, requests, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - readNs)));
+    }
+
+    private List<ClientRequest> takeRequests(int count) {
+        List<ClientRequest> all = batch;
+        if (count == all.size()) {
+            batch = new ArrayList<>(Math.min(count, 64));
+            return all;
+        }
+        List<ClientRequest> taken = new ArrayList<>(all.subList(0, count));
+        all.subList(0, count).clear();
+        return taken;
     }
 
     private void acceptOrClose(Outgoing.Batch output) {
@@ -376,16 +408,32 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Partia
                     outgoing.size() + " replies and events are queued for it, more than "
                             + server.limits().connections().maxQueued());
         }
-        updateAutoRead();
+        resume();
+        if (output.credit() > 0 && phase == Phase.CONNECTED && !channel.config().isAutoRead()) {
+            reportActivity();
+        }
+    }
+
+    /** A reply counts as session activity while the client's pings are not read. */
+    private void reportActivity() {
+        long nowNs = System.nanoTime();
+        if (nowNs - activityReportedNs >= ACTIVITY_REPORT_NS) {
+            activityReportedNs = nowNs;
+            onLoop(() -> server.clients().onReadProgress(connection));
+        }
     }
 
     private void releaseRequests(int requests) {
-        if (requests == 0) {
+        int unanswered = outstanding + batch.size();
+        long bytes = requests == unanswered ? outstandingBytes : outstandingBytes / unanswered * requests;
+        if (requests == 0 && bytes == 0) {
             return;
         }
-        long bytes = requests == outstanding ? outstandingBytes : outstandingBytes / outstanding * requests;
         outstanding -= requests;
         outstandingBytes -= bytes;
+        if (requests > 0 && outstanding == 0) {
+            server.admission().onBusyChanged(false);
+        }
         server.admission().release(requests, bytes);
     }
 
@@ -447,7 +495,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Partia
                     sessionId = connected.sessionId();
                     meter.onSessionEstablished(
                             connected.sessionId(), connected.timeoutMs(), PortTls.isEncrypted(channel));
-                    submit();
+                    submit(server.admission().allowance(outstanding));
                 }
             }
             case Outgoing.Reply reply -> {
@@ -469,28 +517,37 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Partia
             warn(Cause.CONNECTION_OUTSTANDING, "it has " + outstanding + " outstanding requests");
         }
         boolean shouldRead = !atOwnLimit && outgoing.isEmpty() && channel.isWritable() && phase != Phase.CONNECTING;
-        if (shouldRead && phase == Phase.CONNECTED && server.admission().isFullFor(outstanding)) {
+        boolean hasWaitingRequests = !batch.isEmpty() && batchBytes == 0;
+        if (phase == Phase.CONNECTED
+                && (hasWaitingRequests
+                        || (shouldRead && server.admission().isFullFor(outstanding, outstandingBytes)))) {
             shouldRead = false;
-            if (!awaitingAdmission) {
-                awaitingAdmission = true;
-                admissionWaitCount++;
-                reportSharedRequestLimit();
-                server.admission().await(this, outstanding);
-                if (outstanding == 0) {
-                    monitorAdmission();
-                }
-            }
+            awaitAdmission();
         }
         if (partialRequest != null) {
             if (shouldRead) {
                 partialRequest.reserve();
             }
-            partialRequest.setThrottled(atOwnLimit || awaitingAdmission);
+            partialRequest.setThrottled(atOwnLimit || (awaitingAdmission && !shouldRead));
             shouldRead &= partialRequest.isGranted();
         }
         if (channel.config().isAutoRead() != shouldRead) {
             channel.config().setAutoRead(shouldRead);
             meter.setReading(shouldRead);
+        }
+    }
+
+    private void awaitAdmission() {
+        // A connection that began to wait with outstanding requests can resume much earlier without them.
+        if (!awaitingAdmission || (outstanding == 0 && !awaitingWhileIdle)) {
+            awaitingAdmission = true;
+            awaitingWhileIdle = outstanding == 0;
+            admissionWaitCount++;
+            reportSharedRequestLimit();
+            server.admission().await(this, outstanding);
+            if (outstanding == 0) {
+                monitorAdmission();
+            }
         }
     }
 
@@ -562,7 +619,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Partia
                                 evict(Cause.SLOW_READER, "it has read nothing for " + stalledMs + " ms");
                             } else if (!progressed
                                     && outstanding > 0
-                                    && server.admission().isFullFor(0)) {
+                                    && server.admission().isFullForAll()) {
                                 evict(
                                         Cause.BLOCKS_OTHER_CLIENTS,
                                         "it has read nothing for " + stalledMs

@@ -26,8 +26,8 @@ public record ClientLimits(Connections connections, Requests requests) {
             long maxTotalUnreadBytes) {}
 
     /**
-     * Limits on requests. A connection at its own limit is not read. At a shared limit, no connection with outstanding
-     * requests is read. At twice a shared limit, no connection is read.
+     * Limits on requests. A connection at its own limit is not read. At a shared limit, no connection that has
+     * filled its share is read. At twice a shared limit, no connection is read.
      *
      * @param maxPacketBytes the maximum size of a request; a larger one closes the connection
      * @param perConnection the limit on outstanding requests of one connection

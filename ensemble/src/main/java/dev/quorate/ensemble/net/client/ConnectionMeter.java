@@ -73,9 +73,12 @@ final class ConnectionMeter {
         }
     }
 
-    void onSubmitted(int requests, long bytes, long nowNs) {
-        port.packetsReceived.add(requests);
+    void onReceived(long bytes) {
         metrics.receivedBytes.add(bytes);
+    }
+
+    void onSubmitted(int requests, long nowNs) {
+        port.packetsReceived.add(requests);
         startTimes.add(requests, nowNs);
         stats.onRequests(requests, nowNs);
     }

@@ -1,26 +1,34 @@
 package dev.quorate.ensemble.net.client;
 
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Limits the outstanding requests of all clients together. Thread-safe.
  *
- * <p>At the limit, connections that have outstanding requests stop reading and wait here, so a quiet client is still
- * served while others flood the member. At twice the limit, every connection waits. Requests that were already read are
- * always admitted, so each connection can exceed the limit by one socket read.
+ * <p>At the limit, each connection may only fill its share of the space up to twice the limit. The shares shrink with
+ * that space, so busy or throttled connections leave some for quiet ones. At twice the limit, every connection waits.
+ * Requests that were already read count toward the size at once, so each connection can exceed that by one socket read.
  */
 final class RequestAdmission {
+    /** A connection with any room may pass this many requests, so that a small burst stays in one batch. */
+    private static final int MIN_ALLOWANCE = 16;
+    /** All shares together are the remaining space divided by this. */
+    private static final int SHARE_DIVISOR = 4;
+
     private final int maxRequests;
     private final long maxBytes;
     private final AtomicInteger requests = new AtomicInteger();
     private final AtomicLong bytes = new AtomicLong();
-    /** Waiting connections that have outstanding requests. They resume below the limit. */
-    private final Queue<ClientHandler> waiting = new ConcurrentLinkedQueue<>();
+    /** The connections that have outstanding requests. */
+    private final AtomicInteger busy = new AtomicInteger();
+    /** Waiting connections that have outstanding requests. They resume well below the limit, or after a reply. */
+    private final Set<ClientHandler> waiting = ConcurrentHashMap.newKeySet();
     /** Waiting connections without outstanding requests. They resume below twice the limit. */
-    private final Queue<ClientHandler> waitingIdle = new ConcurrentLinkedQueue<>();
+    private final Set<ClientHandler> waitingIdle = ConcurrentHashMap.newKeySet();
 
     RequestAdmission(ClientLimits.Requests limits) {
         this.maxRequests = limits.total();
@@ -42,9 +50,30 @@ final class RequestAdmission {
         wake();
     }
 
-    /** @param ownRequests the outstanding requests of the calling connection */
-    boolean isFullFor(int ownRequests) {
-        return isFull(ownRequests > 0 ? 1 : 2);
+    /** Records that a connection has its first outstanding request, or has none left. */
+    void onBusyChanged(boolean isBusy) {
+        busy.addAndGet(isBusy ? 1 : -1);
+    }
+
+    /** Returns how many more requests a connection with this many outstanding ones may pass to the loop. */
+    int allowance(int ownRequests) {
+        long room = room(ownRequests, requests.get(), maxRequests);
+        return room > 0 ? (int) Math.max(room, MIN_ALLOWANCE) : 0;
+    }
+
+    /** Whether a connection with these outstanding requests must not be read. */
+    boolean isFullFor(int ownRequests, long ownBytes) {
+        return allowance(ownRequests) == 0 || room(ownBytes, bytes.get(), maxBytes) <= 0;
+    }
+
+    /** Whether no connection is read. */
+    boolean isFullForAll() {
+        return isFull(2);
+    }
+
+    private long room(long own, long total, long limit) {
+        long share = Math.ceilDiv(2 * limit - total, (long) SHARE_DIVISOR * Math.max(1, busy.get()));
+        return Math.max(limit - total, share - own);
     }
 
     boolean isAtByteLimit() {
@@ -61,17 +90,28 @@ final class RequestAdmission {
         wake(); // all requests may have been answered since the check, and then no other call would wake it
     }
 
+    /** Forgets a closed connection. Throttled clients can keep the member at its limit for a long time. */
+    void cancel(ClientHandler handler) {
+        waiting.remove(handler);
+        waitingIdle.remove(handler);
+    }
+
     private void wake() {
-        wake(waiting, 1);
+        // Under a flood the total stays near the limit, and each reply would wake every connection.
+        if (requests.get() <= maxRequests * 3L / 4) {
+            wake(waiting, 1);
+        }
         wake(waitingIdle, 2);
     }
 
-    private void wake(Queue<ClientHandler> handlers, int multiple) {
+    private void wake(Set<ClientHandler> handlers, int multiple) {
         if (handlers.isEmpty() || isFull(multiple)) {
             return;
         }
-        for (var handler = handlers.poll(); handler != null; handler = handlers.poll()) {
-            handler.resumeLater();
+        for (ClientHandler handler : List.copyOf(handlers)) {
+            if (handlers.remove(handler)) {
+                handler.resumeLater();
+            }
         }
     }
 }

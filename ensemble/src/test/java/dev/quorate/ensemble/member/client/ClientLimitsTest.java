@@ -26,7 +26,7 @@ class ClientLimitsTest extends ClientRig {
     @Test
     void unappliedWritesOfDisconnectedClientsAreLimited() {
         RecordedConnection idle = connect();
-        for (RecordedConnection flooding : List.of(connect(), connect(), connect())) {
+        for (RecordedConnection flooding : List.of(connect(), connect(), connect(), connect(), connect())) {
             send(flooding, set("/a", 900_000), set("/a", 900_000));
             clients.onDisconnected(flooding);
         }

@@ -52,6 +52,7 @@ abstract class ClientRig {
             new ClientTable(settings(false), clock, forwarder, syncs, replica, diskPressure, appends, log);
     final ArrayDeque<Payload> submitted = new ArrayDeque<>();
     long lastZxid = Zxid.of(1, 0);
+    long leaderClockOffsetMs;
 
     /** Subclasses may change the settings. */
     SettingValues adjust(SettingValues values) {
@@ -102,8 +103,9 @@ abstract class ClientRig {
     }
 
     void commit(Payload payload) {
-        Entry entry = new Entry(++lastZxid, clock.nowMs, payload);
+        Entry entry = new Entry(++lastZxid, clock.nowMs + leaderClockOffsetMs, payload);
         replica.apply(List.of(entry), (applied, txn, outcome) -> {
+            clients.onApplied(applied, txn);
             if (txn.origin().equals(forwarder.origin())) {
                 forwarder.onApplied(txn.seq(), applied.zxid(), outcome);
             }
@@ -116,6 +118,12 @@ abstract class ClientRig {
     void commitNext() {
         forwarder.takeUnsent((firstSeq, payloads) -> submitted.addAll(payloads));
         commit(submitted.remove());
+    }
+
+    /** Ends a batch as the member does. */
+    void endBatch() {
+        clients.serveWaiting();
+        clients.flush();
     }
 
     /** Commits all writes, including those that the commits release. */

@@ -60,6 +60,7 @@ class ManyIdentitiesTest extends ClientRig {
         assertThat(forwarder.size()).isLessThan(200);
         for (int i = 0; i < WRITES; i++) {
             commitNext();
+            endBatch();
         }
         assertThat(connection.replies())
                 .hasSize(1 + WRITES)

@@ -4,15 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.ensemble.member.port.Clock;
 import dev.quorate.ensemble.tree.model.Request;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Collections;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Tests the time budget for expensive reads. The test clock makes each one take 15 ms. */
+/** Tests the time budget for reads, and how clients share it. */
 class ReadSchedulerTest extends ClientRig {
     private static final Request.Read EXPENSIVE = new Request.GetAllChildrenNumber("/");
+    private static final Request.Read LIST = new Request.GetChildren("/", false, false);
+    private static final Request.Read LOOKUP = new Request.GetData("/", false);
 
     private final Client client = clients.newClient(new RecordedConnection());
+    /** Its clock makes each expensive read take 15 ms. */
     private final ReadScheduler scheduler = new ReadScheduler(replica, LIMITS, new KeeperZnodes(() -> ""), new Clock() {
         @Override
         public long monotonicMs() {
@@ -32,26 +35,15 @@ class ReadSchedulerTest extends ClientRig {
     @Test
     void readOverTheBudgetWaitsForTheNextTick() {
         assertThat(tryRead(EXPENSIVE)).isTrue();
-        assertThat(tryRead(EXPENSIVE)).isTrue();
         assertThat(tryRead(EXPENSIVE)).isFalse();
-        assertThat(tryRead(new Request.GetData("/", false))).as("cheap read").isTrue();
+        assertThat(tryRead(LOOKUP)).as("cheap read").isTrue();
         Client other = clients.newClient(new RecordedConnection());
         assertThat(scheduler.read(other, EXPENSIVE, other.caller(), true)).isNull();
-        assertThat(runTick()).containsExactly(client);
-        assertThat(runTick()).as("clients are resumed in turn").containsExactly(other);
-    }
-
-    /** Runs one tick in which each resumed client uses up the budget, and returns the resumed clients. */
-    private List<Client> runTick() {
-        List<Client> resumed = new ArrayList<>();
+        scheduler.serveWaiting();
         scheduler.endBatch();
-        scheduler.resumeWaiting(next -> {
-            resumed.add(next);
-            while (scheduler.read(next, EXPENSIVE, next.caller(), true) != null) {
-                // Read until the budget is used up.
-            }
-        });
-        return resumed;
+        assertThat(scheduler.hasWaiting()).as("clients are resumed in turn").isTrue();
+        scheduler.serveWaiting();
+        assertThat(scheduler.hasWaiting()).isFalse();
     }
 
     @Test
@@ -64,10 +56,57 @@ class ReadSchedulerTest extends ClientRig {
 
     @Test
     void closedClientIsNotResumed() {
-        while (tryRead(EXPENSIVE)) {
-            // Read until the budget is used up.
+        RecordedConnection flooding = flood(LOOKUP, 1_000);
+        int answered = flooding.replies().size();
+        assertThat(clients.hasWaitingReads()).isTrue();
+        clients.onDisconnected(flooding);
+        endBatch();
+        assertThat(flooding.replies()).hasSize(answered);
+        assertThat(clients.hasWaitingReads()).isFalse();
+    }
+
+    @Test
+    void quietClientGoesAheadOfAFloodOfLargeLists() {
+        createLargeList();
+        RecordedConnection quiet = connect();
+        var flooding = IntStream.range(0, 10).mapToObj(i -> flood(LIST, 200)).toList();
+        for (int sent = 1; sent <= 20; sent++) {
+            for (int i = 0; i < 10; i++) {
+                endBatch();
+            }
+            send(quiet, LIST);
+            endBatch();
+            assertThat(quiet.replies()).hasSize(sent);
         }
-        client.markClosed();
-        assertThat(runTick()).isEmpty();
+        assertThat(clients.hasWaitingReads()).isTrue();
+        assertThat(flooding).allSatisfy(each -> assertThat(each.replies()).hasSizeGreaterThan(20));
+    }
+
+    @Test
+    void clientsShareTimeAndNotRequests() {
+        createLargeList();
+        RecordedConnection lists = flood(LIST, 1_000);
+        RecordedConnection lookups = flood(LOOKUP, 20_000);
+        for (int i = 0; i < 40; i++) {
+            endBatch();
+        }
+        assertThat(lists.replies()).hasSizeBetween(50, 130);
+        assertThat(lookups.replies()).hasSizeBetween(7_000, 12_000);
+        assertThat(lookups.replies()).extracting(RecordedConnection.Reply::xid).isSorted();
+    }
+
+    /** Gives the root a child list of 100 KB. */
+    private void createLargeList() {
+        RecordedConnection writer = connect();
+        for (int i = 0; i < 100; i++) {
+            send(writer, create("/" + i + "x".repeat(1_000)));
+            commitNext();
+        }
+    }
+
+    private RecordedConnection flood(Request.Read read, int count) {
+        RecordedConnection connection = connect();
+        send(connection, Collections.nCopies(count, read).toArray(Request[]::new));
+        return connection;
     }
 }

@@ -109,9 +109,9 @@ class RefusalLogTest extends ClientRig {
 
     @Test
     void unappliedWritesLimitIsLogged() {
-        send(
-                connect(),
-                IntStream.range(0, 10_000).mapToObj(i -> create("/" + i)).toArray(Request[]::new));
+        IntStream.range(0, 10_000)
+                .forEach(
+                        i -> forwarder.submit(Caller.ENSEMBLE, new Command.Delete("/" + i, -1), (zxid, outcome) -> {}));
         assertWarned(tryConnect(), "Refused a connection from", "(quorate.unappliedLimit)");
     }
 

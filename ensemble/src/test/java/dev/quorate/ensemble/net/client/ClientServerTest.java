@@ -214,10 +214,12 @@ class ClientServerTest {
         send(quiet, 1, 1);
         await().untilAsserted(() -> assertThat(clients.xids).hasSize(28));
         send(quiet, 2, 1);
+        await().untilAsserted(() -> assertThat(clients.xids).hasSize(29));
+        send(quiet, 3, 1); // exceeds its share
         send(session(), 1, 9);
         send(session(), 1, 9);
-        await().untilAsserted(() -> assertThat(clients.xids).hasSize(46));
-        send(session(), 1, 4);
+        await().untilAsserted(() -> assertThat(clients.xids).hasSize(47));
+        send(session(), 1, 3);
         await().untilAsserted(() -> assertThat(clients.xids).hasSize(50));
         send(session(), 1, 1); // at twice the limit no connection is read
         assertOthersAreRead();
@@ -226,6 +228,55 @@ class ClientServerTest {
         loop.submit(clients::answerAll).get();
         assertThat(quiet.requireReply().xid()).isEqualTo(1);
         assertThat(quiet.requireReply().xid()).isEqualTo(2);
+        assertThat(quiet.requireReply().xid()).isEqualTo(3);
+    }
+
+    /** The requests of throttled clients stay unanswered for long, and one socket read can bring thousands. */
+    @Test
+    void floodsLeaveRoomForAQuietClient() throws Exception {
+        clients.hold = true;
+        listen(100, 100);
+        var flooding = session();
+        send(flooding, 1, 500);
+        await().untilAsserted(() -> assertThat(clients.xids).isNotEmpty());
+        send(session(), 1000, 1);
+        await().untilAsserted(() -> assertThat(clients.xids).contains(1000));
+        assertThat(server().outstanding()).isLessThan(2 * GLOBAL_LIMIT);
+        assertThat(clients.disconnected).hasValue(0);
+        clients.hold = false;
+        loop.submit(clients::answerAll).get();
+        for (int xid = 1; xid <= 500; xid++) {
+            assertThat(flooding.requireReply().xid()).isEqualTo(xid);
+        }
+        await().untilAsserted(() -> assertThat(server().outstanding()).isZero());
+    }
+
+    @Test
+    void replyCountsAsActivityWhilePingsAreNotRead() throws Exception {
+        clients.hold = true;
+        listen(100, 100);
+        send(session(), 1, 10_000);
+        await().untilAsserted(() -> assertThat(clients.xids).isNotEmpty());
+        await().untilAsserted(() -> {
+            loop.submit(clients::answerAll).get();
+            assertThat(clients.progressReports).hasPositiveValue();
+        });
+    }
+
+    @Test
+    void closedConnectionReleasesItsWaitingRequests() throws Exception {
+        clients.hold = true;
+        listen(100, 100);
+        var client = session();
+        send(client, 1, 40);
+        await().untilAsserted(() -> assertThat(clients.xids).hasSize(GLOBAL_LIMIT));
+        loop.submit(() -> {
+                    clients.connections.getFirst().close();
+                    clients.connections.getFirst().flush();
+                })
+                .get();
+        await().untilAsserted(() -> assertThat(clients.disconnected).hasValue(1));
+        assertThat(server().outstanding()).isZero();
     }
 
     /** Pings are not read at twice the limit, so all other clients would lose their sessions. */
