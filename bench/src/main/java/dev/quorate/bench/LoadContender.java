@@ -1,5 +1,6 @@
 package dev.quorate.bench;
 
+import dev.quorate.bench.client.Flood;
 import dev.quorate.bench.client.Generator;
 import dev.quorate.bench.client.LibraryLoad;
 import dev.quorate.bench.client.Load;
@@ -74,6 +75,7 @@ final class LoadContender implements Contender {
         return switch (workload) {
             case Workload.Requests requests ->
                 Sample.of(Generator.run(requests.load(), select(requests.through(), timed)));
+            case Workload.Flooded flooded -> Sample.of(Flood.run(flooded.load(), timed));
             case Workload.LibraryRequests requests -> Sample.of(LibraryLoad.run(requests.load(), timed));
             case Workload.Watchers watchers -> Sample.of(WatchFanOut.run(watchers.count(), Workload.SMALL, timed));
             case Workload.Lock lock -> Sample.of(LockContention.run(lock.contenders(), timed));

@@ -48,6 +48,8 @@ record Row(String name, String title, Stage stage, Workload workload, Figure fig
         Workload mixed = requests(Load.pipelined(Mix.MIXED, SMALL));
         Workload writes = requests(Load.pipelined(Mix.WRITES, SMALL));
         Workload watchers = new Workload.Watchers(1_000);
+        Workload writeFlood = new Workload.Flooded(Load.flood(Mix.WRITES, SMALL, 1_000));
+        Workload listFlood = new Workload.Flooded(Load.flood(Mix.LISTS, SMALL, 100));
         Workload storm = new Workload.Storm(10_000);
         String tree = String.format(Locale.ROOT, "%,d znodes", znodes);
         String largeTree = String.format(Locale.ROOT, "%,d znodes", (long) znodes * LARGE_TREE_FACTOR);
@@ -77,6 +79,22 @@ record Row(String name, String title, Stage stage, Workload workload, Figure fig
                 new Row("tls", "TLS: 70 % reads, 30 % writes", Stage.TLS, mixed, Figure.RATE),
                 plain("creates", "creates", creates, Figure.RATE),
                 plain("snapshot-tail", "creates during snapshots, p99.9", creates, Figure.P999),
+                plain(
+                        "one-client",
+                        "one connection, 1,000 writes in flight",
+                        new Workload.Requests(Load.oneConnection(Mix.WRITES, SMALL), Through.LEADER),
+                        Figure.RATE),
+                plain("flood-none", "one write without a flood, p99", oneWrite, Figure.P99),
+                plain("flood-writes", "one write beside a flood of writes, p99", writeFlood, Figure.P99),
+                plain("flood-writes-rate", "the flood of writes", writeFlood, Figure.RATE),
+                new Row(
+                        "slow-flood-writes-rate",
+                        "slow fsync: the flood of writes",
+                        Stage.SLOW_FSYNC,
+                        writeFlood,
+                        Figure.RATE),
+                plain("flood-lists", "one write beside a flood of child lists, p99", listFlood, Figure.P99),
+                plain("flood-lists-rate", "the flood of child lists", listFlood, Figure.RATE),
                 library("java-creates", "creates", Mix.CREATES, SMALL),
                 library("java-writes", "writes, 100 B", Mix.WRITES, SMALL),
                 library("java-writes-1k", "writes, 1 KiB", Mix.WRITES, LARGE),

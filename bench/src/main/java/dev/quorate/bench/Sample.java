@@ -2,6 +2,7 @@ package dev.quorate.bench;
 
 import static java.lang.Double.NaN;
 
+import dev.quorate.bench.client.Flood;
 import dev.quorate.bench.client.Measurement;
 
 /**
@@ -34,6 +35,13 @@ record Sample(
 
     static Sample ofIdle(double residentMiB, double millicores) {
         return new Sample(residentMiB, Latencies.NONE, NaN, NaN, NaN, millicores);
+    }
+
+    /** Combines the flood's rate with the latencies of the client beside it. */
+    static Sample of(Flood result) {
+        return of(
+                result.flood().operationsPerSecond(),
+                Latencies.withP99(result.bystander().latencies()));
     }
 
     static Sample of(Measurement measurement) {

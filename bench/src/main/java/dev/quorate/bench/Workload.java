@@ -33,6 +33,9 @@ sealed interface Workload {
         }
     }
 
+    /** A load that saturates the members, and one other client whose latency is measured. */
+    record Flooded(Load load) implements Workload {}
+
     /** Requests through ZooKeeper's Java client. */
     record LibraryRequests(Load load) implements Workload {}
 

@@ -19,6 +19,8 @@ public record Load(
         WRITES(0, 1),
         /** {@code getData} only. */
         READS(1, 1),
+        /** {@code getChildren} of a znode with 10,000 children. */
+        LISTS(1, 1),
         /** Seven reads and three {@code setData} out of ten. */
         MIXED(7, 10),
         /** Two reads for each {@code setData}. */
@@ -58,6 +60,16 @@ public record Load(
         return new Load(mix, dataBytes, 200, 1, false, 1);
     }
 
+    /** Returns ten connections per member that keep this many requests in flight each. */
+    public static Load flood(Mix mix, int dataBytes, int inFlight) {
+        return new Load(mix, dataBytes, 10, inFlight, false, 1);
+    }
+
+    /** Returns one connection per member with a thousand requests in flight, as a bulk import has. */
+    public static Load oneConnection(Mix mix, int dataBytes) {
+        return new Load(mix, dataBytes, 1, 1_000, false, 1);
+    }
+
     public Load withMinRequests(int requests) {
         return new Load(mix, dataBytes, connectionsPerMember, inFlight, alternating, requests);
     }
@@ -65,6 +77,6 @@ public record Load(
     /** Returns a buffer size that holds all requests or replies that a connection has in flight. */
     int bufferBytes() {
         int headerBytes = 512;
-        return inFlight * (dataBytes + headerBytes) + 4096;
+        return inFlight * (dataBytes + headerBytes) + (mix == Mix.LISTS ? 2 * Znodes.LIST_BYTES : 4096);
     }
 }

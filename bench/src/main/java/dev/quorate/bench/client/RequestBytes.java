@@ -20,6 +20,7 @@ final class RequestBytes {
     private static final int EXISTS = 3;
     private static final int GET_DATA = 4;
     private static final int SET_DATA = 5;
+    private static final int GET_CHILDREN = 8;
     private static final int SYNC = 9;
     private static final int PING = 11;
     private static final int MULTI = 14;
@@ -84,6 +85,10 @@ final class RequestBytes {
     /** Reads a znode's stat, without a watch. */
     static byte[] exists(String path) {
         return header(EXISTS).string(path).flag(false).finish();
+    }
+
+    static byte[] getChildren(String path) {
+        return header(GET_CHILDREN).string(path).flag(false).finish();
     }
 
     static byte[] getDataAndWatch(String path) {

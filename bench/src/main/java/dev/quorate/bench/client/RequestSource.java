@@ -43,7 +43,7 @@ final class RequestSource {
         this.connection = connection;
         this.parent = creates ? Znodes.newParent(member) : "";
         String path = creates ? Znodes.child(parent, 0) : Znodes.path(load.dataBytes(), 0);
-        this.read = RequestBytes.getData(path);
+        this.read = mix == Load.Mix.LISTS ? RequestBytes.getChildren(Znodes.LIST) : RequestBytes.getData(path);
         this.write = creates ? RequestBytes.create(path, data) : RequestBytes.setData(path, data);
         this.pathEnd = RequestBytes.PATH_AT + path.length();
     }
@@ -75,7 +75,7 @@ final class RequestSource {
             RequestBytes.putXid(out, at, xid);
             if (mix == Load.Mix.CREATES) {
                 putNumber(out, at + pathEnd, xid);
-            } else {
+            } else if (mix != Load.Mix.LISTS) {
                 out.putInt(at + pathEnd - Integer.BYTES, DIGITS[anyZnode(xid ^ (connection << 22))]);
             }
             at += request.length;

@@ -13,6 +13,13 @@ public final class Znodes {
     /** The number of znodes for each data size, and below each parent of {@link #fill}. */
     public static final int COUNT = 1_000;
 
+    /** The parent whose children a flood of lists reads. */
+    static final String LIST = "/list";
+
+    static final int LIST_CHILDREN = 10_000;
+    /** The size of its child list, in which each name has a length and eight digits. */
+    static final int LIST_BYTES = LIST_CHILDREN * 12;
+
     private static final String ROOT = "/bench";
     private static final String FILL = "/fill";
     /** Gives all children of a parent names of the same length. */
@@ -26,7 +33,7 @@ public final class Znodes {
     /** Creates the znodes for reads and writes, and waits until every member has them. */
     public static void prepare(List<InetSocketAddress> members, int... sizes) throws IOException {
         try (var client = BlockingClient.open(members.getFirst())) {
-            client.createAll(List.of(ROOT), new byte[0]);
+            client.createAll(List.of(ROOT, LIST), new byte[0]);
             for (int size : sizes) {
                 client.createAll(List.of(ROOT + "/" + size), new byte[0]);
                 client.createAll(paths(size), data(size));
@@ -36,6 +43,14 @@ public final class Znodes {
             try (var client = BlockingClient.open(member)) {
                 client.sync();
             }
+        }
+    }
+
+    /** Creates the children of {@link #LIST}, which {@link #deleteChildren} removes. */
+    static void createList(InetSocketAddress member) throws IOException {
+        try (var client = BlockingClient.open(member)) {
+            client.writeInMultis(IntStream.rangeClosed(1, LIST_CHILDREN)
+                    .mapToObj(i -> RequestBytes.create(child(LIST, i), new byte[0])));
         }
     }
 

@@ -13,7 +13,7 @@ import org.HdrHistogram.Histogram;
 /** Sends a load in ZooKeeper's client protocol. It writes its requests once per selector round. */
 final class ZooKeeperConnection implements Connection {
     /** More than any load keeps in flight on one connection; a power of two. */
-    private static final int WINDOW = 256;
+    private static final int WINDOW = 1024;
 
     private static final int TLS_BUFFER_BYTES = 1 << 18;
 
