@@ -39,6 +39,9 @@ public final class AdminClient implements AutoCloseable {
     /** Holds {@link TopRequest#MAX_LIMIT} paths of the greatest length, and the longest list of sessions. */
     private static final int MAX_LIST_BYTES = 64 << 20;
 
+    /** Holds the largest number of tenants, each with the most identities. */
+    private static final int MAX_TENANTS_BYTES = 16 << 20;
+
     private static final int MAX_CODE_CHARS = 64;
 
     private final Duration statusTimeout;
@@ -169,6 +172,22 @@ public final class AdminClient implements AutoCloseable {
     public CompletableFuture<String> metrics(URI member) {
         return send(HttpRequest.newBuilder(member.resolve(Routes.METRICS)).build(), statusTimeout, MAX_BODY_BYTES)
                 .thenApply(HttpResponse::body);
+    }
+
+    /** Lists the tenants, with their usage and this member's share of their clients. */
+    public CompletableFuture<TenantsResponse> tenants(URI member, String token) {
+        return send(command(member, Routes.TENANTS, token, ""), commandTimeout, MAX_TENANTS_BYTES)
+                .thenApply(response -> AdminJson.readResponse(response.body(), TenantsResponse.class));
+    }
+
+    /** Creates a tenant or replaces its definition. Any member that is in sync accepts the request. */
+    public CompletableFuture<TenantsResponse> setTenant(URI member, String token, SetTenantRequest request) {
+        return post(member, Routes.SET_TENANT, token, AdminJson.write(request), TenantsResponse.class);
+    }
+
+    /** Deletes a tenant, or the next part of its data. Any member that is in sync accepts the request. */
+    public CompletableFuture<TenantsResponse> deleteTenant(URI member, String token, DeleteTenantRequest request) {
+        return post(member, Routes.DELETE_TENANT, token, AdminJson.write(request), TenantsResponse.class);
     }
 
     /** Fetches the digests that a serving member has recorded lately. */

@@ -12,6 +12,7 @@ import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.exc.InvalidFormatException;
+import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -20,6 +21,8 @@ import java.io.IOException;
 import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
 
 /**
  * Converts the records of this package to and from JSON. The first call loads Jackson, which is slow, so a server must
@@ -90,7 +93,12 @@ public final class AdminJson {
     /** Reads a request whose allowed fields are not the components of its record, such as {@link RuntimeSettings}. */
     public static <T extends Record> T readRequest(String json, Class<T> type, List<String> fields) {
         try (var parser = MAPPER.createParser(json)) {
-            return MAPPER.treeToValue(readFields(parser, fields), type);
+            return MAPPER.reader()
+                    .with(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                    .treeToValue(readFields(parser, fields), type);
+        } catch (UnrecognizedPropertyException e) {
+            throw new MalformedBodyException(
+                    "Unknown field " + fieldName(e) + ": expected one of " + e.getKnownPropertyIds(), e);
         } catch (FieldFormats.InvalidValueException e) {
             throw new MalformedBodyException("Field " + fieldName(e) + " " + e.getOriginalMessage(), e);
         } catch (InvalidFormatException e) {
@@ -120,7 +128,10 @@ public final class AdminJson {
     }
 
     private static String fieldName(JsonMappingException e) {
-        return e.getPath().getFirst().getFieldName();
+        return e.getPath().stream()
+                .map(JsonMappingException.Reference::getFieldName)
+                .filter(Objects::nonNull)
+                .collect(Collectors.joining("."));
     }
 
     /** Makes every field required, unless it is marked {@link MayBeAbsent}. */

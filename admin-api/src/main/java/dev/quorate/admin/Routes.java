@@ -47,5 +47,14 @@ public final class Routes {
     /** POST a {@link MigrationRequest}: a {@link MigrationStatus}, once the step is applied. */
     public static final String MIGRATION = "/v1/migration";
 
+    /** POST nothing: a {@link TenantsResponse}. */
+    public static final String TENANTS = "/v1/tenants";
+
+    /** POST a {@link SetTenantRequest}: a {@link TenantsResponse}, once the change is applied. */
+    public static final String SET_TENANT = "/v1/tenants/set";
+
+    /** POST a {@link DeleteTenantRequest}: a {@link TenantsResponse}, once the change is applied. */
+    public static final String DELETE_TENANT = "/v1/tenants/delete";
+
     private Routes() {}
 }

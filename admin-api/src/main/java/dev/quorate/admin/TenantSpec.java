@@ -1,0 +1,78 @@
+package dev.quorate.admin;
+
+import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * The complete definition of a tenant. A member returns it as it was sent, so {@link #equals} shows whether a change is
+ * needed. A tenant without identities and passwords is locked: only superusers can use its subtree.
+ *
+ * @param name also the user name of its passwords
+ * @param path the root of its subtree, which never changes
+ * @param identities proved by other means than its passwords: {@code sasl:USER}, {@code x509:SUBJECT} or
+ *     {@code digest:USER:HASH}
+ * @param passwordHashes the {@link #passwordHash} of each valid password. A hash suffices for a SASL login, so it is
+ *     as secret as the password
+ */
+public record TenantSpec(
+        String name,
+        String path,
+
+        @MayBeAbsent @JsonDeserialize(using = FieldFormats.StringsReader.class)
+        List<String> identities,
+
+        @MayBeAbsent @JsonDeserialize(using = FieldFormats.StringsReader.class)
+        List<String> passwordHashes,
+
+        @MayBeAbsent Limits limits) {
+
+    /** Replaces absent fields with their defaults. */
+    public TenantSpec {
+        identities = List.copyOf(Objects.requireNonNullElse(identities, List.of()));
+        passwordHashes = List.copyOf(Objects.requireNonNullElse(passwordHashes, List.of()));
+        limits = Objects.requireNonNullElse(limits, Limits.NONE);
+    }
+
+    /** Each limit is 0 for none. The first two apply to the subtree, and the others to each member. */
+    public record Limits(
+            @MayBeAbsent @JsonDeserialize(using = FieldFormats.NumberReader.class)
+            long znodes,
+
+            @MayBeAbsent @JsonDeserialize(using = FieldFormats.NumberReader.class)
+            long bytes,
+
+            @MayBeAbsent @JsonDeserialize(using = FieldFormats.NumberReader.class)
+            long connections,
+
+            @MayBeAbsent @JsonDeserialize(using = FieldFormats.NumberReader.class)
+            long watches,
+
+            @MayBeAbsent @JsonDeserialize(using = FieldFormats.NumberReader.class)
+            long requestsPerSecond) {
+        public static final Limits NONE = new Limits(0, 0, 0, 0, 0);
+    }
+
+    /**
+     * Returns what the ensemble stores of a password: the hexadecimal MD5 of {@code NAME:zk-sasl-md5:PASSWORD}, which
+     * is the secret of DIGEST-MD5. It is not salted, so use long random passwords, in ASCII.
+     */
+    public static String passwordHash(String name, String password) {
+        byte[] text = (name + ":zk-sasl-md5:" + password).getBytes(StandardCharsets.UTF_8);
+        try {
+            return HexFormat.of().formatHex(MessageDigest.getInstance("MD5").digest(text));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("The JDK does not provide MD5", e);
+        }
+    }
+
+    /** Leaves out the credentials. */
+    @Override
+    public String toString() {
+        return "Tenant " + name + " at " + path;
+    }
+}
