@@ -36,11 +36,8 @@ public final class AdminClient implements AutoCloseable {
     /** Holds the status of an ensemble with the largest number of members, 500. */
     private static final int MAX_BODY_BYTES = 512 << 10;
 
-    /** Holds {@link TopRequest#MAX_LIMIT} paths of the greatest length, and the longest list of sessions. */
+    /** Holds {@link TopRequest#MAX_LIMIT} paths of the greatest length, and the longest list of sessions or tenants. */
     private static final int MAX_LIST_BYTES = 64 << 20;
-
-    /** Holds the largest number of tenants, each with the most identities. */
-    private static final int MAX_TENANTS_BYTES = 16 << 20;
 
     private static final int MAX_CODE_CHARS = 64;
 
@@ -170,13 +167,13 @@ public final class AdminClient implements AutoCloseable {
 
     /** Fetches a member's metrics in the Prometheus text format. */
     public CompletableFuture<String> metrics(URI member) {
-        return send(HttpRequest.newBuilder(member.resolve(Routes.METRICS)).build(), statusTimeout, MAX_BODY_BYTES)
+        return send(HttpRequest.newBuilder(member.resolve(Routes.METRICS)).build(), statusTimeout, MAX_LIST_BYTES)
                 .thenApply(HttpResponse::body);
     }
 
     /** Lists the tenants, with their usage and this member's share of their clients. */
     public CompletableFuture<TenantsResponse> tenants(URI member, String token) {
-        return send(command(member, Routes.TENANTS, token, ""), commandTimeout, MAX_TENANTS_BYTES)
+        return send(command(member, Routes.TENANTS, token, ""), commandTimeout, MAX_LIST_BYTES)
                 .thenApply(response -> AdminJson.readResponse(response.body(), TenantsResponse.class));
     }
 

@@ -44,6 +44,19 @@ final class FieldFormats {
         }
     }
 
+    /** Reads a number that is 0 if its field is absent. */
+    static final class NumberOrZeroReader extends JsonDeserializer<Long> {
+        @Override
+        public Long deserialize(JsonParser parser, DeserializationContext context) throws IOException {
+            return parseNumber(parser, readJoined(parser));
+        }
+
+        @Override
+        public Object getAbsentValue(DeserializationContext context) {
+            return 0L;
+        }
+    }
+
     /** Reads a list of numbers. */
     static final class NumbersReader extends JsonDeserializer<List<Long>> {
         @Override

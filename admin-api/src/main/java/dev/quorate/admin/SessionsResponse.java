@@ -32,9 +32,15 @@ public record SessionsResponse(List<Session> sessions, boolean truncated) {
      * A client's connection.
      *
      * @param identities as {@code scheme:name}, without the address and without a digest's hash
+     * @param tenant empty if the client belongs to none
      * @param queuedRequests the requests that have no reply yet
      * @param watchedPaths up to {@link #MAX_WATCHED_PATHS} paths of its {@code watches}
      */
     public record Connection(
-            String address, List<String> identities, int queuedRequests, int watches, List<String> watchedPaths) {}
+            String address,
+            List<String> identities,
+            String tenant,
+            int queuedRequests,
+            int watches,
+            List<String> watchedPaths) {}
 }

@@ -40,19 +40,19 @@ public record TenantSpec(
 
     /** Each limit is 0 for none. The first two apply to the subtree, and the others to each member. */
     public record Limits(
-            @MayBeAbsent @JsonDeserialize(using = FieldFormats.NumberReader.class)
+            @MayBeAbsent @JsonDeserialize(using = FieldFormats.NumberOrZeroReader.class)
             long znodes,
 
-            @MayBeAbsent @JsonDeserialize(using = FieldFormats.NumberReader.class)
+            @MayBeAbsent @JsonDeserialize(using = FieldFormats.NumberOrZeroReader.class)
             long bytes,
 
-            @MayBeAbsent @JsonDeserialize(using = FieldFormats.NumberReader.class)
+            @MayBeAbsent @JsonDeserialize(using = FieldFormats.NumberOrZeroReader.class)
             long connections,
 
-            @MayBeAbsent @JsonDeserialize(using = FieldFormats.NumberReader.class)
+            @MayBeAbsent @JsonDeserialize(using = FieldFormats.NumberOrZeroReader.class)
             long watches,
 
-            @MayBeAbsent @JsonDeserialize(using = FieldFormats.NumberReader.class)
+            @MayBeAbsent @JsonDeserialize(using = FieldFormats.NumberOrZeroReader.class)
             long requestsPerSecond) {
         public static final Limits NONE = new Limits(0, 0, 0, 0, 0);
     }

@@ -26,6 +26,7 @@ import dev.quorate.cli.operate.RebalanceCommand;
 import dev.quorate.cli.operate.RecoverCommand;
 import dev.quorate.cli.operate.SlowCommand;
 import dev.quorate.cli.operate.StatusCommand;
+import dev.quorate.cli.operate.TenantCommand;
 import dev.quorate.cli.operate.TopCommand;
 import dev.quorate.cli.znode.AclCommand;
 import dev.quorate.cli.znode.CreateCommand;
@@ -55,6 +56,7 @@ final class Commands {
         commands.add(new ChangeMembersCommand());
         commands.add(new HandOverCommand());
         commands.add(new RebalanceCommand());
+        commands.add(new TenantCommand());
         commands.add(new RaiseLevelCommand());
         commands.add(new RecoverCommand());
         commands.add(new BackupCommand());
@@ -79,6 +81,7 @@ final class Commands {
         commands.add(new MembersCommand());
         commands.add(new HandOverCommand());
         commands.add(new RebalanceCommand());
+        commands.add(new TenantCommand());
         commands.add(new LevelCommand());
         commands.add(new RestartCommand());
         commands.add(new RolloutCommand());

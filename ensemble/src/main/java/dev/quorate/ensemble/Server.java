@@ -19,12 +19,12 @@ import dev.quorate.ensemble.admin.MigrationCommand;
 import dev.quorate.ensemble.admin.RebalanceCommand;
 import dev.quorate.ensemble.admin.RecoverCommand;
 import dev.quorate.ensemble.admin.SettingsCommand;
+import dev.quorate.ensemble.admin.TenantCommands;
 import dev.quorate.ensemble.admin.TopCommand;
 import dev.quorate.ensemble.admin.ZooKeeperMetrics;
 import dev.quorate.ensemble.config.ComponentSettings;
 import dev.quorate.ensemble.config.Config;
 import dev.quorate.ensemble.config.LiveSettings;
-import dev.quorate.ensemble.config.SecretFiles;
 import dev.quorate.ensemble.lifecycle.DeferredExecutor;
 import dev.quorate.ensemble.lifecycle.GracefulShutdown;
 import dev.quorate.ensemble.lifecycle.SecurityServices;
@@ -189,7 +189,7 @@ public final class Server implements AutoCloseable {
         var pages = pages(ask, metrics, config);
         http = new HttpServer(
                 network,
-                adminRoutes(ask, pages, new CommandPages(diagnostics), config.secrets()),
+                adminRoutes(ask, pages, new CommandPages(diagnostics), config),
                 tls.adminPort(),
                 Set.of(Routes.LIVENESS, Routes.READINESS, Routes.METRICS));
         metricsHttp = new HttpServer(network, new MetricsRoutes(pages));
@@ -328,6 +328,7 @@ public final class Server implements AutoCloseable {
                 "Audit events that were not written, because the output was too slow or failed.",
                 security::droppedAuditEvents);
         TlsMetrics.addTo(metrics, tls.contexts());
+        metrics.addTenants(member::tenants);
         return new AdminPages(
                 ask,
                 metrics,
@@ -341,34 +342,29 @@ public final class Server implements AutoCloseable {
     }
 
     private HttpServer.Handler adminRoutes(
-            LoopGateway ask, AdminPages pages, CommandPages commandPages, SecretFiles secrets) {
+            LoopGateway ask, AdminPages pages, CommandPages commandPages, Config config) {
         var membership = new MembershipCommands(member::submit);
         var clientCommands = new ClientCommands(ask, member.inspector());
+        var tenants = new TenantCommands(
+                member::submit, member.inspector()::tenants, member::tenants, config.get(Settings.SKIP_ACL));
         var commands = new AdminCommands(
                 ask,
-                secrets::adminTokens,
+                config.secrets()::adminTokens,
                 COMMAND_LIMIT_MS,
-                Map.of(
-                        Routes.HAND_OVER,
-                        handOver::handOver,
-                        Routes.REBALANCE,
-                        new RebalanceCommand(member::rebalance)::rebalance,
-                        Routes.RECONFIG,
-                        membership::reconfig,
-                        Routes.LEVEL,
-                        membership::raiseLevel,
-                        Routes.RECOVER,
-                        new RecoverCommand(this::recover)::recover,
-                        Routes.MIGRATION,
-                        new MigrationCommand(member::submit)::step,
-                        Routes.TOP,
-                        new TopCommand(ask, member.sampler())::sample,
-                        Routes.SESSIONS,
-                        clientCommands::sessions,
-                        Routes.SLOW,
-                        clientCommands::slowRequests,
-                        Routes.SETTINGS,
-                        new SettingsCommand(live)::set));
+                Map.ofEntries(
+                        Map.entry(Routes.HAND_OVER, handOver::handOver),
+                        Map.entry(Routes.REBALANCE, new RebalanceCommand(member::rebalance)::rebalance),
+                        Map.entry(Routes.RECONFIG, membership::reconfig),
+                        Map.entry(Routes.LEVEL, membership::raiseLevel),
+                        Map.entry(Routes.RECOVER, new RecoverCommand(this::recover)::recover),
+                        Map.entry(Routes.MIGRATION, new MigrationCommand(member::submit)::step),
+                        Map.entry(Routes.TOP, new TopCommand(ask, member.sampler(), member::tenants)::sample),
+                        Map.entry(Routes.SESSIONS, clientCommands::sessions),
+                        Map.entry(Routes.SLOW, clientCommands::slowRequests),
+                        Map.entry(Routes.SETTINGS, new SettingsCommand(live)::set),
+                        Map.entry(Routes.TENANTS, tenants::list),
+                        Map.entry(Routes.SET_TENANT, tenants::set),
+                        Map.entry(Routes.DELETE_TENANT, tenants::delete)));
         var history = new HistoryRoute(
                 ask, commands, member::submit, member.inspector()::treeDigest, storage.exports()::open);
         return new HttpServer.Handler() {

@@ -15,6 +15,7 @@ import dev.quorate.sim.check.Invariants;
 import dev.quorate.sim.check.SessionCheck;
 import dev.quorate.sim.client.ClientHistory;
 import dev.quorate.sim.client.SimClient;
+import dev.quorate.sim.client.TenantAdmin;
 import dev.quorate.sim.fault.Fault;
 import dev.quorate.sim.fault.FaultCounts;
 import dev.quorate.sim.history.Call;
@@ -69,6 +70,9 @@ public final class Simulation {
 
     /** Only seeds that are multiples of this migrate, so that the other runs keep all their time for clients. */
     private static final int MIGRATION_SEED_STEP = 7;
+
+    /** The seeds that are multiples of this have tenants, unless they migrate. */
+    private static final int TENANTS_SEED_STEP = 3;
 
     private final Schedule schedule;
     private final long durationNs;
@@ -165,17 +169,23 @@ public final class Simulation {
                 ? new MigrationDriver(
                         context, members, clients, options.clients().timeoutMs(), faults::isFaultPhase, migrationRandom)
                 : null;
+        if (options.faults().has(Fault.TENANTS)) {
+            SimRandom tenantRandom = root.split();
+            clients.forEach(client -> client.useTenants(tenantRandom.split()));
+            new TenantAdmin(context, members, clients.size(), faults::isFaultPhase, tenantRandom).start();
+        }
     }
 
-    /** A migration needs feature level 2 from the start, so it replaces the upgrade. */
+    /** A migration needs feature level 2 from the start and an empty tree, so it replaces the upgrade and tenants. */
     private static Restriction restriction(Schedule schedule) {
         boolean migrates = schedule.seed() % MIGRATION_SEED_STEP == 0;
-        return schedule.restriction().without(migrates ? Fault.UPGRADE : Fault.MIGRATION);
+        Restriction restriction = schedule.restriction().without(migrates ? Fault.UPGRADE : Fault.MIGRATION);
+        return migrates || schedule.seed() % TENANTS_SEED_STEP != 0 ? restriction.without(Fault.TENANTS) : restriction;
     }
 
     /** Gives the members different values of the settings that affect a write's outcome. */
     private void varySettings(SimRandom random, List<SimMember> allMembers) {
-        if (random.chance(SKIP_ACL_SHARE)) {
+        if (random.chance(SKIP_ACL_SHARE) && !options.faults().has(Fault.TENANTS)) {
             allMembers.forEach(member -> member.setSkipsAcl(random.chance(0.5)));
             // The model needs a session's permissions to be the same on every member.
             clients.forEach(SimClient::actAsSuperuser);

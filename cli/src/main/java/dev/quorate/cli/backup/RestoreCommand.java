@@ -22,6 +22,7 @@ import dev.quorate.ensemble.offline.NewMember;
 import dev.quorate.ensemble.offline.OfflineTree;
 import dev.quorate.ensemble.offline.TreeTooLargeException;
 import dev.quorate.ensemble.tree.ZnodePaths;
+import dev.quorate.ensemble.tree.model.Tenant;
 import java.io.IOException;
 import java.util.ArrayList;
 import org.apache.zookeeper.KeeperException;
@@ -145,6 +146,13 @@ public final class RestoreCommand extends JobCommand {
             OfflineTree tree = backup.completeTree();
             files.restore(tree, seenZxid, targetOptions.restoreLevel(tree));
             noteMemory(tree, backup.header().level());
+            if (!tree.tenants().isEmpty()) {
+                terminal()
+                        .note(
+                                "The new ensemble has the backup's "
+                                        + Units.count(tree.tenants().all().size(), "tenant")
+                                        + ", with the credentials of that time. Repeat the rotations and revocations since then");
+            }
             return new Result(
                     new MemberRestored(
                             directory, id, member.clusterId(), true, Units.hex(tree.lastZxid()), backup.summary()),
@@ -222,6 +230,13 @@ public final class RestoreCommand extends JobCommand {
             backup = StoredBackup.read(location, key, terminal());
         }
         var warnings = new ArrayList<String>();
+        for (Tenant tenant : backup.tree().tenants().all()) {
+            if (tenant.contains(from) || tenant.isAtOrBelow(from)) {
+                warnings.add(
+                        "In the backup, " + tenant.path() + " belongs to tenant " + tenant.name() + ". This command"
+                                + " copies only znodes: check with quorate tenant that a tenant protects them");
+            }
+        }
         SubtreeRestore.Result done;
         try (var progress = terminal().progress("Restoring", Progress.UNKNOWN, Progress.Unit.ITEMS)) {
             done = new SubtreeRestore(backup.tree(), target().zooKeeper(), overwrite, progress)

@@ -34,8 +34,8 @@ final class ClientCalls {
     private final Monitor monitor;
 
     /**
-     * @param filter keeps the sessions whose id, address, identity or ephemeral paths contain it, and the locks whose
-     *     path does
+     * @param filter keeps the sessions whose id, address, tenant, identity or ephemeral paths contain it, and the locks
+     *     whose path does
      */
     record SessionQuery(String filter, Order order, int offset) {}
 
@@ -48,7 +48,7 @@ final class ClientCalls {
     }
 
     /** A session as other tables name it. The address is null if no responding member has its connection. */
-    record Client(String sessionId, @Nullable String address, List<String> identities, boolean own) {}
+    record Client(String sessionId, @Nullable String address, List<String> identities, String tenant, boolean own) {}
 
     record Row(
             Client client,
@@ -170,7 +170,9 @@ final class ClientCalls {
         return Units.hex(session.sessionId()).contains(filter)
                 || (connection != null
                         && contains(
-                                Stream.concat(Stream.of(connection.address()), connection.identities().stream()),
+                                Stream.concat(
+                                        Stream.of(connection.address(), connection.tenant()),
+                                        connection.identities().stream()),
                                 filter));
     }
 
@@ -190,7 +192,7 @@ final class ClientCalls {
 
     private Row row(SessionsResponse.Session session) {
         SessionsResponse.Connection connection = Objects.requireNonNullElseGet(
-                session.connection(), () -> new SessionsResponse.Connection("", List.of(), 0, 0, List.of()));
+                session.connection(), () -> new SessionsResponse.Connection("", List.of(), "", 0, 0, List.of()));
         return new Row(
                 client(session),
                 session.member(),
@@ -214,6 +216,7 @@ final class ClientCalls {
                 Units.hex(session.sessionId()),
                 connection == null ? null : connection.address(),
                 connection == null ? List.of() : connection.identities(),
+                connection == null ? "" : connection.tenant(),
                 session.sessionId() == connections.sessionId());
     }
 

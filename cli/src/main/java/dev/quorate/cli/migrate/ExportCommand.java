@@ -14,9 +14,11 @@ import dev.quorate.cli.migrate.files.SnapshotExport;
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.Units;
 import dev.quorate.ensemble.offline.OfflineTree;
+import dev.quorate.ensemble.tree.model.Tenant;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -113,6 +115,7 @@ public final class ExportCommand extends CliCommand {
     }
 
     private Result exportLive(Path directory) throws IOException, InterruptedException {
+        warnOfTenants(liveExport().tenantPaths());
         confirm.require(terminal(), "Fence the ensemble? It then refuses all clients.");
         Result result = liveExport().run(wait, allowSessionLoss, tree -> export(tree, directory));
         terminal().note("The ensemble is fenced. Start ZooKeeper now: clients give up after their session timeout");
@@ -121,8 +124,18 @@ public final class ExportCommand extends CliCommand {
 
     private Result exportBackup(String backup, Path directory) throws IOException {
         try (Location location = Location.parseBackup(backup, s3)) {
-            return export(
-                    StoredBackup.read(location, keyOption.read(), terminal()).completeTree(), directory);
+            OfflineTree tree =
+                    StoredBackup.read(location, keyOption.read(), terminal()).completeTree();
+            warnOfTenants(tree.tenants().all().stream().map(Tenant::path).toList());
+            return export(tree, directory);
+        }
+    }
+
+    private void warnOfTenants(List<String> paths) {
+        if (!paths.isEmpty()) {
+            terminal()
+                    .note("Warning: ZooKeeper has no tenants. There, only ACLs protect " + String.join(", ", paths)
+                            + ", and the tenants' limits and passwords do not exist");
         }
     }
 

@@ -12,10 +12,12 @@ import dev.quorate.cli.terminal.Terminal;
 import dev.quorate.cli.terminal.Units;
 import dev.quorate.ensemble.offline.HistoryReplay;
 import dev.quorate.ensemble.offline.OfflineTree;
+import dev.quorate.ensemble.tree.model.FeatureLevel;
 import dev.quorate.ensemble.tree.model.Migration;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.List;
 
 /**
  * Exports a running ensemble for a move back to ZooKeeper. It gives all sessions passwords that ZooKeeper accepts,
@@ -62,6 +64,18 @@ final class LiveExport {
             reopenAfterFailure();
             throw failure;
         }
+    }
+
+    /** Returns the roots of the tenants' subtrees. */
+    List<String> tenantPaths() {
+        Admin.Member member = admin.serving().getFirst();
+        if (member.status().level() < FeatureLevel.THREE) {
+            return List.of();
+        }
+        var response = admin.client().tenants(member.endpoint().uri(), admin.token());
+        return Admin.read(member.endpoint(), response).tenants().stream()
+                .map(tenant -> tenant.spec().path())
+                .toList();
     }
 
     MigrationStatus reopen() {

@@ -21,7 +21,8 @@ public record LoadSample(
         long writes,
         boolean approximate,
         List<ClientLoad> clients,
-        List<TopResponse.PathLoad> paths) {
+        List<TopResponse.PathLoad> paths,
+        List<TopResponse.TenantLoad> tenants) {
 
     /** The operations of one session. */
     public record ClientLoad(int member, String sessionId, String address, long reads, long writes) {}
@@ -71,7 +72,8 @@ public record LoadSample(
                 paths.values().stream()
                         .sorted(Comparator.comparingLong(path -> -(path.reads() + path.writes())))
                         .limit(limit)
-                        .toList());
+                        .toList(),
+                TenantLoads.merge(responses.values()).stream().limit(limit).toList());
     }
 
     private static TopResponse.PathLoad sum(TopResponse.PathLoad a, TopResponse.PathLoad b) {

@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "top",
         description = {
-            "Show the busiest clients and paths.",
+            "Show the busiest clients, paths and tenants.",
             "All members count their clients' operations for a moment. It needs the admin token."
         })
 @Connects(Connects.Port.ADMIN)
@@ -35,7 +35,7 @@ public final class TopCommand extends CliCommand {
             names = "--limit",
             paramLabel = "N",
             converter = Positive.class,
-            description = "How many clients and how many paths to list, up to 1000. Default: 10.")
+            description = "How many clients, paths and tenants to list, up to 1000. Default: 10.")
     private int limit = 10;
 
     @Mixin
@@ -79,6 +79,10 @@ public final class TopCommand extends CliCommand {
         for (Table table : List.of(clients, paths)) {
             terminal().println("");
             terminal().print(table);
+        }
+        if (!result.tenants().isEmpty()) {
+            terminal().println("");
+            terminal().print(TenantLoads.table(result.tenants(), this::rate));
         }
     }
 

@@ -184,6 +184,20 @@ class ConsoleTest {
     }
 
     @Test
+    void sessionsShowTheirTenant() throws Exception {
+        String identity = "digest:" + DigestAuthenticationProvider.generateDigest("carol:secret-password");
+        ensemble.cli().ok("tenant", "billing", "--path", "/billing", "--add-identity", identity);
+        try (ZooKeeper carol = application.connect("carol")) {
+            carol.exists("/billing", false);
+
+            assertThat(console.call("sessions", Map.of("filter", "billing", "order", "NEWEST", "offset", 0))
+                            .get("rows"))
+                    .map(row -> row.at("/client/tenant").asText())
+                    .containsExactly("billing");
+        }
+    }
+
+    @Test
     void pagesOfTheHistoryHaveEachChangeOnce() throws Exception {
         createZnode(client, "/paged", EMPTY);
         for (int batch = 0; batch < 3; batch++) {

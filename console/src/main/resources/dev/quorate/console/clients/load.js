@@ -45,7 +45,7 @@ const clientsTable = ({ sample, clients }) =>
               'td',
               clients[each.sessionId]?.own
                 ? badge('this console')
-                : clientName(clients[each.sessionId]?.identities ?? [], each.address),
+                : clientName(clients[each.sessionId]?.identities ?? [], each.address, clients[each.sessionId]?.tenant),
             ),
             el('td', sessionLink(each.sessionId)),
             rateCells(each, sample),

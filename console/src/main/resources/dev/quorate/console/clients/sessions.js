@@ -11,10 +11,10 @@ import { blank } from '../widgets/states.js';
 /** @typedef {{ page: Sessions, order: SessionOrder, onOrder: (order: SessionOrder) => unknown, onOffset: (offset: number) => unknown }} SessionsProps */
 
 /** @param {Client} client */
-const who = ({ identities, address: ip, own }) => [
+const who = ({ identities, address: ip, tenant, own }) => [
   ip === null
     ? badge('no connection', 'warn', 'No member that responds has its connection')
-    : clientName(identities, ip),
+    : clientName(identities, ip, tenant),
   own && el('span.remark', 'this console'),
 ];
 

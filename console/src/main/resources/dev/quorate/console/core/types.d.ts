@@ -138,7 +138,7 @@ export type UndoPreview = {
   differences: Difference[];
 };
 
-export type Client = { sessionId: string; address: string | null; identities: string[]; own: boolean };
+export type Client = { sessionId: string; address: string | null; identities: string[]; tenant: string; own: boolean };
 export type SessionOrder = 'NEWEST' | 'EPHEMERALS' | 'WATCHES' | 'QUEUED';
 export type SessionRow = {
   client: Client;

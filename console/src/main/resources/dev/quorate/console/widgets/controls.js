@@ -158,11 +158,15 @@ export const pathLink = (path) => el('a.mono', { href: address('tree', path), ti
 /** @param {string} id */
 export const sessionLink = (id) => el('a.mono', { href: address('clients', '/', { filter: id }) }, id);
 
-/** Names a client by its identities and its address. @param {string[]} identities @param {string | null} ip */
-export const clientName = (identities, ip) =>
+/**
+ * Names a client by its tenant, its identities and its address.
+ * @param {string[]} identities @param {string | null} ip @param {string} [tenant]
+ */
+export const clientName = (identities, ip, tenant) =>
   el(
     'span.client',
     { title: [...identities, ip].join(' ') },
+    tenant ? badge(tenant, 'plain', 'The tenant') : null,
     identities.map((identity) => {
       const nameAt = identity.indexOf(':') + 1;
       return el('span', el('span.faint', identity.slice(0, nameAt)), el('b', identity.slice(nameAt)));

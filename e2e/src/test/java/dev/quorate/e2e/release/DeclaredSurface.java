@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import dev.quorate.admin.DeleteTenantRequest;
 import dev.quorate.admin.ErrorResponse;
 import dev.quorate.admin.HandOverRequest;
 import dev.quorate.admin.HandOverResponse;
@@ -22,7 +23,9 @@ import dev.quorate.admin.RecoverResponse;
 import dev.quorate.admin.Routes;
 import dev.quorate.admin.SessionsRequest;
 import dev.quorate.admin.SessionsResponse;
+import dev.quorate.admin.SetTenantRequest;
 import dev.quorate.admin.SlowResponse;
+import dev.quorate.admin.TenantsResponse;
 import dev.quorate.admin.TopRequest;
 import dev.quorate.admin.TopResponse;
 import dev.quorate.cli.CliReference;
@@ -157,6 +160,9 @@ final class DeclaredSurface {
         addJson("/v1/sessions request ", SessionsRequest.class);
         addJson("/v1/sessions response ", SessionsResponse.class);
         addJson("/v1/slow response ", SlowResponse.class);
+        addJson("/v1/tenants response ", TenantsResponse.class);
+        addJson("/v1/tenants/set request ", SetTenantRequest.class);
+        addJson("/v1/tenants/delete request ", DeleteTenantRequest.class);
         addJson("/v1/history request ", HistoryRequest.class);
         addJson("error response ", ErrorResponse.class);
         for (Field role : MemberStatus.Role.class.getFields()) {

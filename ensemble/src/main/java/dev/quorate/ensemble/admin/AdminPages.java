@@ -53,7 +53,10 @@ public final class AdminPages {
             case Routes.READINESS -> observe(reply, view -> sendReadiness(view, reply));
             case Routes.STATUS -> observe(reply, view -> reply.send(200, JSON, statusPage.render(view)));
             case Routes.METRICS ->
-                observe(reply, view -> reply.send(200, MetricsPage.CONTENT_TYPE, metricsPage.render(view)));
+                loop.call(
+                        metricsPage::prepare,
+                        page -> reply.send(200, MetricsPage.CONTENT_TYPE, page.get()),
+                        () -> sendNoResponse(reply));
             default ->
                 reply.send(
                         404,
@@ -65,7 +68,11 @@ public final class AdminPages {
     }
 
     private void observe(Reply reply, Consumer<MemberView> onView) {
-        loop.observe(onView, () -> reply.send(503, TEXT, LoopGateway.NO_RESPONSE + "\n"));
+        loop.observe(onView, () -> sendNoResponse(reply));
+    }
+
+    private static void sendNoResponse(Reply reply) {
+        reply.send(503, TEXT, LoopGateway.NO_RESPONSE + "\n");
     }
 
     private static void sendReadiness(MemberView view, Reply reply) {

@@ -130,9 +130,11 @@ public final class ClientCommands {
         }
 
         private SessionsResponse.Connection describe(ClientTable.Connected connected, TreeListings tree) {
+            bytes += connected.tenant().length();
             return new SessionsResponse.Connection(
                     connected.address(),
                     counted(connected.identities()),
+                    connected.tenant(),
                     connected.queuedRequests(),
                     tree.watchCount(lastId),
                     counted(tree.watchedPaths(lastId, SessionsResponse.MAX_WATCHED_PATHS)));

@@ -2,6 +2,7 @@ package dev.quorate.ensemble.admin;
 
 import dev.quorate.ensemble.member.MemberInspector;
 import dev.quorate.ensemble.member.MemberInspector.SessionExpiry;
+import dev.quorate.ensemble.tree.Confinement;
 import dev.quorate.ensemble.tree.model.SessionPath;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -14,6 +15,8 @@ import java.util.function.Function;
  * Collects all sessions, ephemeral znodes or watches, for {@code dump}, {@code wchc} and {@code wchp}. It fetches one
  * bounded slice at a time from the event loop, so that requests are served in between. The methods block, and must not
  * run on the loop.
+ *
+ * <p>These commands need no authentication, so the paths of tenants are left out.
  */
 final class Listings {
     static final int SLICE = 1000;
@@ -76,7 +79,11 @@ final class Listings {
         do {
             SessionPath last = slice.getLast();
             slice = loop.await(() -> sliceAfter.apply(last));
+            Confinement anonymous = Confinement.of(loop.await(member::tenants), List.of());
             for (SessionPath element : slice) {
+                if (!anonymous.mayRead(element.path())) {
+                    continue;
+                }
                 bySession
                         .computeIfAbsent(element.sessionId(), unused -> new ArrayList<>())
                         .add(element.path());

@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.admin;
 
+import dev.quorate.ensemble.member.client.TenantStatus;
 import dev.quorate.ensemble.metrics.Histogram;
 import dev.quorate.ensemble.metrics.Latencies;
 import dev.quorate.ensemble.metrics.Tally;
@@ -22,11 +23,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Renders {@code GET /metrics} in the Prometheus text format. Metrics that ZooKeeper also has keep ZooKeeper's names and
- * units, so that its dashboards work. The number of label values is bounded by the number of members.
+ * units, so that its dashboards work. The number of label values is bounded by the numbers of members and
+ * tenants.
  */
 public final class MetricsPage {
     static final String CONTENT_TYPE = TextFormat.CONTENT_TYPE_004;
@@ -39,6 +42,7 @@ public final class MetricsPage {
     private final ZooKeeperMetrics zooKeeperMetrics;
     private final Map<String, Counter> counters = new LinkedHashMap<>();
     private final List<Labeled> labeled = new ArrayList<>();
+    private Supplier<List<TenantStatus>> tenants = List::of;
     private @Nullable CollectorRegistry jvm;
 
     public MetricsPage(ZooKeeperMetrics zooKeeperMetrics) {
@@ -82,10 +86,22 @@ public final class MetricsPage {
         labeled.add(new Labeled(name, Collector.Type.UNKNOWN, help, values));
     }
 
-    String render(MemberView view) {
+    /** Adds the metrics of tenants. {@code source} is called on the loop. */
+    public void addTenants(Supplier<List<TenantStatus>> source) {
+        tenants = source;
+    }
+
+    /** Runs on the loop, and returns the function that renders the page on another thread. */
+    Supplier<String> prepare(MemberView view) {
+        List<TenantStatus> current = tenants.get();
+        return () -> render(view, current);
+    }
+
+    private String render(MemberView view, List<TenantStatus> currentTenants) {
         var text = new StringWriter();
         try {
             TextFormat.write004(text, Collections.enumeration(memberMetrics(view)));
+            TextFormat.write004(text, Collections.enumeration(TenantMetrics.of(currentTenants)));
             TextFormat.write004(text, jvmRegistry().metricFamilySamples());
         } catch (IOException e) {
             throw new UncheckedIOException("Writing to a StringWriter failed", e);
@@ -329,16 +345,25 @@ public final class MetricsPage {
     }
 
     private static MetricFamilySamples histogram(String name, String help, Histogram ns) {
+        return new MetricFamilySamples(
+                name, Collector.Type.HISTOGRAM, help, histogramSamples(name, ns, List.of(), List.of()));
+    }
+
+    static List<Sample> histogramSamples(String name, Histogram ns, List<String> labels, List<String> values) {
         long[] counts = ns.cumulativeCounts();
         int last = counts.length - 1;
         var samples = new ArrayList<Sample>();
         for (int i = 0; i <= last; i++) {
             var bound = i == last ? "+Inf" : formatSeconds(Histogram.BOUNDS_NS.get(i));
-            samples.add(new Sample(name + "_bucket", List.of("le"), List.of(bound), (double) counts[i]));
+            samples.add(new Sample(name + "_bucket", append(labels, "le"), append(values, bound), (double) counts[i]));
         }
-        samples.add(new Sample(name + "_count", List.of(), List.of(), (double) counts[last]));
-        samples.add(new Sample(name + "_sum", List.of(), List.of(), ns.sum() / NS_PER_SECOND));
-        return new MetricFamilySamples(name, Collector.Type.HISTOGRAM, help, samples);
+        samples.add(new Sample(name + "_count", labels, values, (double) counts[last]));
+        samples.add(new Sample(name + "_sum", labels, values, ns.sum() / NS_PER_SECOND));
+        return samples;
+    }
+
+    private static List<String> append(List<String> list, String last) {
+        return Stream.concat(list.stream(), Stream.of(last)).toList();
     }
 
     private static String formatSeconds(long ns) {

@@ -6,9 +6,16 @@ import dev.quorate.admin.TopRequest;
 import dev.quorate.admin.TopResponse;
 import dev.quorate.ensemble.member.client.RequestSample;
 import dev.quorate.ensemble.member.client.RequestSampler;
+import dev.quorate.ensemble.member.client.TenantStatus;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Handles {@code POST /v1/top}, which samples this member's requests for a given time and returns the busiest clients
@@ -17,8 +24,11 @@ import java.util.concurrent.TimeUnit;
 public final class TopCommand {
     private final LoopGateway loop;
     private final RequestSampler sampler;
+    private final Supplier<List<TenantStatus>> tenants;
 
-    public TopCommand(LoopGateway loop, RequestSampler sampler) {
+    /** @param tenants called on the loop */
+    public TopCommand(LoopGateway loop, RequestSampler sampler, Supplier<List<TenantStatus>> tenants) {
+        this.tenants = tenants;
         this.loop = loop;
         this.sampler = sampler;
     }
@@ -50,19 +60,41 @@ public final class TopCommand {
             return CommandResult.error(409, RequestSampler.MAX_SAMPLES + " samples are already running: try again")
                     .completed();
         }
+        Map<String, TenantStatus.Counts> before = tenants.get().stream()
+                .collect(Collectors.toMap(each -> each.tenant().name(), TenantStatus::counts));
         var result = new CompletableFuture<CommandResult>();
         CompletableFuture.delayedExecutor(request.durationMs(), TimeUnit.MILLISECONDS)
                 .execute(() -> loop.call(
                         view -> {
                             sampler.stop(sample);
-                            return sample;
+                            return tenants.get().stream()
+                                    .map(each ->
+                                            load(each, before.get(each.tenant().name())))
+                                    .toList();
                         },
-                        stopped -> result.complete(new CommandResult(200, response(request, stopped))),
+                        loads -> result.complete(new CommandResult(200, response(request, sample, loads))),
                         () -> result.complete(CommandResult.error(503, LoopGateway.NO_RESPONSE))));
         return result;
     }
 
-    private static TopResponse response(TopRequest request, RequestSample sample) {
+    /** @param start null if the tenant was created during the sample */
+    private static TopResponse.TenantLoad load(TenantStatus end, TenantStatus.@Nullable Counts start) {
+        // The counts of a tenant that was deleted and created again begin at 0.
+        ToLongFunction<ToLongFunction<TenantStatus.Counts>> growth =
+                count -> Math.max(0, count.applyAsLong(end.counts()) - (start == null ? 0 : count.applyAsLong(start)));
+        return new TopResponse.TenantLoad(
+                end.tenant().name(),
+                growth.applyAsLong(TenantStatus.Counts::requests),
+                growth.applyAsLong(TenantStatus.Counts::delayedRequests),
+                growth.applyAsLong(
+                        counts -> counts.deniedRequests() + counts.refusedWrites() + counts.refusedWatches()),
+                TimeUnit.NANOSECONDS.toMicros(growth.applyAsLong(TenantStatus.Counts::latencyNs)),
+                end.usage().znodes(),
+                end.usage().bytes());
+    }
+
+    private static TopResponse response(
+            TopRequest request, RequestSample sample, List<TopResponse.TenantLoad> tenants) {
         return new TopResponse(
                 request.durationMs(),
                 sample.total().reads(),
@@ -80,6 +112,7 @@ public final class TopCommand {
                                 path.getKey(),
                                 path.getValue().reads(),
                                 path.getValue().writes()))
-                        .toList());
+                        .toList(),
+                tenants);
     }
 }

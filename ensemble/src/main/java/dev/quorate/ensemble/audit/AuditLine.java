@@ -52,11 +52,14 @@ final class AuditLine {
             for (AuthIdentity identity : event.caller().identities()) {
                 if (identity.scheme().equals("ip")) {
                     address = identity.id();
-                } else if (!identity.scheme().equals(AuthIdentity.SASL_ALIAS)) {
+                } else if (!identity.isInternal()) {
                     json.writeString(identity.equals(AuthIdentity.SUPER) ? identity.scheme() : name(identity));
                 }
             }
             json.writeEndArray();
+            if (!event.tenant().isEmpty()) {
+                json.writeStringField("tenant", event.tenant());
+            }
             json.writeStringField("ip", address);
             json.writeStringField("operation", event.operation());
             if (!event.path().isEmpty()) {

@@ -3,6 +3,7 @@ package dev.quorate.ensemble.auth;
 import dev.quorate.ensemble.member.port.SaslAuthenticator;
 import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Bytes;
+import dev.quorate.ensemble.tree.model.Tenants;
 import java.io.IOException;
 import javax.security.auth.Subject;
 import javax.security.auth.callback.Callback;
@@ -26,7 +27,11 @@ final class SaslNegotiation {
     static final int MAX_TOKEN_BYTES = 128 << 10;
 
     private final SaslSettings settings;
+    private final Tenants tenants;
     private @Nullable SaslServer server;
+
+    /** The server's first token of DIGEST-MD5; null before it, and for Kerberos. */
+    private byte @Nullable [] digestChallenge;
 
     /** The user name of a DIGEST-MD5 client, before it is proved. */
     private String claimedUser = "";
@@ -34,7 +39,8 @@ final class SaslNegotiation {
     /** The name that the client has proved. */
     private String principal = "";
 
-    SaslNegotiation(SaslSettings settings) {
+    SaslNegotiation(SaslSettings settings, Tenants tenants) {
+        this.tenants = tenants;
         this.settings = settings;
     }
 
@@ -43,10 +49,16 @@ final class SaslNegotiation {
             return new SaslAuthenticator.Failed("its token exceeds " + MAX_TOKEN_BYTES + " bytes");
         }
         try {
+            boolean startsDigest = server == null && token.length() == 0;
             if (server == null) {
-                server = token.length() == 0 ? digestServer() : kerberosServer();
+                server = startsDigest ? digestServer() : kerberosServer();
+            }
+            var login = digestChallenge == null ? null : TenantDigestMd5.verify(digestChallenge, token, tenants);
+            if (login != null) {
+                return login;
             }
             byte[] answer = server.evaluateResponse(token.toArray());
+            digestChallenge = startsDigest ? answer : null;
             Bytes reply = answer == null ? null : new Bytes(answer);
             return server.isComplete() ? authenticated(reply) : new SaslAuthenticator.Challenge(reply);
         } catch (SaslException | RuntimeException failed) { // the JDK's parsers also throw unchecked exceptions
@@ -62,7 +74,7 @@ final class SaslNegotiation {
     }
 
     private SaslServer digestServer() throws SaslException {
-        if (settings.passwords() == null) {
+        if (settings.passwords() == null && !tenants.hasPasswords()) {
             throw new SaslException("it uses DIGEST-MD5, but this member offers only Kerberos");
         }
         // ZooKeeper's clients have these two names built in.
@@ -90,7 +102,7 @@ final class SaslNegotiation {
                 var passwords = settings.passwords();
                 String found = passwords == null ? null : passwords.find(claimedUser);
                 if (found == null) {
-                    throw new SaslException("unknown user");
+                    throw new SaslException(tenants.named(claimedUser) == null ? "unknown user" : "wrong password");
                 }
                 password.setPassword(found.toCharArray());
             } else if (callback instanceof AuthorizeCallback authorize) {

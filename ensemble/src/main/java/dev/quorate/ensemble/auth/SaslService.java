@@ -1,6 +1,7 @@
 package dev.quorate.ensemble.auth;
 
 import dev.quorate.ensemble.member.port.SaslAuthenticator;
+import dev.quorate.ensemble.tree.model.Tenants;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -38,8 +39,13 @@ public final class SaslService implements SaslAuthenticator, AutoCloseable {
     }
 
     @Override
-    public Negotiation start() {
-        var negotiation = new SaslNegotiation(settings);
+    public boolean isOffered(Tenants tenants) {
+        return settings.passwords() != null || settings.kerberos() != null || tenants.hasPasswords();
+    }
+
+    @Override
+    public Negotiation start(Tenants tenants) {
+        var negotiation = new SaslNegotiation(settings, tenants);
         return (token, onResult) -> {
             if (queuedTokens >= MAX_QUEUED_TOKENS || queuedBytes >= MAX_QUEUED_BYTES) {
                 loop.execute(() -> onResult.accept(new Overloaded()));

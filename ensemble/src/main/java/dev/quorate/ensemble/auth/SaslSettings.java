@@ -5,7 +5,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member's SASL configuration: the mechanisms that it offers (at least one), the rules that map principals to ids,
+ * A member's SASL configuration: the mechanisms that it offers, the rules that map principals to ids,
  * and the superusers.
  *
  * @param passwords the users of DIGEST-MD5; null if the mechanism is not offered
@@ -19,6 +19,10 @@ public record SaslSettings(
         PrincipalRules rules,
         Set<String> superusers,
         boolean superPasswordIsSet) {
+
+    /** Those of a member that offers SASL only for the passwords of tenants. */
+    public static final SaslSettings NONE =
+            new SaslSettings(null, null, new PrincipalRules("", "", false, false), Set.of(), false);
 
     /** Looks up passwords. It may read files. */
     public interface Passwords {

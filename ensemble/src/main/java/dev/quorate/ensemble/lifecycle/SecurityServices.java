@@ -2,6 +2,7 @@ package dev.quorate.ensemble.lifecycle;
 
 import dev.quorate.ensemble.audit.AuditLog;
 import dev.quorate.ensemble.auth.SaslService;
+import dev.quorate.ensemble.auth.SaslSettings;
 import dev.quorate.ensemble.config.Config;
 import dev.quorate.ensemble.config.ConfigException;
 import dev.quorate.ensemble.config.SecretFiles;
@@ -9,6 +10,7 @@ import dev.quorate.ensemble.member.port.ClientSecurity;
 import dev.quorate.ensemble.net.peer.PeerTransport;
 import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.zab.MemberIds;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -24,7 +26,7 @@ public final class SecurityServices implements AutoCloseable {
 
     private final SecretFiles secrets;
     private final PeerTransport transport;
-    private final @Nullable SaslService sasl;
+    private final SaslService sasl;
     private final @Nullable AuditLog audit;
     private final ScheduledExecutorService reloader = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().name("secrets").daemon().factory());
@@ -36,8 +38,7 @@ public final class SecurityServices implements AutoCloseable {
     public SecurityServices(Config config, PeerTransport transport, Executor loop) {
         this.secrets = config.secrets();
         this.transport = transport;
-        var saslSettings = config.sasl();
-        sasl = saslSettings == null ? null : new SaslService(saslSettings, loop);
+        sasl = new SaslService(Objects.requireNonNullElse(config.sasl(), SaslSettings.NONE), loop);
         audit = config.get(Settings.AUDIT_ENABLED) ? newAuditLog(config) : null;
         transport.setKeys(secrets.peerKeys());
     }
@@ -94,9 +95,7 @@ public final class SecurityServices implements AutoCloseable {
     @Override
     public void close() {
         reloader.shutdownNow();
-        if (sasl != null) {
-            sasl.close();
-        }
+        sasl.close();
         if (audit != null) {
             audit.close();
         }

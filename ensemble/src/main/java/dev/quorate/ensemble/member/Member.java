@@ -5,6 +5,7 @@ import dev.quorate.ensemble.member.catchup.CatchUpSender;
 import dev.quorate.ensemble.member.client.ClientTable;
 import dev.quorate.ensemble.member.client.RequestSampler;
 import dev.quorate.ensemble.member.client.SyncRequests;
+import dev.quorate.ensemble.member.client.TenantStatus;
 import dev.quorate.ensemble.member.health.DiskHealth;
 import dev.quorate.ensemble.member.health.DiskPressure;
 import dev.quorate.ensemble.member.health.TreeCapacity;
@@ -178,6 +179,11 @@ public final class Member implements Loop.Handler {
     /** Closes a few client connections if there are more than the target, and returns how many. */
     public int rebalance(long targetConnections) {
         return clients.rebalance(targetConnections);
+    }
+
+    /** Returns the state of each tenant, sorted by name. */
+    public List<TenantStatus> tenants() {
+        return clients.tenants();
     }
 
     /** Submits a command to the leader on behalf of the ensemble itself, not of a client. */

@@ -9,6 +9,7 @@ import dev.quorate.ensemble.member.replica.Replica;
 import dev.quorate.ensemble.metrics.ReplicationMetrics;
 import dev.quorate.ensemble.metrics.SessionMetrics;
 import dev.quorate.ensemble.tree.TreeListings;
+import dev.quorate.ensemble.tree.model.Tenants;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -67,6 +68,10 @@ public final class MemberInspector {
 
     public SlowRequests slowRequests() {
         return clients.slowRequests();
+    }
+
+    public Tenants tenants() {
+        return replica.tree().tenants();
     }
 
     public long treeDigest() {

@@ -49,6 +49,8 @@ final class PendingRequests {
         clients.onApplied(entry, txn);
         if (outcome instanceof Outcome.Migrated) {
             clients.onMigrated();
+        } else if (outcome instanceof Outcome.TenantChanged) {
+            clients.onTenantsChanged();
         }
         boolean local = txn.origin().equals(forwarder.origin());
         if (local) {

@@ -17,6 +17,7 @@ import dev.quorate.ensemble.tree.model.Response;
 import dev.quorate.ensemble.tree.model.Session;
 import dev.quorate.ensemble.tree.model.SnapshotRecord;
 import dev.quorate.ensemble.tree.model.SnapshotSink;
+import dev.quorate.ensemble.tree.model.Tenants;
 import dev.quorate.ensemble.tree.model.UnknownFeatureLevelException;
 import dev.quorate.ensemble.wire.MalformedPacketException;
 import dev.quorate.ensemble.wire.SnapshotCodec;
@@ -233,6 +234,10 @@ public final class OfflineTree {
     /** Returns whether the tree has more than the built-in znodes. */
     public boolean hasOwnZnodes() {
         return state.znodeCount() > new DataTree(event -> {}, FeatureLevels.SUPPORTED).znodeCount();
+    }
+
+    public Tenants tenants() {
+        return state.tenants();
     }
 
     public List<Session> sessions() {

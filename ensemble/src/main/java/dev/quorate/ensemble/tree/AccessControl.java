@@ -19,7 +19,7 @@ final class AccessControl {
     /** Above this number of (entry, identity) pairs, identities are looked up in a hash set. */
     private static final int MAX_LINEAR_SEARCH_PAIRS = 200;
 
-    private static final String DIGEST = "digest";
+    static final String DIGEST = "digest";
     private static final String IP = "ip";
     private static final String AUTH = "auth";
 
@@ -45,10 +45,12 @@ final class AccessControl {
         }
         Collection<AuthIdentity> known =
                 acl.size() * identities.size() > MAX_LINEAR_SEARCH_PAIRS ? new HashSet<>(identities) : identities;
+        String tenantUser = tenantUser(identities);
         int granted = 0;
         for (int i = 0; i < acl.size(); i++) {
             Acl entry = acl.get(i);
-            if ((entry.perms() & ~granted) != 0 && matches(entry.identity(), identities, known)) {
+            if ((entry.perms() & ~granted) != 0
+                    && (matches(entry.identity(), identities, known) || isDigestOf(tenantUser, entry.identity()))) {
                 granted |= entry.perms();
             }
         }
@@ -116,7 +118,7 @@ final class AccessControl {
         return any;
     }
 
-    private static boolean isValid(AuthIdentity identity, boolean levelTwo) {
+    static boolean isValid(AuthIdentity identity, boolean levelTwo) {
         return switch (identity.scheme()) {
             case "world" -> identity.equals(AuthIdentity.ANYONE);
             case DIGEST -> identity.id().split(":", levelTwo ? 0 : -1).length == 2;
@@ -134,6 +136,21 @@ final class AccessControl {
         int at = id.indexOf('@');
         int slash = id.indexOf('/');
         return at < 0 || (at == id.lastIndexOf('@') && slash == id.lastIndexOf('/') && slash < at);
+    }
+
+    /** Returns {@code NAME:} if the caller has logged in with a password of that tenant, and otherwise null. */
+    private static @Nullable String tenantUser(List<AuthIdentity> identities) {
+        for (int i = 0; i < identities.size(); i++) {
+            AuthIdentity identity = identities.get(i);
+            if (identity.scheme().equals(AuthIdentity.TENANT_LOGIN)) {
+                return identity.id().substring(0, identity.id().indexOf(':') + 1);
+            }
+        }
+        return null;
+    }
+
+    private static boolean isDigestOf(@Nullable String user, AuthIdentity wanted) {
+        return user != null && wanted.scheme().equals(DIGEST) && wanted.id().startsWith(user);
     }
 
     /** @param known the same identities, possibly as a set for faster lookup */

@@ -16,6 +16,9 @@ import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.ensemble.tree.model.Response;
 import dev.quorate.ensemble.tree.model.Session;
 import dev.quorate.ensemble.tree.model.SnapshotSink;
+import dev.quorate.ensemble.tree.model.Tenant;
+import dev.quorate.ensemble.tree.model.TenantUsage;
+import dev.quorate.ensemble.tree.model.Tenants;
 import dev.quorate.ensemble.tree.model.Txn;
 import dev.quorate.ensemble.tree.model.WatchSink;
 import dev.quorate.ensemble.zab.Configuration;
@@ -46,6 +49,7 @@ public final class DataTree {
         this.state = state;
         this.levels = levels;
         watches = new WatchManager(watchSink);
+        watches.setTenants(tenants());
         quotas = new QuotaRules(state);
         applier = new TxnApplier(state, watches, quotas);
         reads = new ReadProcessor(state, watches);
@@ -75,7 +79,8 @@ public final class DataTree {
         Outcome outcome = execute(txn);
         if (outcome instanceof Outcome.Failed
                 || outcome instanceof Outcome.MultiFailed
-                || outcome instanceof Outcome.MigrationRefused) {
+                || outcome instanceof Outcome.MigrationRefused
+                || outcome instanceof Outcome.TenantRefused) {
             state.undo();
             watches.discardChanges();
         } else {
@@ -84,6 +89,8 @@ public final class DataTree {
         }
         if (outcome instanceof Outcome.SessionClosed closed) {
             watches.removeSession(closed.sessionId());
+        } else if (outcome instanceof Outcome.TenantChanged) {
+            watches.setTenants(tenants()); // after the events, which must not reveal the znodes of a deleted tenant
         }
         return outcome;
     }
@@ -94,7 +101,8 @@ public final class DataTree {
         }
         try {
             long bytesBefore = state.sizeBytes();
-            return state.sizeLimit.enforce(txn.command(), applier.apply(txn), bytesBefore);
+            Outcome outcome = state.tenants.enforce(txn.command(), applier.apply(txn));
+            return state.sizeLimit.enforce(txn.command(), outcome, bytesBefore);
         } catch (RuntimeException e) {
             fault = e;
             return new Outcome.Failed(ErrorCode.SYSTEM_ERROR);
@@ -207,6 +215,15 @@ public final class DataTree {
     /** Returns a hash of the sessions, and of all znodes but {@code /zookeeper/config}. It takes constant time. */
     public long contentDigest() {
         return state.contentDigest();
+    }
+
+    public Tenants tenants() {
+        return state.tenants.tenants();
+    }
+
+    /** @param tenant one of the current {@link #tenants} */
+    public TenantUsage usage(Tenant tenant) {
+        return state.tenants.usage(tenant, watches.count(tenant));
     }
 
     public Migration migration() {

@@ -88,6 +88,11 @@ final class QuotaRules {
         return walkedZnodes > (long) state.znodes.count() + EXTRA_WALKED_ZNODES && isStatsPath(path);
     }
 
+    /** Returns true for the two znodes that make up a quota. */
+    static boolean isLimitsOrStats(String path) {
+        return isStatsPath(path) || (ZnodePaths.isQuotaPath(path) && path.endsWith("/zookeeper_limits"));
+    }
+
     private static boolean isStatsPath(String path) {
         return ZnodePaths.isQuotaPath(path) && path.endsWith(STATS_SUFFIX);
     }
@@ -174,7 +179,7 @@ final class QuotaRules {
         int top = znodes.find(subtree, subtree.length);
         long count = 0;
         long bytes = 0;
-        for (int id = top; id != ZnodeTable.NONE; id = nextInSubtree(id, top)) {
+        for (int id = top; id != ZnodeTable.NONE; id = znodes.nextInSubtree(id, top)) {
             count++;
             bytes += Znode.dataLength(znodes.node(id));
         }
@@ -182,16 +187,6 @@ final class QuotaRules {
         byte[] stats = statsPath.getBytes(StandardCharsets.UTF_8);
         int statsId = znodes.find(stats, stats.length);
         setUsage(statsId, Hash.path(stats, stats.length), count, bytes);
-    }
-
-    /** Returns the next znode of a depth-first walk that started at {@code top}, or {@link ZnodeTable#NONE}. */
-    private int nextInSubtree(int id, int top) {
-        ZnodeTable znodes = state.znodes;
-        int next = znodes.firstChild(id);
-        for (int at = id; next == ZnodeTable.NONE && at != top; at = znodes.parent(at)) {
-            next = znodes.nextSibling(at);
-        }
-        return next;
     }
 
     private QuotaValues values(int id) {

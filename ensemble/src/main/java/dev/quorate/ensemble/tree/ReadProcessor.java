@@ -12,7 +12,9 @@ import dev.quorate.ensemble.tree.model.ReadLimits;
 import dev.quorate.ensemble.tree.model.Refusal;
 import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.ensemble.tree.model.Response;
-import java.nio.charset.StandardCharsets;
+import dev.quorate.ensemble.tree.model.Tenant;
+import dev.quorate.ensemble.tree.model.Tenants;
+import dev.quorate.ensemble.tree.model.WatcherType;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -42,11 +44,16 @@ final class ReadProcessor {
     /** The most recent list with at least this many children is cached. */
     private static final int MIN_CACHED_CHILDREN = 1000;
 
+    private static final int RESTORED_WATCHES_MULTIPLE = 2;
+
     private final TreeState state;
     private final WatchManager watches;
     private ChildNames cachedChildren = new ChildNames(0, Bytes.EMPTY);
     private int cachedParentId = ZnodeTable.NONE;
     private long cachedPzxid;
+
+    /** That of the current request's caller. */
+    private Confinement confinement = Confinement.of(Tenants.NONE, List.of());
 
     ReadProcessor(TreeState state, WatchManager watches) {
         this.state = state;
@@ -54,6 +61,7 @@ final class ReadProcessor {
     }
 
     Response answer(Request.Read request, Caller caller, ReadLimits limits) {
+        confinement = state.confinement(caller);
         return switch (request) {
             case Request.ReadOp op -> readOp(op, caller, limits);
             case Request.GetAcl get -> getAcl(get, caller);
@@ -71,6 +79,10 @@ final class ReadProcessor {
     }
 
     private Response readOp(Request.ReadOp op, Caller caller, ReadLimits limits) {
+        if (!confinement.mayRead(op.path())
+                && !(op instanceof Request.Exists && confinement.isAboveOwnRoot(op.path()))) {
+            return confined(op.path());
+        }
         return switch (op) {
             case Request.Exists exists -> exists(exists, caller, limits);
             case Request.GetData get -> getData(get, caller, limits);
@@ -83,7 +95,8 @@ final class ReadProcessor {
             return refuse(BAD_ARGUMENTS, ZnodePaths.refusal(exists.path()));
         }
         int id = find(exists.path());
-        if (id != ZnodeTable.NONE && !isAllowed(id, Acl.READ, caller)) {
+        // Other clients control the ACLs above a tenant's root, and must not be able to lock the tenant out.
+        if (id != ZnodeTable.NONE && !isAllowed(id, Acl.READ, caller) && !confinement.isAboveOwnRoot(exists.path())) {
             return NO_AUTH;
         }
         if (exists.watch()) {
@@ -137,7 +150,17 @@ final class ReadProcessor {
     }
 
     private boolean canAddWatch(Caller caller, String path, ReadLimits limits) {
-        return watches.canAdd(caller.sessionId(), path, limits);
+        return watches.canAdd(caller.sessionId(), path, limits)
+                && (!isAboveWatchLimit(1, 1) || watches.contains(caller.sessionId(), path, WatcherType.ANY));
+    }
+
+    /** Returns true if the caller's tenant, with further watches, has more than a multiple of its limit. */
+    private boolean isAboveWatchLimit(int further, int multiple) {
+        Tenant tenant = confinement.tenant();
+        return tenant != null
+                && Tenant.Limits.exceeds(
+                        Math.ceilDiv(watches.count(tenant) + further, multiple),
+                        tenant.limits().watches());
     }
 
     /**
@@ -235,6 +258,9 @@ final class ReadProcessor {
     }
 
     private Response getAcl(Request.GetAcl get, Caller caller) {
+        if (!confinement.mayRead(get.path())) {
+            return confined(get.path());
+        }
         int id = find(get.path());
         if (id == ZnodeTable.NONE) {
             return NO_NODE;
@@ -253,7 +279,8 @@ final class ReadProcessor {
         boolean all = prefix.isBlank() || prefix.strip().equals(ZnodePaths.ROOT);
         List<String> paths = new ArrayList<>();
         for (String path : state.sessions.ephemerals(caller.sessionId())) {
-            if (all || path.startsWith(prefix)) {
+            // A connection that resumes a session does not inherit the identities of the previous one.
+            if ((all || path.startsWith(prefix)) && confinement.mayRead(path)) {
                 paths.add(path);
             }
         }
@@ -261,6 +288,9 @@ final class ReadProcessor {
     }
 
     private Response getAllChildrenNumber(Request.GetAllChildrenNumber get, Caller caller) {
+        if (!confinement.mayRead(get.path())) {
+            return confined(get.path());
+        }
         int root = find(get.path());
         if (root == ZnodeTable.NONE) {
             return NO_NODE;
@@ -337,6 +367,9 @@ final class ReadProcessor {
     }
 
     private Response addWatch(Request.AddWatch add, Caller caller, ReadLimits limits) {
+        if (!confinement.mayRead(add.path())) {
+            return confined(add.path());
+        }
         if (!ZnodePaths.isValid(add.path())) {
             return refuse(BAD_ARGUMENTS, ZnodePaths.refusal(add.path()));
         }
@@ -349,13 +382,15 @@ final class ReadProcessor {
 
     /**
      * Restores watches after a reconnect. Clients ignore an error in the reply, so on failure the caller must close the
-     * connection.
+     * connection. A watch on a path that the caller may not read is kept, and stays silent unless it authenticates.
      */
     private Response setWatches(Request.SetWatches set, Caller caller, ReadLimits limits) {
         long session = caller.sessionId();
         for (String path : set.data()) {
             int id = find(path);
-            if (id == ZnodeTable.NONE) {
+            if (!confinement.mayRead(path)) {
+                watches.watchData(caller, path);
+            } else if (id == ZnodeTable.NONE) {
                 watches.fireMissed(session, EventType.DELETED, path);
             } else if (Znode.mzxid(state.znodes.node(id)) > set.relativeZxid() && isAllowed(id, Acl.READ, caller)) {
                 watches.fireMissed(session, EventType.DATA_CHANGED, path);
@@ -365,7 +400,7 @@ final class ReadProcessor {
         }
         for (String path : set.exist()) {
             int id = find(path);
-            if (id != ZnodeTable.NONE && isAllowed(id, Acl.READ, caller)) {
+            if (confinement.mayRead(path) && id != ZnodeTable.NONE && isAllowed(id, Acl.READ, caller)) {
                 watches.fireMissed(session, EventType.CREATED, path);
             } else {
                 watches.watchData(caller, path);
@@ -373,7 +408,9 @@ final class ReadProcessor {
         }
         for (String path : set.child()) {
             int id = find(path);
-            if (id == ZnodeTable.NONE) {
+            if (!confinement.mayRead(path)) {
+                watches.watchChildren(caller, path);
+            } else if (id == ZnodeTable.NONE) {
                 watches.fireMissed(session, EventType.DELETED, path);
             } else if (Znode.pzxid(state.znodes.node(id)) > set.relativeZxid() && isAllowed(id, Acl.READ, caller)) {
                 watches.fireMissed(session, EventType.CHILDREN_CHANGED, path);
@@ -387,11 +424,25 @@ final class ReadProcessor {
         for (String path : set.recursive()) {
             watches.watchPersistently(caller, path, AddWatchMode.PERSISTENT_RECURSIVE);
         }
-        return watches.isWithinRestoreLimit(session, limits) ? Response.Done.DONE : tooManyWatches(true);
+        // The clients of a failed member bring their watches along, so restoring may exceed the tenant's limit.
+        return watches.isWithinRestoreLimit(session, limits) && !isAboveWatchLimit(0, RESTORED_WATCHES_MULTIPLE)
+                ? Response.Done.DONE
+                : tooManyWatches(true);
     }
 
     private Response tooManyWatches(boolean restored) {
-        return refuse(new Response.Failed(ErrorCode.SYSTEM_ERROR), new Refusal.TooManyWatches(restored));
+        Tenant tenant = confinement.tenant();
+        boolean byTenant = restored ? isAboveWatchLimit(0, RESTORED_WATCHES_MULTIPLE) : isAboveWatchLimit(1, 1);
+        return refuse(
+                new Response.Failed(ErrorCode.SYSTEM_ERROR),
+                tenant != null && byTenant
+                        ? new Refusal.TooManyTenantWatches(
+                                tenant.name(), tenant.limits().watches(), restored)
+                        : new Refusal.TooManyWatches(restored));
+    }
+
+    private Response confined(String path) {
+        return refuse(NO_AUTH, new Refusal.Confined(path));
     }
 
     private Response refuse(Response failure, @Nullable Refusal refusal) {
@@ -400,8 +451,7 @@ final class ReadProcessor {
     }
 
     private int find(String path) {
-        byte[] bytes = path.getBytes(StandardCharsets.UTF_8);
-        return state.znodes.find(bytes, bytes.length);
+        return state.znodes.find(path);
     }
 
     private boolean isAllowed(int id, int perm, Caller caller) {

@@ -158,9 +158,14 @@ public final class SizeLimit {
         return limit != NONE && bytesWithoutMargin > limit;
     }
 
-    /** Fails a command that may grow the tree. A multi fails at its first such operation. */
+    /** Fails a command that may grow the tree. */
     Outcome refuse(Command command, long bytesBefore) {
         state.refusal = new Refusal.TreeTooLarge(bytesBefore, bytes());
+        return quotaExceeded(command);
+    }
+
+    /** A multi fails at its first operation that may grow the tree. */
+    static Outcome quotaExceeded(Command command) {
         if (!(command instanceof Command.Multi multi)) {
             return new Outcome.Failed(ErrorCode.QUOTA_EXCEEDED);
         }

@@ -2,6 +2,7 @@ package dev.quorate.ensemble.tree;
 
 import dev.quorate.ensemble.tree.model.Hash;
 import dev.quorate.ensemble.tree.model.SnapshotRecord;
+import dev.quorate.ensemble.tree.model.Tenants;
 import dev.quorate.ensemble.tree.model.WatchSink;
 import java.util.Arrays;
 import java.util.Objects;
@@ -40,6 +41,7 @@ public final class SnapshotLoader {
             case SnapshotRecord.SessionRow row -> state.sessions.put(row.session());
             case SnapshotRecord.MigrationRow row -> state.migration = row.migration();
             case SnapshotRecord.SizeLimitRow row -> state.sizeLimit.put(row.memberId(), row.bytes());
+            case SnapshotRecord.TenantsRow row -> state.tenants.load(new Tenants(row.version(), row.tenants()));
             case SnapshotRecord.Znode row -> place(row);
             case SnapshotRecord.End end -> {
                 require(
@@ -67,6 +69,7 @@ public final class SnapshotLoader {
     public boolean link(int atMost) {
         require(header != null && ended, "the end record is missing");
         require(state.znodes.exists(ZnodeTable.ROOT), "the root znode is missing");
+        require(linker.linked > 0 || state.tenants.findRoots(), "the root of a tenant is missing");
         return linker.advance(atMost);
     }
 

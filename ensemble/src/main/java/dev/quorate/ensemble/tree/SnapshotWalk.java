@@ -5,6 +5,7 @@ import dev.quorate.ensemble.tree.model.OriginSeq;
 import dev.quorate.ensemble.tree.model.Session;
 import dev.quorate.ensemble.tree.model.SnapshotRecord;
 import dev.quorate.ensemble.tree.model.SnapshotSink;
+import dev.quorate.ensemble.tree.model.Tenants;
 import java.util.BitSet;
 import java.util.List;
 
@@ -48,6 +49,10 @@ final class SnapshotWalk {
                 state.sessions.clusterKey(),
                 state.membership));
         state.sizeLimit.rows().forEach(sink::record);
+        Tenants tenants = state.tenants.tenants();
+        if (tenants.version() != 0) {
+            sink.record(new SnapshotRecord.TenantsRow(tenants.version(), List.copyOf(tenants.all())));
+        }
         if (!state.migration.equals(Migration.NONE)) {
             sink.record(new SnapshotRecord.MigrationRow(state.migration));
         }

@@ -4,6 +4,7 @@ import dev.quorate.ensemble.tree.model.Acl;
 import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.Command;
+import dev.quorate.ensemble.tree.model.Tenant;
 import dev.quorate.ensemble.zab.Configuration;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -12,12 +13,20 @@ import java.util.List;
 /**
  * A request in the form in which its origin submits it. Two requests that ZooKeeper accepts fail under the frozen rules
  * of feature levels 1 and 2. The origin expresses them in those rules, so every release computes the same outcome.
+ * The origin also chooses the znodes that the deletion of a tenant removes next.
  */
 public record Submission(Caller caller, Command command) {
     static Submission of(TreeState state, Caller caller, Command command) {
         if (command instanceof Command.Reconfig reconfig && state.membership != null) {
             Configuration current = state.membership.configuration();
             return new Submission(caller, SharedLoopback.mark(reconfig, current));
+        }
+        if (command instanceof Command.DeleteTenant delete && delete.deleteData()) {
+            Tenant tenant = state.tenants.tenants().named(delete.name());
+            List<String> paths = tenant == null
+                    ? List.of()
+                    : TenantRules.nextToDelete(state.znodes, state.znodes.find(tenant.path()));
+            return new Submission(caller, new Command.DeleteTenant(delete.name(), true, delete.fromVersion(), paths));
         }
         if (command instanceof Command.SetAcl set && setsFirstSystemAcl(state, caller, set)) {
             var identities = new ArrayList<>(caller.identities());
@@ -34,6 +43,7 @@ public record Submission(Caller caller, Command command) {
     private static boolean setsFirstSystemAcl(TreeState state, Caller caller, Command.SetAcl set) {
         if (!set.path().equals(ZnodePaths.ZOOKEEPER)
                 || caller.isSuper()
+                || !state.confinement(caller).mayAdminister()
                 || (set.version() != Command.ANY_VERSION && set.version() != 0)) {
             return false;
         }

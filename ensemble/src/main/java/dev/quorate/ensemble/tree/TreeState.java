@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.tree;
 
+import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.FeatureLevel;
 import dev.quorate.ensemble.tree.model.Hash;
 import dev.quorate.ensemble.tree.model.Membership;
@@ -32,6 +33,7 @@ final class TreeState {
     final SessionTable sessions = new SessionTable();
     final OriginTable origins = new OriginTable();
     final SizeLimit sizeLimit = new SizeLimit(this);
+    final TenantTable tenants = new TenantTable(this);
     final TreeSet<Integer> containers = new TreeSet<>();
     final TtlIndex ttls = new TtlIndex();
 
@@ -75,7 +77,7 @@ final class TreeState {
         record ChildrenCounted(int id, int created, int count, long pzxid, long pathHash) implements Undo {}
     }
 
-    /** Returns a hash of the znodes, sessions, origins, size limit, migration and membership. */
+    /** Returns a hash of the znodes, sessions, origins, size limit, migration, tenants and membership. */
     long digest() {
         return digestWith(znodeDigest);
     }
@@ -88,7 +90,12 @@ final class TreeState {
             membershipDigest = present == null ? 0 : present.digest();
         }
         return Hash.mix(
-                znodeHashes + sessions.digest() + origins.digest() + sizeLimit.digest() + migration.digest(),
+                znodeHashes
+                        + sessions.digest()
+                        + origins.digest()
+                        + sizeLimit.digest()
+                        + migration.digest()
+                        + tenants.tenants().digest(),
                 membershipDigest);
     }
 
@@ -126,6 +133,10 @@ final class TreeState {
         return level <= FeatureLevel.ONE || level <= level();
     }
 
+    Confinement confinement(Caller caller) {
+        return Confinement.of(tenants.tenants(), caller.identities());
+    }
+
     long contentBytes() {
         return contentBytes;
     }
@@ -138,6 +149,7 @@ final class TreeState {
     /** Makes the current transaction's changes permanent. */
     void commit() {
         journal.clear();
+        tenants.endTransaction();
         acls.dropUnused();
     }
 
@@ -191,6 +203,7 @@ final class TreeState {
             containers.add(id);
         }
         ttls.add(id, node);
+        tenants.count(id, node, 1);
     }
 
     private void unregister(int id, byte[] node, long pathHash) {
@@ -206,6 +219,7 @@ final class TreeState {
             containers.remove(id);
         }
         ttls.remove(id, node);
+        tenants.count(id, node, -1);
     }
 
     void remove(int id, long pathHash) {
@@ -228,6 +242,7 @@ final class TreeState {
         acls.release(Znode.acl(before));
         ttls.remove(id, before);
         ttls.add(id, node);
+        tenants.onReplaced(id, before, node);
         journal.add(new Undo.Replaced(id, before, pathHash));
         znodes.set(id, node);
     }

@@ -13,6 +13,8 @@ import dev.quorate.ensemble.tree.model.Origin;
 import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.ensemble.tree.model.Refusal;
 import dev.quorate.ensemble.tree.model.Session;
+import dev.quorate.ensemble.tree.model.Tenant;
+import dev.quorate.ensemble.tree.model.Tenants;
 import dev.quorate.ensemble.tree.model.Txn;
 import dev.quorate.ensemble.tree.model.TxnFlags;
 import java.nio.charset.StandardCharsets;
@@ -23,7 +25,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies one committed transaction (a znode write, or a session, membership or migration change) and returns its
+ * Applies one committed transaction (a znode write, or a change of sessions, members, tenants or a migration) and returns its
  * outcome, with the checks of ZooKeeper 3.9 in the same order. Each operation validates before it mutates, so the
  * caller has to roll back only a failed multi.
  */
@@ -32,9 +34,11 @@ final class TxnApplier {
     private final WatchManager watches;
     private final MembershipRules membership;
     private final MigrationRules migration;
+    private final TenantRules tenants;
     private final QuotaRules quotas;
     private final SubtreeCollector subtrees;
     private Caller caller = Caller.ENSEMBLE;
+    private Confinement confinement = Confinement.of(Tenants.NONE, List.of());
     private boolean digestDisabled;
 
     TxnApplier(TreeState state, WatchManager watches, QuotaRules quotas) {
@@ -42,6 +46,7 @@ final class TxnApplier {
         this.watches = watches;
         this.membership = new MembershipRules(state, watches);
         this.migration = new MigrationRules(state, membership);
+        this.tenants = new TenantRules(state, new TenantZnodes());
         this.quotas = quotas;
         this.subtrees = new SubtreeCollector(state);
     }
@@ -70,6 +75,7 @@ final class TxnApplier {
 
     Outcome apply(Txn txn) {
         caller = txn.caller();
+        confinement = state.confinement(caller);
         digestDisabled = txn.hasFlag(TxnFlags.DIGEST_DISABLED);
         subtrees.begin();
         quotas.begin(txn.hasFlag(TxnFlags.ENFORCE_QUOTA));
@@ -84,6 +90,7 @@ final class TxnApplier {
                 quotas.forgetRoot();
                 yield txn.caller().isSuper() ? migration.apply(step) : fail(ErrorCode.NO_AUTH);
             }
+            case Command.TenantChange change -> caller.isSuper() ? tenants.apply(change) : fail(ErrorCode.NO_AUTH);
             case Command.Bootstrap bootstrap -> membership.bootstrap(bootstrap);
             case Command.CreateSession create -> createSession(create, txn.origin());
             case Command.AttachSession attach -> attachSession(attach, txn.origin());
@@ -91,7 +98,10 @@ final class TxnApplier {
             case Command.DeleteContainer delete -> deleteContainer(delete.path());
             case Command.Reconfig reconfig -> {
                 ErrorCode error = sessionError(txn.origin());
-                yield error != null ? fail(error) : membership.reconfig(reconfig, txn);
+                if (error != null) {
+                    yield fail(error);
+                }
+                yield confinement.mayAdminister() ? membership.reconfig(reconfig, txn) : confined(ZnodePaths.CONFIG);
             }
             case Command.AnnounceCapacity capacity ->
                 state.sizeLimit.announce(txn.origin().id(), capacity.bytes());
@@ -240,6 +250,10 @@ final class TxnApplier {
     }
 
     private Outcome applyOp(Command.Op op) {
+        Outcome refusal = confinement.isUnrestricted() ? null : checkConfinement(op);
+        if (refusal != null) {
+            return refusal;
+        }
         return switch (op) {
             case Command.Create create -> create(create);
             case Command.Delete delete -> delete(delete);
@@ -251,12 +265,32 @@ final class TxnApplier {
         };
     }
 
+    /** Returns null if the caller may use the operation's path. {@link #create} makes its own check. */
+    private @Nullable Outcome checkConfinement(Command.Op op) {
+        boolean allowed = switch (op) {
+            case Command.Create create -> true;
+            case Command.CreateIfNotExists conditional -> true;
+            case Command.Delete delete -> confinement.mayWrite(op.path());
+            case Command.SetData set -> confinement.mayWrite(op.path());
+            case Command.RemoveRecursive remove -> confinement.mayWriteSubtree(op.path());
+            case Command.Check check -> confinement.mayRead(op.path());
+            case Command.CheckNotExists check -> confinement.mayRead(op.path());
+        };
+        return allowed ? null : confined(op.path());
+    }
+
     private Outcome create(Command.Create create) {
         CreateMode mode = create.mode();
         String requested = create.path();
         ErrorCode ttlError = ttlError(create);
         if (ttlError != null) {
             return fail(ttlError);
+        }
+        if (!mode.isSequential() && confinement.leadsToOwnRoot(requested)) {
+            return fail(ErrorCode.NODE_EXISTS);
+        }
+        if (!confinement.isUnrestricted() && !confinement.mayCreate(requested, mode.isSequential())) {
+            return confined(requested);
         }
         if (ZnodePaths.isQuotaPath(requested) && !state.hasLevel(FeatureLevel.TWO)) {
             return refuse(ErrorCode.UNIMPLEMENTED, new Refusal.LevelTooLow(FeatureLevel.TWO));
@@ -360,8 +394,18 @@ final class TxnApplier {
         if (Znode.children(node) > 0) {
             return fail(ErrorCode.NOT_EMPTY);
         }
+        Outcome refusal = checkKeepsTenantRoots(path);
+        if (refusal != null) {
+            return refusal;
+        }
         remove(path, slash, target);
         return new Outcome.Deleted();
+    }
+
+    /** Returns null unless deleting this subtree would delete the root of a tenant, which no client may do. */
+    private @Nullable Outcome checkKeepsTenantRoots(String path) {
+        Tenant tenant = state.tenants.tenants().atOrBelow(path);
+        return tenant == null ? null : refuse(ErrorCode.NO_AUTH, new Refusal.TenantRoot(tenant.name()));
     }
 
     private Outcome setData(Command.SetData set) {
@@ -391,6 +435,9 @@ final class TxnApplier {
     }
 
     private Outcome setAcl(Command.SetAcl set) {
+        if (!confinement.mayWrite(set.path())) {
+            return confined(set.path());
+        }
         if (!ZnodePaths.isValid(set.path())) {
             return invalidPath(set.path());
         }
@@ -463,6 +510,10 @@ final class TxnApplier {
         if (!ZnodePaths.isValid(remove.path()) || ZnodePaths.isSystemPath(remove.path())) {
             return invalidPath(remove.path());
         }
+        Outcome refusal = checkKeepsTenantRoots(remove.path());
+        if (refusal != null) {
+            return refusal;
+        }
         byte[] bytes = remove.path().getBytes(StandardCharsets.UTF_8);
         Target top = target(bytes);
         if (top != null && !isAllowed(state.znodes.node(top.parent()), Acl.DELETE)) {
@@ -482,6 +533,18 @@ final class TxnApplier {
             remove(path, path.lastIndexOf('/'), Objects.requireNonNull(target(path.getBytes(StandardCharsets.UTF_8))));
         }
         return new Outcome.Deleted();
+    }
+
+    private final class TenantZnodes implements TenantRules.Znodes {
+        @Override
+        public Outcome create(String path) {
+            return TxnApplier.this.create(new Command.Create(path, Bytes.EMPTY, Acl.OPEN, CreateMode.PERSISTENT));
+        }
+
+        @Override
+        public void deleteIfLeaf(String path) {
+            delete(new Command.Delete(path, Command.ANY_VERSION));
+        }
     }
 
     /** A resolved path. The parent exists; {@code id} is {@link ZnodeTable#NONE} if the znode does not. */
@@ -584,6 +647,10 @@ final class TxnApplier {
             at--;
         }
         return at;
+    }
+
+    private Outcome confined(String path) {
+        return refuse(ErrorCode.NO_AUTH, new Refusal.Confined(path));
     }
 
     private Outcome invalidPath(String path) {

@@ -6,11 +6,16 @@ import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.EventType;
 import dev.quorate.ensemble.tree.model.ReadLimits;
+import dev.quorate.ensemble.tree.model.Tenant;
+import dev.quorate.ensemble.tree.model.Tenants;
 import dev.quorate.ensemble.tree.model.WatchEvent;
 import dev.quorate.ensemble.tree.model.WatchSink;
 import dev.quorate.ensemble.tree.model.WatcherType;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -31,6 +36,10 @@ final class WatchManager {
     private final WatchTable child = new WatchTable();
     private final TreeMap<Long, List<AuthIdentity>> identities = new TreeMap<>();
     private final List<Change> changes = new ArrayList<>();
+    private Tenants tenants = Tenants.NONE;
+
+    /** By the name of each of {@link #tenants}. */
+    private final Map<String, WatchTable.Group> groups = new HashMap<>();
 
     /** A change that may trigger watches. The parent is set only for creation and deletion. */
     private record Change(EventType type, String path, List<Acl> acl, String parent, List<Acl> parentAcl) {}
@@ -49,6 +58,27 @@ final class WatchManager {
 
     int size() {
         return data.size() + child.size();
+    }
+
+    /** Returns the number of watches of a tenant's clients, counted as in {@link #size}. */
+    long count(Tenant tenant) {
+        return Objects.requireNonNull(groups.get(tenant.name())).size();
+    }
+
+    void setTenants(Tenants current) {
+        tenants = current;
+        groups.clear();
+        current.all().forEach(tenant -> groups.put(tenant.name(), new WatchTable.Group()));
+        identities.forEach(this::assignGroup);
+    }
+
+    private void assignGroup(long session, List<AuthIdentity> sessionIdentities) {
+        if (tenants.version() != 0) {
+            Tenant tenant = Confinement.of(tenants, sessionIdentities).tenant();
+            WatchTable.Group group = tenant == null ? null : groups.get(tenant.name());
+            data.setGroup(session, group);
+            child.setGroup(session, group);
+        }
     }
 
     /** If this is false, changes need not be reported. */
@@ -179,6 +209,7 @@ final class WatchManager {
     void updateIdentities(Caller caller) {
         if (identities.containsKey(caller.sessionId())) {
             identities.put(caller.sessionId(), caller.identities());
+            assignGroup(caller.sessionId(), caller.identities());
         }
     }
 
@@ -191,14 +222,21 @@ final class WatchManager {
     private void add(WatchTable table, Caller caller, String path, int mode) {
         identities.put(caller.sessionId(), caller.identities());
         table.add(caller.sessionId(), path, mode);
+        assignGroup(caller.sessionId(), caller.identities());
     }
 
     private void deliver(Set<Long> sessions, Set<Long> except, EventType type, String path, long zxid, List<Acl> acl) {
         for (long session : sessions) {
-            if (!except.contains(session) && mayRead(session, acl)) {
+            if (!except.contains(session) && mayRead(session, acl) && !isHidden(session, path)) {
                 sink.onEvent(new WatchEvent(session, type, path, zxid));
             }
         }
+    }
+
+    private boolean isHidden(long session, String path) {
+        return tenants.version() != 0
+                && !Confinement.of(tenants, identities.getOrDefault(session, List.of()))
+                        .mayRead(path);
     }
 
     private boolean mayRead(long session, List<Acl> acl) {

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Indexes one kind of watch by path and by session. A session may watch a path in several modes at once. To avoid long
@@ -37,6 +38,15 @@ final class WatchTable {
     /** The sum of {@link Watcher#bytes} over the sessions that are not removed. */
     private long bytes;
 
+    /** Counts the watches of several sessions, in any number of tables. */
+    static final class Group {
+        private long size;
+
+        long size() {
+            return size;
+        }
+    }
+
     /** The watches of one session on its current connection, and their approximate size. */
     private static final class Watcher {
         final long session;
@@ -44,8 +54,17 @@ final class WatchTable {
         long bytes;
         boolean isRemoved;
 
+        @Nullable
+        Group group;
+
         Watcher(long session) {
             this.session = session;
+        }
+
+        void countInGroup(int added) {
+            if (group != null) {
+                group.size += added;
+            }
         }
     }
 
@@ -74,6 +93,16 @@ final class WatchTable {
         Watcher watcher = bySession.computeIfAbsent(session, Watcher::new);
         int modes = watcher.paths.getOrDefault(path, 0);
         set(watcher, path, modes, modes | mode);
+    }
+
+    /** Moves the watches of a session to a group. A session without watches belongs to none. */
+    void setGroup(long session, @Nullable Group group) {
+        Watcher watcher = bySession.get(session);
+        if (watcher != null) {
+            watcher.countInGroup(-watcher.paths.size());
+            watcher.group = group;
+            watcher.countInGroup(watcher.paths.size());
+        }
     }
 
     boolean contains(long session, String path, int modes) {
@@ -118,6 +147,7 @@ final class WatchTable {
         if (watcher != null) {
             watcher.isRemoved = true;
             size -= watcher.paths.size();
+            watcher.countInGroup(-watcher.paths.size());
             bytes -= watcher.bytes;
             removed.add(watcher);
         }
@@ -203,10 +233,12 @@ final class WatchTable {
                 watcher.bytes += bytesOf(path);
                 bytes += bytesOf(path);
                 size++;
+                watcher.countInGroup(1);
             }
             return;
         }
         size--;
+        watcher.countInGroup(-1);
         removeFromPath(watcher, path);
         watcher.paths.remove(path);
         watcher.bytes -= bytesOf(path);

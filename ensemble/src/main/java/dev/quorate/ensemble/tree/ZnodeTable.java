@@ -72,6 +72,21 @@ final class ZnodeTable {
         return link(id, NEXT);
     }
 
+    /** Returns the next znode of a depth-first walk that started at {@code top}, or {@link #NONE}. */
+    int nextInSubtree(int id, int top) {
+        int next = firstChild(id);
+        for (int at = id; next == NONE && at != top; at = parent(at)) {
+            next = nextSibling(at);
+        }
+        return next;
+    }
+
+    /** Returns the id of the znode at a path, or {@link #NONE}. */
+    int find(String path) {
+        byte[] bytes = path.getBytes(StandardCharsets.UTF_8);
+        return find(bytes, bytes.length);
+    }
+
     /**
      * Returns the id of the znode at a path, or {@link #NONE}. An empty path means the root, as in ZooKeeper.
      *

@@ -91,7 +91,7 @@ final class ResponseWriter {
         int count = 0;
         boolean authenticated = false;
         for (AuthIdentity identity : whoAmI.identities()) {
-            if (identity.scheme().equals(AuthIdentity.SASL_ALIAS)) {
+            if (identity.isInternal()) {
                 continue;
             }
             authenticated |= identity.scheme().equals("digest") || identity.isSaslOrX509();

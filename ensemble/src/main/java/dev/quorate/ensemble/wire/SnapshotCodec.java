@@ -10,8 +10,11 @@ import dev.quorate.ensemble.tree.model.OriginSeq;
 import dev.quorate.ensemble.tree.model.Session;
 import dev.quorate.ensemble.tree.model.SnapshotRecord;
 import dev.quorate.ensemble.tree.model.SnapshotSink;
+import dev.quorate.ensemble.tree.model.Tenant;
 import dev.quorate.ensemble.tree.model.WatchSink;
 import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * Encodes the content of a snapshot as a stream of records. The stream may be split into chunks at any byte, and has no
@@ -34,6 +37,7 @@ import java.io.ByteArrayOutputStream;
  * 20 SIZE_LIMIT  member id 4, bytes 8 (feature level 2)
  * 40 IMPORTED_SESSION  the fields of SESSION, password bytes (feature level 2)
  * 50 MIGRATION  phase 1, attempt 8, batches 8, sourceZxid 8 (feature level 2)
+ * 60 TENANTS  version 8, list of tenants as in {@link TenantCodec} (feature level 3)
  * </pre>
  *
  * <p>HEADER is first and END is last. The other records come in any order, so a child may precede its parent. The root
@@ -56,6 +60,7 @@ public final class SnapshotCodec {
     private static final int TTL_ZNODE = 10;
     private static final int IMPORTED_SESSION = 40;
     private static final int MIGRATION = 50;
+    private static final int TENANTS = 60;
 
     private SnapshotCodec() {}
 
@@ -230,6 +235,12 @@ public final class SnapshotCodec {
                 out.writeLong(row.migration().batches());
                 out.writeLong(row.migration().sourceZxid());
             }
+            case SnapshotRecord.TenantsRow row -> {
+                out.writeByte(TENANTS);
+                out.writeLong(row.version());
+                out.writeInt(row.tenants().size());
+                row.tenants().forEach(tenant -> TenantCodec.write(tenant, out));
+            }
             case SnapshotRecord.Znode znode -> writeZnode(znode, out);
             case SnapshotRecord.End end -> {
                 out.writeByte(END);
@@ -283,11 +294,21 @@ public final class SnapshotCodec {
             case MIGRATION ->
                 new SnapshotRecord.MigrationRow(
                         new Migration(phase(in.readByte()), in.readLong(), in.readLong(), in.readLong()));
+            case TENANTS -> readTenants(in);
             case ZNODE -> readZnode(0, in);
             case TTL_ZNODE -> readZnode(in.readLong(), in);
             case END -> new SnapshotRecord.End(in.readLong(), in.readLong());
             default -> throw new MalformedPacketException("Unknown snapshot record type " + type);
         };
+    }
+
+    private static SnapshotRecord.TenantsRow readTenants(ByteReader in) throws MalformedPacketException {
+        long version = in.readLong();
+        List<Tenant> tenants = new ArrayList<>();
+        for (int left = in.readCount(TenantCodec.MIN_BYTES); left > 0; left--) {
+            tenants.add(TenantCodec.read(in));
+        }
+        return new SnapshotRecord.TenantsRow(version, tenants);
     }
 
     private static Migration.Phase phase(int code) throws MalformedPacketException {

@@ -60,6 +60,10 @@ import org.jspecify.annotations.Nullable;
  * 53 PREPARE_EXPORT
  * 54 FENCE
  * 55 REOPEN
+ *
+ * Tenants, at feature level 3:
+ * 60 SET_TENANT     a tenant as in {@link TenantCodec}, adopt bool, fromVersion 8
+ * 61 DELETE_TENANT  name string, deleteData bool, fromVersion 8, list of path strings
  * </pre>
  */
 public final class TxnCodec {
@@ -116,6 +120,10 @@ public final class TxnCodec {
     private static final int PREPARE_EXPORT = 53;
     private static final int FENCE = 54;
     private static final int REOPEN = 55;
+
+    // Feature level 3.
+    private static final int SET_TENANT = 60;
+    private static final int DELETE_TENANT = 61;
 
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
@@ -272,6 +280,7 @@ public final class TxnCodec {
             case Command.Op op -> writeOp(op, out);
             case Command.Multi multi -> writeMulti(multi, out);
             case Command.MigrationStep step -> writeMigrationStep(step, out);
+            case Command.TenantChange change -> writeTenantChange(change, out);
             case Command.SetAcl set -> {
                 out.writeByte(SET_ACL);
                 out.writeString(set.path());
@@ -360,6 +369,24 @@ public final class TxnCodec {
             case Command.PrepareExport prepare -> out.writeByte(PREPARE_EXPORT);
             case Command.Fence fence -> out.writeByte(FENCE);
             case Command.Reopen reopen -> out.writeByte(REOPEN);
+        }
+    }
+
+    private static void writeTenantChange(Command.TenantChange change, ByteWriter out) {
+        switch (change) {
+            case Command.SetTenant set -> {
+                out.writeByte(SET_TENANT);
+                TenantCodec.write(set.tenant(), out);
+                out.writeBoolean(set.adopt());
+                out.writeLong(set.fromVersion());
+            }
+            case Command.DeleteTenant delete -> {
+                out.writeByte(DELETE_TENANT);
+                out.writeString(delete.name());
+                out.writeBoolean(delete.deleteData());
+                out.writeLong(delete.fromVersion());
+                TenantCodec.writeStrings(delete.paths(), out);
+            }
         }
     }
 
@@ -452,6 +479,9 @@ public final class TxnCodec {
             case PREPARE_EXPORT -> new Command.PrepareExport();
             case FENCE -> new Command.Fence();
             case REOPEN -> new Command.Reopen();
+            case SET_TENANT -> new Command.SetTenant(TenantCodec.read(in), in.readBoolean(), in.readLong());
+            case DELETE_TENANT ->
+                new Command.DeleteTenant(in.readString(), in.readBoolean(), in.readLong(), TenantCodec.readStrings(in));
             case MULTI -> {
                 int count = in.readCount(9);
                 List<Command.Op> ops = new ArrayList<>(count);

@@ -69,6 +69,6 @@ class AuditLogTest {
     }
 
     private static AuditEvent deletion(String path) {
-        return new AuditEvent(Caller.ENSEMBLE, "delete", path, null, List.of(), 1, ErrorCode.OK);
+        return new AuditEvent(Caller.ENSEMBLE, "", "delete", path, null, List.of(), 1, ErrorCode.OK);
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.ensemble.member.port.SaslAuthenticator;
 import dev.quorate.ensemble.tree.model.Bytes;
+import dev.quorate.ensemble.tree.model.Tenants;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -48,7 +49,7 @@ class SaslServiceTest {
         try (var service = service(user -> "secret")) {
             for (String token :
                     new String[] {"", "=", "username=\"", "x".repeat(SaslNegotiation.MAX_TOKEN_BYTES + 1)}) {
-                var negotiation = service.start();
+                var negotiation = service.start(Tenants.NONE);
                 evaluate(negotiation, EMPTY).get(60, TimeUnit.SECONDS);
                 assertThat(evaluate(negotiation, Bytes.utf8(token)).get(60, TimeUnit.SECONDS))
                         .isInstanceOf(SaslAuthenticator.Failed.class);
@@ -71,7 +72,7 @@ class SaslServiceTest {
                 "zk-sasl-md5",
                 null,
                 SaslServiceTest::answer);
-        var negotiation = service.start();
+        var negotiation = service.start(Tenants.NONE);
         var challenge =
                 (SaslAuthenticator.Challenge) evaluate(negotiation, EMPTY).get(60, TimeUnit.SECONDS);
         byte[] response = client.evaluateChallenge(

@@ -32,6 +32,7 @@ final class CallTranslator {
                 new Request.Write(new Command.SetAcl(set.path(), Users.acl(set.acl()), -1), Request.ReplyShape.PLAIN);
             case Call.CloseSession close -> new Request.CloseSession();
             case Call.Expire unused -> throw new IllegalArgumentException("Only the leader expires znodes");
+            case Call.TenantChange unused -> throw new IllegalArgumentException("Only the admin API changes tenants");
             case Call.GetData get -> new Request.GetData(get.path(), get.watch());
             case Call.Exists exists -> new Request.Exists(exists.path(), exists.watch());
             case Call.GetChildren get -> new Request.GetChildren(get.path(), get.watch(), false);

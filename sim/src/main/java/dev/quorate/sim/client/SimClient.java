@@ -40,6 +40,7 @@ public final class SimClient implements SimClientConnection.Inbound {
     private final ClientOptions options;
     private final Workload workload;
     private final ClientHistory history;
+    private final int number;
     private String user;
     private final Deque<Waiting> waiting = new ArrayDeque<>();
     private final TreeSet<String> dataWatches = new TreeSet<>();
@@ -75,6 +76,7 @@ public final class SimClient implements SimClientConnection.Inbound {
         this.options = options;
         this.workload = new Workload(random.split(), options, number);
         this.history = history;
+        this.number = number;
         this.user = options.aclShare() > 0 ? Workload.user(number) : AclEntry.ANYONE;
         this.timeoutMs = options.timeoutMs();
     }
@@ -92,6 +94,12 @@ public final class SimClient implements SimClientConnection.Inbound {
     /** Adds the writes of ClickHouse Keeper's extensions to the workload. They draw from their own random stream. */
     public void useKeeperExtensions(SimRandom stream) {
         workload.addKeeperExtensions(stream);
+    }
+
+    /** Authenticates, and adds calls in and around the subtrees of tenants. They draw from their own random stream. */
+    public void useTenants(SimRandom stream) {
+        user = stream.chance(0.1) ? AclEntry.SUPERUSER : Workload.user(number);
+        workload.addTenants(stream);
     }
 
     /** Starts with a session that it opened on another system. */

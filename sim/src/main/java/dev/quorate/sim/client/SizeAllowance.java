@@ -25,7 +25,10 @@ final class SizeAllowance {
 
     void apply(Entry entry, Txn txn) {
         Command command = txn.command();
-        if (command instanceof Command.Op || command instanceof Command.Multi || command instanceof Command.SetAcl) {
+        if (command instanceof Command.Op
+                || command instanceof Command.Multi
+                || command instanceof Command.SetAcl
+                || command instanceof Command.TenantChange) {
             return;
         }
         Outcome outcome = baseline.apply(entry.zxid(), entry.timeMs(), txn);

@@ -3,6 +3,7 @@ package dev.quorate.sim.client;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.CreateMode;
 import dev.quorate.ensemble.tree.model.Origin;
+import dev.quorate.ensemble.tree.model.Tenant;
 import dev.quorate.ensemble.tree.model.Txn;
 import dev.quorate.ensemble.wire.MalformedPacketException;
 import dev.quorate.ensemble.wire.TxnCodec;
@@ -12,6 +13,7 @@ import dev.quorate.sim.history.Errors;
 import dev.quorate.sim.history.HistoryChecker;
 import dev.quorate.sim.history.HistoryViolation;
 import dev.quorate.sim.history.Op;
+import dev.quorate.sim.history.TenantModel;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -137,6 +139,7 @@ public final class UnknownWriteResolver {
             case Command.SetAcl set -> write(zxid, txn);
             case Command.DeleteContainer delete ->
                 placed.put(zxid, new Op(0, Long.MAX_VALUE, 0, new Call.Expire(delete.path()), null));
+            case Command.TenantChange change -> placed.put(zxid, new Op(0, Long.MAX_VALUE, 0, call(change), null));
             case Command.Reconfig reconfig -> {}
             case Command.AnnounceCapacity capacity -> {}
             case Command.MigrationStep step -> {}
@@ -186,6 +189,25 @@ public final class UnknownWriteResolver {
         } catch (MalformedPacketException malformed) {
             throw new IllegalStateException("Cannot decode a committed transaction", malformed);
         }
+    }
+
+    private static Call.TenantChange call(Command.TenantChange change) {
+        return switch (change) {
+            case Command.SetTenant set -> new Call.SetTenant(definition(set.tenant()), set.adopt(), set.fromVersion());
+            case Command.DeleteTenant delete ->
+                new Call.DeleteTenant(delete.name(), delete.deleteData(), delete.fromVersion(), delete.paths());
+        };
+    }
+
+    private static TenantModel.Definition definition(Tenant tenant) {
+        return new TenantModel.Definition(
+                tenant.name(),
+                tenant.path(),
+                tenant.identities().stream().map(Users::user).toList(),
+                tenant.passwordHashes(),
+                tenant.limits().znodes(),
+                tenant.limits().bytes(),
+                tenant.limits().requestsPerSecond());
     }
 
     private static Call.Write call(Command command) {

@@ -37,6 +37,16 @@ final class Users {
         return acl.stream().map(Users::grant).toList();
     }
 
+    /** Returns the identity by which a tenant names a client. It is always the same, so no client has two tenants. */
+    static AuthIdentity identityOf(int client) {
+        return identity(new AclEntry(
+                Workload.user(client), 0, client % 2 == 0 ? AclEntry.Scheme.SASL : AclEntry.Scheme.DIGEST));
+    }
+
+    static String user(AuthIdentity identity) {
+        return grant(new Acl(0, identity)).user();
+    }
+
     private static AuthIdentity identity(AclEntry grant) {
         String user = grant.user();
         if (user.equals(AclEntry.ANYONE)) {

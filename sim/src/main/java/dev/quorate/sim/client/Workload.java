@@ -26,6 +26,7 @@ final class Workload {
     private final Deque<String> queued = new ArrayDeque<>();
     private @Nullable TtlQuotaWorkload ttlsAndQuotas;
     private @Nullable KeeperWorkload keeperExtensions;
+    private @Nullable TenantWorkload tenants;
     private int values;
     private int rootsAsked;
     private int aclsAsked;
@@ -44,6 +45,10 @@ final class Workload {
         keeperExtensions = new KeeperWorkload(stream, this::value);
     }
 
+    void addTenants(SimRandom stream) {
+        tenants = new TenantWorkload(stream, this::value, user(client));
+    }
+
     /** @param hasLevelTwo tells whether the client's member is at feature level 2 */
     Call next(BooleanSupplier hasLevelTwo) {
         if (rootsAsked < ROOTS.size()) {
@@ -54,6 +59,9 @@ final class Workload {
         }
         if (keeperExtensions != null && keeperExtensions.isNext() && hasLevelTwo.getAsBoolean()) {
             return keeperExtensions.next();
+        }
+        if (tenants != null && tenants.isNext() && hasLevelTwo.getAsBoolean()) {
+            return tenants.next();
         }
         if (random.chance(options.readShare())) {
             return read();

@@ -86,7 +86,9 @@ public enum Fault {
     /** A learner crashes or loses its leader at a step of receiving a snapshot or loading its tree. Loads are slow. */
     CATCH_UP(Timing.OWN_SCHEDULE),
     /** A client stays connected but sends nothing, and pings again at about the time when its session expires. */
-    SILENT_CLIENT(Timing.PERIODIC);
+    SILENT_CLIENT(Timing.PERIODIC),
+    /** Tenants are created, changed and deleted from feature level 3, and the clients join and leave them. */
+    TENANTS(Timing.OWN_SCHEDULE);
 
     /** When a kind of fault applies. */
     public enum Timing {

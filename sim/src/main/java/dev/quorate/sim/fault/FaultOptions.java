@@ -42,7 +42,7 @@ public record FaultOptions(Map<Fault, Long> meanMs) {
                     SILENT_CLIENT -> 0.4;
             case WIPED_DISK, RUIN, EMPTIED_DISK -> 0.2;
             case DISK_ROLLBACK -> 0.3;
-            case MIGRATION -> 5;
+            case MIGRATION, TENANTS -> 5;
             case RECONFIG, UPGRADE -> 0.6;
             case TURNOVER, COUNTER_END -> 0.5;
             default -> 1;

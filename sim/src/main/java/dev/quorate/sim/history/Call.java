@@ -69,6 +69,16 @@ public sealed interface Call {
     /** The leader's attempt to delete an expired TTL znode. No client sends it. */
     record Expire(String path) implements Write {}
 
+    /** A change of the tenants. No client sends it, so it is known only from the committed log. */
+    sealed interface TenantChange extends Write {}
+
+    /** @param fromVersion -1 for any */
+    record SetTenant(TenantModel.Definition tenant, boolean adopt, long fromVersion) implements TenantChange {}
+
+    /** @param paths the znodes that its member has chosen to delete */
+    record DeleteTenant(String name, boolean deleteData, long fromVersion, List<String> paths)
+            implements TenantChange {}
+
     record GetData(String path, boolean watch) implements Read {}
 
     record Exists(String path, boolean watch) implements Read {}

@@ -97,6 +97,7 @@ final class OpDependencies {
             }
             case Call.Check check -> found.reads(check.path());
             case Call.Read read -> found.reads(read.path());
+            case Call.TenantChange unused -> {} // its position is always known
             case Call.Watch unused -> {}
             case Call.Sync unused -> {}
         }

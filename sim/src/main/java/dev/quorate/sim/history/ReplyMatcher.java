@@ -14,6 +14,13 @@ final class ReplyMatcher {
         if (!Errors.decidedByTree(done.error())) {
             return null;
         }
+        String user = model.user(session);
+        boolean confined = !model.tenants().mayUse(user, read.path());
+        if (confined && !(read instanceof Call.Exists && model.tenants().leadsToRoot(user, read.path()))) {
+            return done.error() == Errors.NO_AUTH
+                    ? null
+                    : "The tenants hide this from the session at 0x" + Long.toHexString(done.zxid());
+        }
         TreeModel.Node node = model.node(read.path());
         NodeStat stat = model.stat(read.path());
         if (node == null || stat == null) {
@@ -21,7 +28,7 @@ final class ReplyMatcher {
                     ? null
                     : "The model has no such znode at 0x" + Long.toHexString(done.zxid());
         }
-        if (!model.isAllowed(session, node, AclEntry.READ)) {
+        if (!confined && !model.isAllowed(session, node, AclEntry.READ)) {
             return done.error() == Errors.NO_AUTH
                     ? null
                     : "The session may not read this at 0x" + Long.toHexString(done.zxid());

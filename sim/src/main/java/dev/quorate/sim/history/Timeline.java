@@ -41,7 +41,9 @@ final class Timeline {
         if (settled != null) {
             settled.forEach((zxid, op) -> {
                 settledAt.put(op, zxid);
-                if (op.call() instanceof Call.CloseSession || op.call() instanceof Call.Expire) {
+                if (op.call() instanceof Call.CloseSession
+                        || op.call() instanceof Call.Expire
+                        || op.call() instanceof Call.TenantChange) {
                     items.add(new Placed(zxid, op));
                 }
             });
@@ -165,6 +167,7 @@ final class Timeline {
             }
             case Call.Delete unused -> null;
             case Call.Expire unused -> null;
+            case Call.TenantChange unused -> null;
             case Call.CreateIfNotExists conditional -> observedZxid(conditional.create());
             case Call.CheckNotExists unused -> null;
             case Call.RemoveRecursive unused -> null;

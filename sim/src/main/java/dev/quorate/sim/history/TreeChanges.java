@@ -58,6 +58,8 @@ final class TreeChanges {
         }
         if (write instanceof Call.SetAcl set) {
             access.set(set.path(), item.zxid(), set.acl());
+        } else if (write instanceof Call.TenantChange) {
+            access.setTenants(item.zxid(), model.tenants());
         }
     }
 

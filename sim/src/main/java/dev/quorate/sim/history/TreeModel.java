@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 final class TreeModel {
     static final long UNKNOWN_ZXID = -1;
 
+    /** The session of the changes that no client sends. */
+    private static final long ENSEMBLE = 0;
+
     private final Map<Long, String> users;
     private final Map<Long, TxnContext> contexts;
     private final Map<String, Node> nodes = new HashMap<>();
@@ -23,6 +26,8 @@ final class TreeModel {
     private final List<Change> changes = new ArrayList<>();
     /** The hard quotas that the current write must respect, as they were before its first step. */
     private Map<String, QuotaModel.Size> headroom = Map.of();
+
+    private TenantModel tenants = TenantModel.NONE;
 
     /** @param creates the number of children ever created, which is the next sequence number */
     record Node(
@@ -86,7 +91,15 @@ final class TreeModel {
     }
 
     boolean isAllowed(long session, Node node, int perm) {
-        return AclEntry.allows(node.acl, users.getOrDefault(session, AclEntry.ANYONE), perm);
+        return AclEntry.allows(node.acl, user(session), perm);
+    }
+
+    String user(long session) {
+        return session == ENSEMBLE ? AclEntry.SUPERUSER : users.getOrDefault(session, AclEntry.ANYONE);
+    }
+
+    TenantModel tenants() {
+        return tenants;
     }
 
     /** A mark for {@link #undoTo}. */
@@ -113,13 +126,16 @@ final class TreeModel {
     /** Applies a write. A failed write changes nothing. */
     Outcome apply(Call.Write write, long session, long zxid) {
         long allowedBytes = context(zxid).allowedBytes();
-        if (allowedBytes == TxnContext.UNLIMITED) {
+        if (write instanceof Call.TenantChange
+                || (allowedBytes == TxnContext.UNLIMITED && tenants.tenants().isEmpty())) {
             return execute(write, session, zxid);
         }
         int mark = mark();
         long bytesBefore = SizeModel.bytes(nodes);
+        List<QuotaModel.Size> subtreesBefore = tenants.sizes(nodes);
         Outcome outcome = execute(write, session, zxid);
-        if (SizeModel.bytes(nodes) > Math.max(bytesBefore, allowedBytes)) {
+        if (SizeModel.bytes(nodes) > Math.max(bytesBefore, allowedBytes)
+                || tenants.exceedsLimit(subtreesBefore, tenants.sizes(nodes))) {
             undoTo(mark);
             return Outcome.failed(Errors.QUOTA_EXCEEDED);
         }
@@ -131,6 +147,8 @@ final class TreeModel {
         headroom = context(zxid).enforcesQuota() ? QuotaModel.headroom(this) : Map.of();
         return switch (write) {
             case Call.Expire expire -> expire(expire.path(), zxid);
+            case Call.SetTenant set -> setTenant(set, zxid);
+            case Call.DeleteTenant delete -> deleteTenant(delete, zxid);
             case Call.Step step -> applyStep(step, session, zxid);
             case Call.Multi multi -> applyMulti(multi, session, zxid);
             case Call.SetAcl set -> setAcl(set, session, zxid);
@@ -159,6 +177,61 @@ final class TreeModel {
         return new Outcome(Errors.OK, Result.NONE);
     }
 
+    private Outcome setTenant(Call.SetTenant set, long zxid) {
+        TenantModel.Definition wanted = set.tenant();
+        TenantModel.Definition current = tenants.named(wanted.name());
+        Node root = nodes.get(wanted.root());
+        boolean rootFits = current != null
+                ? current.root().equals(wanted.root())
+                : root == null || (set.adopt() && root.owner == 0);
+        if (wanted.equals(current)
+                || isOutdated(set.fromVersion())
+                || tenants.conflictsWith(wanted)
+                || !rootFits
+                || !createWithAncestors(wanted.root(), zxid)) {
+            return Outcome.failed(Errors.BAD_VERSION);
+        }
+        changeTenant(wanted.name(), wanted, zxid);
+        return new Outcome(Errors.OK, Result.NONE);
+    }
+
+    private boolean createWithAncestors(String path, long zxid) {
+        return nodes.containsKey(path)
+                || (createWithAncestors(parentOf(path), zxid)
+                        && create(new Call.Create(path, "", false, false), ENSEMBLE, zxid).error == Errors.OK);
+    }
+
+    private Outcome deleteTenant(Call.DeleteTenant delete, long zxid) {
+        TenantModel.Definition tenant = tenants.named(delete.name());
+        if (tenant == null || isOutdated(delete.fromVersion())) {
+            return Outcome.failed(Errors.BAD_VERSION);
+        }
+        for (String path : delete.paths()) {
+            if (path.startsWith(tenant.root() + "/") && children(path).isEmpty()) {
+                remove(path);
+            }
+        }
+        if (!delete.deleteData()) {
+            changeTenant(tenant.name(), null, zxid);
+        } else if (children(tenant.root()).isEmpty()) {
+            changeTenant(tenant.name(), null, zxid);
+            remove(tenant.root());
+        } else if (!tenant.equals(tenant.locked())) {
+            changeTenant(tenant.name(), tenant.locked(), zxid);
+        }
+        return new Outcome(Errors.OK, Result.NONE);
+    }
+
+    private boolean isOutdated(long fromVersion) {
+        return fromVersion != -1 && fromVersion != tenants.version();
+    }
+
+    private void changeTenant(String name, TenantModel.@Nullable Definition tenant, long zxid) {
+        TenantModel before = tenants;
+        tenants = before.with(name, tenant, zxid);
+        undo.add(() -> tenants = before);
+    }
+
     private Outcome applyMulti(Call.Multi multi, long session, long zxid) {
         int mark = mark();
         List<Result> results = new ArrayList<>();
@@ -174,6 +247,10 @@ final class TreeModel {
     }
 
     private Outcome applyStep(Call.Step step, long session, long zxid) {
+        boolean creates = step instanceof Call.Create || step instanceof Call.CreateIfNotExists;
+        if (!creates && !tenants.mayUse(user(session), step.path())) {
+            return Outcome.failed(Errors.NO_AUTH);
+        }
         return switch (step) {
             case Call.Create create -> create(create, session, zxid);
             case Call.SetData set -> set(set, session, zxid);
@@ -197,6 +274,12 @@ final class TreeModel {
             return Outcome.failed(Errors.UNIMPLEMENTED);
         }
         String parentPath = parentOf(create.path());
+        if (!create.sequential() && tenants.leadsToRoot(user(session), create.path())) {
+            return Outcome.failed(Errors.NODE_EXISTS);
+        }
+        if (!tenants.mayUse(user(session), create.sequential() ? parentPath : create.path())) {
+            return Outcome.failed(Errors.NO_AUTH);
+        }
         Node parent = nodes.get(parentPath);
         if (parent == null) {
             return Outcome.failed(Errors.NO_NODE);
@@ -254,6 +337,9 @@ final class TreeModel {
     }
 
     private Outcome setAcl(Call.SetAcl set, long session, long zxid) {
+        if (!tenants.mayUse(user(session), set.path())) {
+            return Outcome.failed(Errors.NO_AUTH);
+        }
         if (set.acl().stream().anyMatch(grant -> grant.scheme() != AclEntry.Scheme.DIGEST)
                 && context(zxid).featureLevel() < 2) {
             return Outcome.failed(Errors.INVALID_ACL);
@@ -289,6 +375,8 @@ final class TreeModel {
         int error = error(delete.path(), delete.version(), session, 0);
         if (error == Errors.OK && !children(delete.path()).isEmpty()) {
             error = Errors.NOT_EMPTY;
+        } else if (error == Errors.OK && tenants.hasRootWithin(delete.path())) {
+            error = Errors.NO_AUTH;
         }
         if (error == Errors.OK) {
             remove(delete.path());
@@ -311,7 +399,7 @@ final class TreeModel {
                 .filter(path -> (path + "/").startsWith(remove.path() + "/"))
                 .sorted(Comparator.reverseOrder())
                 .toList();
-        if (!mayDelete(remove.path(), session)) {
+        if (!mayDelete(remove.path(), session) || tenants.hasRootWithin(remove.path())) {
             return Outcome.failed(Errors.NO_AUTH);
         }
         if (subtree.size() > remove.limit()) {

@@ -1,11 +1,13 @@
 package dev.quorate.sim.inject;
 
+import dev.quorate.ensemble.tree.model.FeatureLevel;
 import dev.quorate.ensemble.zab.Configuration;
 import dev.quorate.sim.client.SimClient;
 import dev.quorate.sim.fault.Fault;
 import dev.quorate.sim.fault.FaultOptions;
 import dev.quorate.sim.kernel.Scheduler;
 import dev.quorate.sim.kernel.SimRandom;
+import dev.quorate.sim.member.SimBuilds;
 import dev.quorate.sim.member.SimContext;
 import dev.quorate.sim.member.SimMember;
 import dev.quorate.sim.member.SimProcess;
@@ -65,10 +67,11 @@ public final class FaultInjector {
         allMembers.forEach(member -> member.onBatch(jointFaults));
         upgrades = new UpgradeFaults(
                 members, allMembers, member -> crash(member, false, disks), context.scheduler()::nowNs, buildRandom);
-        for (Fault fault : EnumSet.complementOf(EnumSet.of(Fault.MIGRATION, Fault.CATCH_UP))) {
+        for (Fault fault : EnumSet.complementOf(EnumSet.of(Fault.MIGRATION, Fault.CATCH_UP, Fault.TENANTS))) {
             SimRandom own = random.split();
             if (fault == Fault.UPGRADE && options.has(fault)) {
-                upgrades.assignBuilds(own);
+                // From feature level 1, few runs would reach the level of tenants.
+                upgrades.assignBuilds(own, options.has(Fault.TENANTS) ? FeatureLevel.TWO : SimBuilds.OLDEST);
             }
             if (options.intervalMs(fault) > 0) {
                 schedulePeriodic(fault, own);

@@ -55,9 +55,9 @@ public final class UpgradeFaults {
         this.restart = restart;
     }
 
-    /** Assigns each member its initial build. */
-    void assignBuilds(SimRandom random) {
-        allMembers.forEach(member -> member.install(random.chance(0.5) ? SimBuilds.OLDEST : newerBuild()));
+    /** Assigns each member its initial build, which is at least {@code oldest}. */
+    void assignBuilds(SimRandom random, int oldest) {
+        allMembers.forEach(member -> member.install(random.chance(0.5) ? oldest : newerBuild()));
     }
 
     /** Returns false if nothing changed. */

@@ -185,7 +185,7 @@ public final class SimProcess implements NetworkHost {
                 .servers(owner.serverLines())
                 .clusterId(settings.clusterId())
                 .heartbeatMs(200)
-                .security(new ClientSecurity(() -> SimProcess::acceptSaslUser, () -> "", null))
+                .security(new ClientSecurity(tenants -> SimProcess::acceptSaslUser, () -> "", null))
                 .maxUnappliedBytes(1 << 30)
                 .levels(SimBuilds.levels(owner.build()))
                 .build();

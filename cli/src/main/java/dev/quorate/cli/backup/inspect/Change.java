@@ -91,6 +91,7 @@ public record Change(
             case Command.Op op -> op.path();
             case Command.SetAcl set -> set.path();
             case Command.DeleteContainer delete -> delete.path();
+            case Command.SetTenant set -> set.tenant().path();
             default -> "";
         };
     }
@@ -101,6 +102,7 @@ public record Change(
             case Outcome.MultiFailed failed -> "ROLLED_BACK";
             case Outcome.SessionRefused refused -> "SESSION_EXPIRED";
             case Outcome.MigrationRefused refused -> refused.reason().name();
+            case Outcome.TenantRefused refused -> refused.reason().name();
             case Outcome.Skipped skipped -> "DUPLICATE";
             default -> OK;
         };

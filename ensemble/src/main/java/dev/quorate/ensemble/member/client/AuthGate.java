@@ -6,10 +6,12 @@ import dev.quorate.ensemble.member.port.SaslAuthenticator;
 import dev.quorate.ensemble.member.replica.Replica;
 import dev.quorate.ensemble.metrics.SessionMetrics;
 import dev.quorate.ensemble.settings.Settings;
+import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.ErrorCode;
 import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.ensemble.tree.model.Response;
+import dev.quorate.ensemble.tree.model.Tenant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -43,6 +45,7 @@ final class AuthGate {
     private final RefusalLog refusals;
     private final SessionMetrics metrics;
     private final WriteAudit audit;
+    private final TenantClients tenants;
     private final Consumer<Client> closer;
     private final BiConsumer<Client, List<ClientRequest>> resume;
 
@@ -51,6 +54,7 @@ final class AuthGate {
             RequestPipeline.Services services,
             Authentication authentication,
             SessionMetrics metrics,
+            TenantClients tenants,
             BiConsumer<Client, List<ClientRequest>> resume) {
         this.settings = services.settings();
         this.replica = services.replica();
@@ -59,6 +63,7 @@ final class AuthGate {
         this.closer = services.closer();
         this.authentication = authentication;
         this.metrics = metrics;
+        this.tenants = tenants;
         this.resume = resume;
     }
 
@@ -95,24 +100,39 @@ final class AuthGate {
             return;
         }
         Caller caller = authentication.authenticate(client.caller(), auth.scheme(), auth.credentials());
+        Tenant named = caller == null
+                ? null
+                : Authentication.tenantNamedBy(auth, replica.tree().tenants());
+        if (caller != null && named != null) {
+            String passwordHash = Authentication.provedPasswordHash(auth, named);
+            if (passwordHash != null) {
+                caller = Authentication.withTenantLogin(caller, named, passwordHash);
+            } else if (tenants.confinement(caller).tenant() == null && !caller.isSuper()) {
+                refusals.onWrongTenantPassword(client, named.name());
+                disconnect(client, xid, new Response.Failed(ErrorCode.AUTH_FAILED));
+                return;
+            }
+        }
         if (caller == null) {
             refusals.onAuthFailed(client, auth);
             disconnect(client, xid, new Response.Failed(ErrorCode.AUTH_FAILED));
             return;
         }
-        setCaller(client, caller);
-        client.output().reply(xid, 0, Response.Done.DONE);
+        accept(client, caller, xid, Response.Done.DONE, new Response.Failed(ErrorCode.AUTH_FAILED));
     }
 
     private void onSasl(Client client, int xid, Request.Sasl request) {
         SaslAuthenticator sasl = settings.security().sasl();
-        if (sasl == null) {
+        if (sasl == null
+                || (client.negotiation() == null
+                        && !sasl.isOffered(replica.tree().tenants()))) {
             refusals.onSaslNotConfigured(client);
             client.pipeline().add(xid, new Request.Malformed(ErrorCode.UNIMPLEMENTED, "SASL is not configured"));
             return;
         }
         Negotiation current = client.negotiation();
-        Negotiation negotiation = current == null ? new Negotiation(sasl.start()) : current;
+        Negotiation negotiation =
+                current == null ? new Negotiation(sasl.start(replica.tree().tenants())) : current;
         List<ClientRequest> waiting = new ArrayList<>();
         negotiation.waiting = waiting;
         client.setNegotiation(negotiation);
@@ -135,17 +155,34 @@ final class AuthGate {
                 refusals.onSaslOverloaded(client);
                 closer.accept(client);
             }
-            case SaslAuthenticator.Authenticated proved -> {
-                Caller caller = authentication.withSaslUser(client.caller(), proved.user(), proved.superuser());
-                if (caller == null) {
-                    onSaslFailed(client, xid, "the connection has too many identities");
-                    return;
-                }
-                client.setNegotiation(null);
-                setCaller(client, caller);
-                client.output().reply(xid, 0, new Response.Sasl(ErrorCode.OK, proved.token()));
-            }
+            case SaslAuthenticator.Authenticated proved ->
+                onSaslProved(
+                        client,
+                        xid,
+                        authentication.withSaslUser(client.caller(), proved.user(), proved.superuser()),
+                        proved.token());
+            case SaslAuthenticator.TenantLogin login ->
+                onSaslProved(
+                        client,
+                        xid,
+                        Authentication.withTenantLogin(client.caller(), login.tenant(), login.passwordHash()),
+                        login.token());
         }
+    }
+
+    /** @param caller null if the identities would exceed a limit */
+    private void onSaslProved(Client client, int xid, @Nullable Caller caller, @Nullable Bytes token) {
+        if (caller == null) {
+            onSaslFailed(client, xid, "the connection has too many identities");
+            return;
+        }
+        client.setNegotiation(null);
+        accept(
+                client,
+                caller,
+                xid,
+                new Response.Sasl(ErrorCode.OK, token),
+                new Response.Sasl(ErrorCode.AUTH_FAILED, null));
     }
 
     private void onSaslFailed(Client client, int xid, String reason) {
@@ -161,10 +198,21 @@ final class AuthGate {
         }
     }
 
-    private void setCaller(Client client, Caller caller) {
+    /** Gives the client its new identities and answers it, unless the tenants do not admit it with them. */
+    private void accept(Client client, Caller caller, int xid, Response success, Response failure) {
+        if (tenants.confinement(caller).isInvalid()) {
+            refusals.onInvalidTenant(client);
+            disconnect(client, xid, failure);
+            return;
+        }
         if (!caller.equals(client.caller())) {
             client.setAuthenticated(caller);
             replica.tree().updateIdentities(caller);
+        }
+        if (tenants.admit(client)) {
+            client.output().reply(xid, 0, success);
+        } else {
+            closer.accept(client); // without a reply, the client tries another member
         }
     }
 

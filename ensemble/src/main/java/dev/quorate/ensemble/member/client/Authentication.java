@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.member.client;
 
+import dev.quorate.admin.TenantSpec;
 import dev.quorate.ensemble.member.port.ClientConnection;
 import dev.quorate.ensemble.member.port.MemberSettings;
 import dev.quorate.ensemble.metrics.SessionMetrics;
@@ -7,6 +8,9 @@ import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Caller;
+import dev.quorate.ensemble.tree.model.Request;
+import dev.quorate.ensemble.tree.model.Tenant;
+import dev.quorate.ensemble.tree.model.Tenants;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -107,6 +111,33 @@ final class Authentication {
         return extended == null || saslAlias.isEmpty()
                 ? extended
                 : extend(extended, new AuthIdentity(AuthIdentity.SASL_ALIAS, saslAlias), false);
+    }
+
+    /**
+     * Adds what a tenant's password proves, whichever scheme carried it. Returns null if the identities would exceed a
+     * limit.
+     */
+    static @Nullable Caller withTenantLogin(Caller caller, Tenant tenant, String passwordHash) {
+        Caller extended = extend(caller, new AuthIdentity(SASL, tenant.name()), false);
+        return extended == null ? null : extend(extended, tenant.login(passwordHash), false);
+    }
+
+    /** Returns the tenant with passwords that an auth request names as its user, or null. */
+    static @Nullable Tenant tenantNamedBy(Request.Auth auth, Tenants tenants) {
+        Tenant tenant = tenants.hasPasswords() && auth.scheme().equals(DIGEST) && auth.credentials() != null
+                ? tenants.named(userOf(auth.credentials().toArray()))
+                : null;
+        return tenant == null || tenant.passwordHashes().isEmpty() ? null : tenant;
+    }
+
+    /** Returns the hash of the password in a request that names this tenant, or null if it is not one of its own. */
+    static @Nullable String provedPasswordHash(Request.Auth auth, Tenant tenant) {
+        String credentials = Objects.requireNonNull(auth.credentials()).text();
+        String hash = TenantSpec.passwordHash(tenant.name(), credentials.substring(credentials.indexOf(':') + 1));
+        byte[] given = hash.getBytes(StandardCharsets.UTF_8);
+        boolean known = tenant.passwordHashes().stream()
+                .anyMatch(each -> MessageDigest.isEqual(each.getBytes(StandardCharsets.UTF_8), given));
+        return known ? hash : null;
     }
 
     /** Counts a request of the {@code ensemble} scheme by its result, and ignores other schemes. */

@@ -18,9 +18,9 @@ public final class Client {
     private final RequestPipeline pipeline;
     private final FairQueue.Share readShare = new FairQueue.Share();
     private final WriteScheduler.Account writeAccount = new WriteScheduler.Account();
-    private @Nullable RateLimit rateLimit;
     private Caller caller;
     private int identityBytes;
+    private @Nullable TenantShare tenant;
     private boolean closed;
     private boolean readOnly;
     private AuthGate.@Nullable Negotiation negotiation;
@@ -67,22 +67,27 @@ public final class Client {
         return writeAccount;
     }
 
-    @Nullable
-    RateLimit rateLimit() {
-        return rateLimit;
+    Caller caller() {
+        return caller;
     }
 
-    /** Puts the connection into the group that shares this limit, or into none. */
-    void setRateLimit(@Nullable RateLimit limit) {
-        RateLimit previous = rateLimit;
-        rateLimit = limit;
-        if (previous != null && previous != limit && previous.remove(this)) {
+    /** Returns null if the client belongs to no tenant. */
+    @Nullable
+    TenantShare tenant() {
+        return tenant;
+    }
+
+    void setTenant(@Nullable TenantShare next) {
+        TenantShare previous = tenant;
+        tenant = next;
+        if (previous != null && previous != next && previous.rateLimit().remove(this)) {
             pipeline.onAdmitted();
         }
     }
 
-    Caller caller() {
-        return caller;
+    /** Returns an empty string if the client belongs to no tenant. */
+    String tenantName() {
+        return tenant == null ? "" : tenant.name();
     }
 
     /** Returns 0 until the session is established. */
@@ -154,9 +159,6 @@ public final class Client {
     /** Marks the client as closed and drops its unanswered requests. */
     void markClosed() {
         closed = true;
-        if (rateLimit != null) {
-            rateLimit.remove(this);
-        }
         pipeline.clear();
     }
 }

@@ -50,6 +50,7 @@ public final class ClientTable implements ClientListener {
     private final ClientOutput.Batch output = new ClientOutput.Batch();
     private final Authentication authentication;
     private final AuthGate authGate;
+    private final TenantClients tenants;
     private final SessionMetrics metrics = new SessionMetrics();
     private final RequestSampler sampler = new RequestSampler();
     private final ConnectionShedder shedder = new ConnectionShedder();
@@ -111,9 +112,10 @@ public final class ClientTable implements ClientListener {
         this.throttle = new Throttle(clock);
         this.liveness = new SessionLiveness(clock, replica);
         this.handshake = new SessionHandshake(settings, forwarder, syncs, replica, new EstablishedSessions(), refusals);
-        var audit = new WriteAudit(settings.security().audit());
+        var audit = new WriteAudit(settings.security().audit(), replica);
         this.pipelineServices = new RequestPipeline.Services(
                 settings,
+                clock,
                 forwarder,
                 syncs,
                 replica,
@@ -126,7 +128,8 @@ public final class ClientTable implements ClientListener {
                 audit,
                 slow,
                 this::close);
-        this.authGate = new AuthGate(pipelineServices, authentication, metrics, this::process);
+        this.tenants = new TenantClients(pipelineServices);
+        this.authGate = new AuthGate(pipelineServices, authentication, metrics, tenants, this::process);
     }
 
     @Override
@@ -164,7 +167,7 @@ public final class ClientTable implements ClientListener {
         }
         liveness.touch(client);
         sampler.onRequests(client, requests);
-        client.pipeline().onArrival(slow.readClock() - waitedMs);
+        client.pipeline().onArrival(slow.readClock() - waitedMs, clock.monotonicNs() - waitedMs * 1_000_000);
         process(client, requests);
     }
 
@@ -261,6 +264,16 @@ public final class ClientTable implements ClientListener {
     /** Whether reads wait only for the next batch. */
     public boolean hasWaitingReads() {
         return reads.hasWaiting();
+    }
+
+    /** Applies a change of the tenants to the connected clients. */
+    public void onTenantsChanged() {
+        tenants.onTenantsChanged(List.copyOf(byConnection.values()));
+    }
+
+    /** Returns the state of each tenant, sorted by name. */
+    public List<TenantStatus> tenants() {
+        return tenants.status();
     }
 
     /** Ends a batch: writes the queued output and renews the budget for reads. */
@@ -416,11 +429,6 @@ public final class ClientTable implements ClientListener {
         return byConnection.size();
     }
 
-    @Nullable
-    Client find(ClientConnection connection) {
-        return byConnection.get(connection);
-    }
-
     Client newClient(ClientConnection connection) {
         return new Client(
                 connection, authentication.newCaller(connection), output, pipelineServices, clock.monotonicMs());
@@ -430,6 +438,10 @@ public final class ClientTable implements ClientListener {
     private boolean admit(ClientConnection connection, long sessionId) {
         if (replica.tree().migration().isClosed()) {
             refusals.onClosedForMigration(connection, sessionId, replica.tree().migration());
+            return false;
+        }
+        if (tenants.conflictsWithSkipAcl()) {
+            refusals.onSkipAclWithTenants(connection, sessionId);
             return false;
         }
         if (readOnly.isActive()) {
@@ -463,7 +475,7 @@ public final class ClientTable implements ClientListener {
     }
 
     /** A session's connection to this member, for the admin API. */
-    public record Connected(String address, List<String> identities, int queuedRequests) {}
+    public record Connected(String address, List<String> identities, String tenant, int queuedRequests) {}
 
     /** Returns null unless the session is connected to this member. */
     public @Nullable Connected connected(long sessionId) {
@@ -473,6 +485,7 @@ public final class ClientTable implements ClientListener {
                 : new Connected(
                         client.connection().remoteAddress(),
                         client.userLabels(),
+                        client.tenantName(),
                         client.pipeline().size());
     }
 
@@ -490,6 +503,7 @@ public final class ClientTable implements ClientListener {
     private void remove(Client client) {
         client.markClosed();
         handshake.cancel(client);
+        tenants.remove(client);
         byConnection.remove(client.connection());
         if (bySession.remove(client.sessionId(), client)) {
             replica.tree().removeWatches(client.sessionId());
@@ -506,6 +520,9 @@ public final class ClientTable implements ClientListener {
         public void add(Client client) {
             bySession.put(client.sessionId(), client);
             liveness.touch(client);
+            if (!tenants.admit(client)) {
+                ClientTable.this.close(client);
+            }
         }
 
         @Override

@@ -2,13 +2,12 @@ package dev.quorate.ensemble.member.client;
 
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A limit on the requests that a group of this member's connections starts in a second. It is a token bucket that holds
- * one second's requests. Excess requests wait, and the group's connections take turns.
+ * A limit on the requests that a tenant's connections to this member start in a second. It is a token bucket that holds
+ * one second's requests. Excess requests wait, and the connections take turns.
  */
-public final class RateLimit {
+final class RateLimit {
     /** A request costs this many tokens, so that a millisecond adds a whole number of them. */
     private static final long TOKENS_PER_REQUEST = 1_000;
 
@@ -16,25 +15,22 @@ public final class RateLimit {
     private static final long NEVER = Long.MIN_VALUE;
 
     private final SequencedSet<Client> waiting = new LinkedHashSet<>();
-    private final AtomicLong throttledMs = new AtomicLong();
-    private final AtomicLong delayedRequests = new AtomicLong();
+    private long delayedRequests;
     private long requestsPerSecond;
     private long tokens;
     private long refilledMs = NEVER;
 
     /** @param limit 0 for no limit */
-    public void setRequestsPerSecond(long limit) {
+    void setRequestsPerSecond(long limit) {
+        if (requestsPerSecond == 0) {
+            refilledMs = NEVER; // a new limit begins with a full bucket
+        }
         requestsPerSecond = Math.min(limit, Integer.MAX_VALUE);
     }
 
-    /** Returns the total time in which at least one request has waited. Any thread may call this. */
-    public long throttledMs() {
-        return throttledMs.get();
-    }
-
-    /** Returns the number of requests that have waited for a token. Any thread may call this. */
-    public long delayedRequests() {
-        return delayedRequests.get();
+    /** Returns the number of requests that have waited for a token. */
+    long delayedRequests() {
+        return delayedRequests;
     }
 
     /** Takes the token for a request. If there is none, the client waits for {@link #release}. */
@@ -46,21 +42,18 @@ public final class RateLimit {
             }
         }
         waiting.add(client);
-        delayedRequests.incrementAndGet();
+        delayedRequests++;
         return false;
     }
 
-    /** Removes a client that leaves the group, and returns whether it was waiting. */
+    /** Removes a client that leaves the tenant, and returns whether it was waiting. */
     boolean remove(Client client) {
         return waiting.remove(client);
     }
 
     /** Admits the requests for which there are tokens now. Returns whether any client still waits. */
     boolean release(long nowMs) {
-        if (!waiting.isEmpty()) {
-            throttledMs.addAndGet(nowMs - refilledMs);
-            refill(nowMs);
-        }
+        refill(nowMs);
         while (!waiting.isEmpty() && tryTakeToken()) {
             waiting.removeFirst().pipeline().onAdmitted();
         }

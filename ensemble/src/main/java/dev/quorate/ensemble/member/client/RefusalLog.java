@@ -11,6 +11,7 @@ import dev.quorate.ensemble.tree.model.Migration;
 import dev.quorate.ensemble.tree.model.QuotaViolation;
 import dev.quorate.ensemble.tree.model.Refusal;
 import dev.quorate.ensemble.tree.model.Request;
+import dev.quorate.ensemble.tree.model.Tenant;
 import java.util.Set;
 import java.util.TreeSet;
 import org.slf4j.Logger;
@@ -59,12 +60,22 @@ final class RefusalLog {
         TRANSACTION_BYTES,
         EPHEMERALS,
         ACL_ENTRIES,
-        PATH
+        PATH,
+        CONFINED,
+        TENANT_ROOT,
+        TENANT_SIZE,
+        TENANT_WATCHES,
+        TENANT_CONNECTIONS,
+        TENANT_PASSWORD,
+        INVALID_TENANT,
+        REVOKED,
+        SKIP_ACL
     }
 
     private static final String REFUSED_CONNECTION = "Refused a connection from";
     private static final String REFUSED_REQUEST = "Refused a request from";
     private static final String DISCONNECTED = "Disconnected";
+    private static final String TENANT_LIMIT = " (quorate tenant)";
 
     private final MemberSettings settings;
     private final Clock clock;
@@ -279,6 +290,44 @@ final class RefusalLog {
                 "it expects ensemble " + LogText.quote(name) + ", which is not a name of this one (ensembleAuthName)");
     }
 
+    void onWrongTenantPassword(Client client, String tenant) {
+        warn(Cause.TENANT_PASSWORD, DISCONNECTED, client, "its digest password is not one of tenant " + tenant);
+    }
+
+    void onInvalidTenant(Client client) {
+        warn(
+                Cause.INVALID_TENANT,
+                DISCONNECTED,
+                client,
+                "it has authenticated as two tenants, or with a revoked password");
+    }
+
+    void onRevoked(Client client) {
+        warn(
+                Cause.REVOKED,
+                "Closed the session of",
+                client,
+                "its credentials no longer belong to tenant " + client.tenantName() + " alone");
+    }
+
+    void onTenantConnectionLimit(Client client, Tenant tenant) {
+        warn(
+                Cause.TENANT_CONNECTIONS,
+                DISCONNECTED,
+                client,
+                "tenant " + tenant.name() + " has its limit of "
+                        + tenant.limits().connections() + " connections on this member" + TENANT_LIMIT);
+    }
+
+    void onSkipAclWithTenants(ClientConnection connection, long sessionId) {
+        warn(
+                Cause.SKIP_ACL,
+                REFUSED_CONNECTION,
+                connection,
+                sessionId,
+                "the ensemble has tenants, and this member would let every client use their data. Restart it without skipACL");
+    }
+
     void onLowDiskSpace(Client client) {
         warn(
                 Cause.LOW_DISK_SPACE,
@@ -342,7 +391,41 @@ final class RefusalLog {
     }
 
     void onRefusedByTree(Client client, Refusal refusal) {
+        TenantShare share = client.tenant();
+        if (share != null) {
+            share.onRefused(refusal);
+        }
         switch (refusal) {
+            case Refusal.Confined confined ->
+                warn(
+                        Cause.CONFINED,
+                        REFUSED_REQUEST,
+                        client,
+                        "path " + LogText.quote(confined.path())
+                                + (share == null
+                                        ? " belongs to a tenant, and the client has none of its credentials"
+                                        : " is outside the subtree of its tenant " + share.name()
+                                                + ". Check its chroot"));
+            case Refusal.TenantRoot root ->
+                warn(
+                        Cause.TENANT_ROOT,
+                        REFUSED_REQUEST,
+                        client,
+                        "it would delete the root of tenant " + root.tenant() + " (quorate tenant --delete)");
+            case Refusal.TenantTooLarge size ->
+                warn(
+                        Cause.TENANT_SIZE,
+                        REFUSED_REQUEST,
+                        client,
+                        "the write would grow tenant " + size.tenant() + " to more than its limit of " + size.limit()
+                                + " " + size.unit() + TENANT_LIMIT);
+            case Refusal.TooManyTenantWatches watches ->
+                warn(
+                        Cause.TENANT_WATCHES,
+                        watches.restored() ? DISCONNECTED : REFUSED_REQUEST,
+                        client,
+                        "tenant " + watches.tenant() + " has its limit of " + watches.limit()
+                                + " watches on this member" + TENANT_LIMIT);
             case Refusal.LevelTooLow level -> onFeatureLevelTooLow(client, level.requiredLevel());
             case Refusal.PathTooLong path ->
                 warn(

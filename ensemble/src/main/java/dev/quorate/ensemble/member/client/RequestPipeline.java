@@ -2,6 +2,7 @@ package dev.quorate.ensemble.member.client;
 
 import dev.quorate.ensemble.member.health.DiskPressure;
 import dev.quorate.ensemble.member.port.ClientConnection;
+import dev.quorate.ensemble.member.port.Clock;
 import dev.quorate.ensemble.member.port.MemberSettings;
 import dev.quorate.ensemble.member.replica.Forwarder;
 import dev.quorate.ensemble.member.replica.OutcomeCallback;
@@ -68,6 +69,7 @@ final class RequestPipeline {
      */
     record Services(
             MemberSettings settings,
+            Clock clock,
             Forwarder forwarder,
             SyncRequests syncs,
             Replica replica,
@@ -84,6 +86,7 @@ final class RequestPipeline {
     /** A queued request. It receives the outcome of a write, or the release of a sync. */
     private final class Pending extends TimedRequest implements OutcomeCallback, SyncRequests.Sync {
         private final int xid;
+        private final long arrivedNs = arrivalNs;
         /** The client's identities when the request arrived. */
         private final Caller caller = client.caller();
         /** Set while the write is held. */
@@ -155,14 +158,17 @@ final class RequestPipeline {
     /** When the requests that are being added reached this member. */
     private long arrivalMs;
 
+    private long arrivalNs;
+
     RequestPipeline(Client client, Services services) {
         this.client = client;
         this.services = services;
     }
 
     /** Sets the arrival time of the requests that are added next. */
-    void onArrival(long timeMs) {
+    void onArrival(long timeMs, long timeNs) {
         arrivalMs = timeMs;
+        arrivalNs = timeNs;
     }
 
     /** Queues a request. The caller must call {@link #drain()} after the last request of a batch. */
@@ -372,7 +378,7 @@ final class RequestPipeline {
                     || services.throttle().admit(client);
             if (!next.admitted) {
                 throttled = true;
-                throttledSinceMs = services.throttle().nowMs();
+                throttledSinceMs = services.clock().monotonicMs();
             }
         }
         return next.admitted;
@@ -540,6 +546,10 @@ final class RequestPipeline {
         client.output().reply(pending.xid, zxid, response);
         pending.response = response;
         services.slow().onEnded(pending);
+        TenantShare tenant = client.tenant();
+        if (tenant != null) {
+            tenant.onAnswered(services.clock().monotonicNs() - pending.arrivedNs);
+        }
     }
 
     private void close() {

@@ -15,17 +15,13 @@ final class Throttle {
         this.clock = clock;
     }
 
-    long nowMs() {
-        return clock.monotonicMs();
-    }
-
     /** Returns false if the client's next request must wait for {@link RequestPipeline#onAdmitted}. */
     boolean admit(Client client) {
-        RateLimit limit = client.rateLimit();
-        if (limit == null || limit.tryAcquire(client, nowMs())) {
+        TenantShare tenant = client.tenant();
+        if (tenant == null || tenant.rateLimit().tryAcquire(client, clock.monotonicMs())) {
             return true;
         }
-        exceeded.add(limit);
+        exceeded.add(tenant.rateLimit());
         return false;
     }
 

@@ -1,6 +1,8 @@
 package dev.quorate.ensemble.member.client;
 
 import dev.quorate.ensemble.member.port.AuditEvent;
+import dev.quorate.ensemble.member.replica.Replica;
+import dev.quorate.ensemble.tree.Confinement;
 import dev.quorate.ensemble.tree.model.Acl;
 import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.Command;
@@ -8,6 +10,7 @@ import dev.quorate.ensemble.tree.model.CreateMode;
 import dev.quorate.ensemble.tree.model.ErrorCode;
 import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.ensemble.tree.model.Request;
+import dev.quorate.ensemble.tree.model.Tenant;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -16,8 +19,11 @@ import org.jspecify.annotations.Nullable;
 final class WriteAudit {
     private final @Nullable Consumer<AuditEvent> sink;
 
+    private final Replica replica;
+
     /** @param sink null if there is no audit log */
-    WriteAudit(@Nullable Consumer<AuditEvent> sink) {
+    WriteAudit(@Nullable Consumer<AuditEvent> sink, Replica replica) {
+        this.replica = replica;
         this.sink = sink;
     }
 
@@ -56,7 +62,7 @@ final class WriteAudit {
         };
     }
 
-    private static AuditEvent event(Caller caller, Command command, long zxid, Outcome outcome) {
+    private AuditEvent event(Caller caller, Command command, long zxid, Outcome outcome) {
         Command performed = command instanceof Command.CreateIfNotExists conditional ? conditional.create() : command;
         CreateMode mode = performed instanceof Command.Create create ? create.mode() : null;
         List<Acl> acl = switch (performed) {
@@ -67,7 +73,10 @@ final class WriteAudit {
         // The path of a sequential znode is known only from the outcome.
         String path = outcome instanceof Outcome.Created created ? created.path() : path(command);
         ErrorCode result = outcome instanceof Outcome.Failed failed ? failed.error() : ErrorCode.OK;
-        return new AuditEvent(caller, operation(command), path, mode, acl, zxid, result);
+        Tenant tenant =
+                Confinement.of(replica.tree().tenants(), caller.identities()).tenant();
+        return new AuditEvent(
+                caller, tenant == null ? "" : tenant.name(), operation(command), path, mode, acl, zxid, result);
     }
 
     private static String path(Command command) {

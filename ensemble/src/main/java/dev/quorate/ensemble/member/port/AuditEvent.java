@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One operation of a client, for the audit log. It holds no znode data.
  *
+ * @param tenant empty if the client belongs to none
  * @param operation the name that ZooKeeper's audit log uses, where it has one
  * @param path empty if the operation has none
  * @param mode null unless the operation creates a znode
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record AuditEvent(
         Caller caller,
+        String tenant,
         String operation,
         String path,
         @Nullable CreateMode mode,

@@ -20,6 +20,13 @@ public record AuthIdentity(String scheme, String id) {
      */
     public static final String SASL_ALIAS = "sasl-alias";
 
+    /**
+     * The scheme of the identity that one of a tenant's passwords proves; see {@link Tenant#login}. It matches the
+     * {@code digest} entries of the tenant's name whatever their hash, so they outlast the password. It is otherwise
+     * invisible, and exists from feature level 3.
+     */
+    public static final String TENANT_LOGIN = "tenant-login";
+
     /** The name of the user whose password is in {@code quorate.superPasswordFile}. */
     public static final String SUPER_USER = "super";
 
@@ -27,6 +34,11 @@ public record AuthIdentity(String scheme, String id) {
     public String label() {
         int hashAt = scheme.equals("digest") ? id.indexOf(':') : -1;
         return id.isEmpty() ? scheme : scheme + ":" + (hashAt < 0 ? id : id.substring(0, hashAt));
+    }
+
+    /** Whether the identity only carries a decision of its member, so that no listing shows it. */
+    public boolean isInternal() {
+        return scheme.equals(SASL_ALIAS) || scheme.equals(TENANT_LOGIN);
     }
 
     /** Whether the scheme is one that ACLs may use only from feature level 2. */

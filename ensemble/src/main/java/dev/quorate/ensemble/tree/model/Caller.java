@@ -16,7 +16,7 @@ public record Caller(long sessionId, List<AuthIdentity> identities) {
     public List<String> userLabels() {
         return identities.stream()
                 .filter(identity ->
-                        !List.of("ip", "world", AuthIdentity.SASL_ALIAS).contains(identity.scheme()))
+                        !identity.isInternal() && !List.of("ip", "world").contains(identity.scheme()))
                 .map(AuthIdentity::label)
                 .distinct()
                 .toList();

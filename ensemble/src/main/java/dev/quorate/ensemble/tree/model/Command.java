@@ -225,6 +225,37 @@ public sealed interface Command {
     /** Deletes an empty container, or an expired TTL znode without children. Only the leader proposes it. */
     record DeleteContainer(String path) implements Command {}
 
+    /** A change of the {@link Tenants}. Only the admin API submits one. Repeating it changes nothing. */
+    sealed interface TenantChange extends Command {
+        /** Returns the {@link Tenants#version} that a change requires, or {@link #ANY_VERSION}. */
+        long fromVersion();
+
+        @Override
+        default int requiredLevel() {
+            return FeatureLevel.THREE;
+        }
+    }
+
+    /**
+     * Creates a tenant, with its root and the missing ancestors, or replaces its definition.
+     *
+     * @param adopt whether the root of a new tenant may exist
+     */
+    record SetTenant(Tenant tenant, boolean adopt, long fromVersion) implements TenantChange {}
+
+    /**
+     * Deletes a tenant. With {@code deleteData}, it locks the tenant and deletes the listed znodes; only if that leaves
+     * the subtree empty, it also deletes the root and the tenant.
+     *
+     * @param paths in deletion order. The origin lists them, because the order of siblings differs between members
+     */
+    record DeleteTenant(String name, boolean deleteData, long fromVersion, List<String> paths) implements TenantChange {
+        /** Its origin adds the paths. */
+        public DeleteTenant(String name, boolean deleteData, long fromVersion) {
+            this(name, deleteData, fromVersion, List.of());
+        }
+    }
+
     /** A step of a live migration from or to Apache ZooKeeper. Only the admin API submits one. */
     sealed interface MigrationStep extends Command {
         @Override

@@ -8,7 +8,10 @@ public final class FeatureLevel {
     /** Adds {@link TxnFlags}, and the commands and snapshot records that declare this level. */
     public static final int TWO = 2;
 
-    /** Members announce a larger tree size limit, which release 0.2.0 could not hold in the same memory. */
+    /**
+     * Adds {@link Tenants}. Members announce a larger tree size limit, which release 0.2.0 could not hold in the same
+     * memory.
+     */
     public static final int THREE = 3;
 
     private FeatureLevel() {}

@@ -65,6 +65,12 @@ public sealed interface Outcome {
     /** @param message the cause and the remedy, for the administrator */
     record MigrationRefused(MigrationRefusal reason, String message) implements Outcome {}
 
+    /** A change of a tenant was applied, now or earlier. */
+    record TenantChanged() implements Outcome {}
+
+    /** @param message the cause and the remedy, for the administrator */
+    record TenantRefused(TenantRefusal reason, String message) implements Outcome {}
+
     record Failed(ErrorCode error) implements Outcome {}
 
     /** The transaction is a duplicate, or comes from an earlier boot of its origin. No client is waiting for it. */

@@ -24,4 +24,16 @@ public sealed interface Refusal {
 
     /** @param path null for a multiRead */
     record ReplyTooLarge(@Nullable String path) implements Refusal {}
+
+    /** The path lies outside the subtree of the caller's tenant, or in that of another one. */
+    record Confined(String path) implements Refusal {}
+
+    /** The request would delete the root of this tenant. */
+    record TenantRoot(String tenant) implements Refusal {}
+
+    /** @param unit {@code znodes} or {@code bytes} */
+    record TenantTooLarge(String tenant, String unit, long limit) implements Refusal {}
+
+    /** @param restored as in {@link TooManyWatches} */
+    record TooManyTenantWatches(String tenant, long limit, boolean restored) implements Refusal {}
 }

@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.tree.model;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** One record of a snapshot. {@link Header} comes first, {@link End} last, and the others in any order. */
@@ -39,6 +40,14 @@ public sealed interface SnapshotRecord {
         @Override
         public int requiredLevel() {
             return FeatureLevel.TWO;
+        }
+    }
+
+    /** All tenants. It is omitted if the ensemble has never had one. */
+    record TenantsRow(long version, List<Tenant> tenants) implements SnapshotRecord {
+        @Override
+        public int requiredLevel() {
+            return FeatureLevel.THREE;
         }
     }
 

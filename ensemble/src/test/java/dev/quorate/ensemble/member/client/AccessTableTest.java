@@ -107,7 +107,7 @@ class AccessTableTest extends ClientRig {
     @Override
     ClientSecurity security() {
         return new ClientSecurity(
-                () -> (token, onResult) ->
+                tenants -> (token, onResult) ->
                         onResult.accept(new SaslAuthenticator.Authenticated(token.text(), false, null)),
                 () -> "secret",
                 null);

@@ -30,7 +30,7 @@ class AuthGateTest extends ClientRig {
 
     @Override
     ClientSecurity security() {
-        return new ClientSecurity(() -> (token, onResult) -> evaluations.add(onResult), () -> "", null);
+        return new ClientSecurity(tenants -> (token, onResult) -> evaluations.add(onResult), () -> "", null);
     }
 
     @Override

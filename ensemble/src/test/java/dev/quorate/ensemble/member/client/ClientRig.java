@@ -106,6 +106,9 @@ abstract class ClientRig {
         Entry entry = new Entry(++lastZxid, clock.nowMs + leaderClockOffsetMs, payload);
         replica.apply(List.of(entry), (applied, txn, outcome) -> {
             clients.onApplied(applied, txn);
+            if (outcome instanceof Outcome.TenantChanged) {
+                clients.onTenantsChanged();
+            }
             if (txn.origin().equals(forwarder.origin())) {
                 forwarder.onApplied(txn.seq(), applied.zxid(), outcome);
             }

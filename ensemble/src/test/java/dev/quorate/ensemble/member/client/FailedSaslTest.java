@@ -22,7 +22,7 @@ class FailedSaslTest extends ClientRig {
     @Override
     ClientSecurity security() {
         return new ClientSecurity(
-                () -> (token, onResult) -> onResult.accept(new SaslAuthenticator.Failed("wrong password")),
+                tenants -> (token, onResult) -> onResult.accept(new SaslAuthenticator.Failed("wrong password")),
                 () -> "",
                 null);
     }

@@ -1,25 +1,23 @@
 package dev.quorate.ensemble.member.client;
 
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.ensemble.member.client.RecordedConnection.Reply;
 import dev.quorate.ensemble.tree.model.ErrorCode;
 import dev.quorate.ensemble.tree.model.Request;
+import dev.quorate.ensemble.tree.model.Tenant;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Tests the limit on the requests of a group of connections, in virtual time. */
-class RateLimitTest extends ClientRig {
+/** Tests the limit on the requests of a tenant's connections, in virtual time. */
+class RateLimitTest extends TenantRig {
     private static final Request READ = new Request.Exists("/", false);
 
-    private final RateLimit limit = new RateLimit();
-
     @Test
-    void groupGetsABurstAndThenItsRateInEqualParts() {
-        limit.setRequestsPerSecond(100);
+    void tenantGetsABurstAndThenItsRateInEqualParts() {
+        limit(100);
         RecordedConnection first = flood(1_000);
         RecordedConnection second = flood(1_000);
         assertThat(first.replies()).hasSize(100);
@@ -27,22 +25,23 @@ class RateLimitTest extends ClientRig {
         pass(2_000);
         assertThat(first.replies()).hasSize(200);
         assertThat(second.replies()).hasSize(100);
-        assertThat(limit.throttledMs()).isEqualTo(2_000);
-        assertThat(limit.delayedRequests()).isEqualTo(202);
+        assertThat(counts().delayedRequests()).isEqualTo(202);
     }
 
     @Test
     void timeWithinTheLimitIsNotThrottledAndSavesOneSecond() {
-        limit.setRequestsPerSecond(100);
+        limit(100);
         flood(110);
         pass(5_000);
-        assertThat(limit.throttledMs()).isEqualTo(100);
+        assertThat(counts().delayedRequests()).isEqualTo(10);
+        assertThat(counts().requests()).isEqualTo(110);
+        assertThat(counts().latencyNs()).isEqualTo(550_000_000);
         assertThat(flood(300).replies()).hasSize(100);
     }
 
     @Test
     void pingsAndOtherClientsDoNotWait() {
-        limit.setRequestsPerSecond(1);
+        limit(1);
         RecordedConnection throttled = flood(10);
         send(throttled, new Request.Ping());
         assertThat(throttled.replies()).extracting(Reply::xid).containsExactly(1, -2);
@@ -53,7 +52,7 @@ class RateLimitTest extends ClientRig {
 
     @Test
     void everyConnectionGetsAReplyWithinItsReadTimeout() {
-        limit.setRequestsPerSecond(1);
+        limit(1);
         List<RecordedConnection> group =
                 Stream.generate(() -> flood(100)).limit(30).toList();
         for (int replies = 1; replies <= 10; replies++) {
@@ -67,10 +66,18 @@ class RateLimitTest extends ClientRig {
 
     @Test
     void delayedRequestsKeepTheirOrder() {
-        limit.setRequestsPerSecond(2);
+        limit(2);
         RecordedConnection connection = join();
-        Request exists = new Request.Exists("/a", false);
-        send(connection, exists, exists, exists, create("/a"), exists, create("/a"), new Request.CloseSession());
+        Request exists = new Request.Exists("/t/a/x", false);
+        send(
+                connection,
+                exists,
+                exists,
+                exists,
+                create("/t/a/x"),
+                exists,
+                create("/t/a/x"),
+                new Request.CloseSession());
         pass(990);
         assertThat(connection.replies()).hasSize(3);
         pass(1_010);
@@ -87,20 +94,20 @@ class RateLimitTest extends ClientRig {
     }
 
     @Test
-    void removingTheLimitOrLeavingTheGroupReleasesRequests() {
-        limit.setRequestsPerSecond(1);
+    void removingTheLimitOrLeavingTheTenantReleasesRequests() {
+        limit(1);
         RecordedConnection staying = flood(50);
         RecordedConnection leaving = flood(50);
-        requireNonNull(clients.find(leaving)).setRateLimit(null);
-        assertThat(leaving.replies()).hasSize(50);
-        limit.setRequestsPerSecond(0);
+        send(leaving, digest(SUPERUSER));
+        assertThat(leaving.replies()).hasSize(51);
+        limit(0);
         pass(10);
         assertThat(staying.replies()).hasSize(50);
     }
 
     @Test
     void disconnectedClientUsesNoTokens() {
-        limit.setRequestsPerSecond(10);
+        limit(10);
         clients.onDisconnected(flood(100));
         RecordedConnection next = flood(100);
         pass(1_000);
@@ -108,9 +115,17 @@ class RateLimitTest extends ClientRig {
     }
 
     private RecordedConnection join() {
-        RecordedConnection connection = connect();
-        requireNonNull(clients.find(connection)).setRateLimit(limit);
+        RecordedConnection connection = logIn("a:password");
+        connection.sent.remove(connection.replies().getFirst());
         return connection;
+    }
+
+    private void limit(int requestsPerSecond) {
+        set(tenant("a", new Tenant.Limits(0, 0, 0, 0, requestsPerSecond), "password"));
+    }
+
+    private TenantStatus.Counts counts() {
+        return clients.tenants().getFirst().counts();
     }
 
     private RecordedConnection flood(int reads) {

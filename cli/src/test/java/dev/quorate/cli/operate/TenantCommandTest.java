@@ -1,0 +1,135 @@
+package dev.quorate.cli.operate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.quorate.cli.Cli;
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.ensemble.InProcessEnsemble;
+import dev.quorate.testkit.InProcessMembers;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.apache.zookeeper.ZooKeeper;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs {@code quorate tenant} against real members, and checks what other commands do with tenants. */
+@Tag("full")
+class TenantCommandTest {
+    @Test
+    void tenantIsAdoptedRotatedLockedAndDeleted(@TempDir Path folder) throws Exception {
+        String old =
+                Files.writeString(folder.resolve("old"), "the-old-password-1\n").toString();
+        String next =
+                Files.writeString(folder.resolve("new"), "the-new-password-2\n").toString();
+        String weak = Files.writeString(folder.resolve("weak"), "short").toString();
+        try (var ensemble = new InProcessEnsemble(folder, 1)) {
+            Cli cli = ensemble.cli();
+            cli.ok("create", "/app");
+            cli.ok("create", "/app/x");
+
+            assertThat(cli.fails(ExitCode.NOT_FOUND, "tenant", "app", "--lock")).contains("Add --path");
+            assertThat(cli.fails(ExitCode.CONFLICT, "tenant", "app", "--path", "/app"))
+                    .contains("PathExists");
+            assertThat(cli.fails(ExitCode.USAGE, "tenant", "app", "--path", "/app", "--add-password-file", weak))
+                    .contains("at least 16");
+            cli.fails(ExitCode.NOT_CONFIRMED, "tenant", "app", "--path", "/app", "--adopt");
+            cli.ok(
+                    "tenant",
+                    "app",
+                    "--path",
+                    "/app",
+                    "--adopt",
+                    "-y",
+                    "--add-password-file",
+                    old,
+                    "--max-znodes",
+                    "5",
+                    "--add-identity",
+                    "digest:u:HASH");
+            cli.fails(ExitCode.DENIED, "get", "/app/x");
+
+            assertThat(cli.ok("tenant", "app", "--add-password-file", next).out())
+                    .containsPattern("Old password +0 connections\nPassword +0 connections\nZnodes +2 of 5")
+                    .doesNotContain("HASH");
+            cli.fails(ExitCode.NOT_FOUND, "tenant", "app", "--remove-identity", "digest:misspelled");
+            cli.fails(ExitCode.NOT_CONFIRMED, "tenant", "app", "--revoke-old-passwords");
+            JsonNode rotated = cli.ok(
+                            "tenant",
+                            "app",
+                            "--revoke-old-passwords",
+                            "--remove-identity",
+                            "digest:u",
+                            "-y",
+                            "-o",
+                            "json")
+                    .json();
+            assertThat(rotated.get("passwordConnections")).hasSize(1);
+            assertThat(rotated.get("identities")).isEmpty();
+            try (var client = new ZooKeeper(ensemble.clientAddress(1) + "/app", 60_000, event -> {})) {
+                client.addAuthInfo("digest", "app:the-new-password-2".getBytes(StandardCharsets.UTF_8));
+                Cli.Run top = cli.start("top", "--duration", "1s", "-o", "json");
+                await().atMost(InProcessMembers.LIMIT)
+                        .pollInterval(Duration.ofMillis(10))
+                        .until(() ->
+                                client.exists("/x", false) != null && top.out().endsWith("\n"));
+                assertThat(top.json().at("/tenants/0/requests").asLong()).isPositive();
+            }
+            assertThat(cli.ok("top", "--duration", "10ms").out()).containsPattern("TENANT\n.* app\n");
+
+            cli.ok("tenant", "app", "--lock", "-y");
+            assertThat(cli.ok("tenant").out()).containsPattern("app +/app +locked +2 of 5");
+            cli.ok("tenant", "app", "--delete", "--delete-data", "-y");
+            cli.fails(ExitCode.NOT_FOUND, "tenant", "app");
+            cli.fails(ExitCode.NOT_FOUND, "get", "/app");
+        }
+    }
+
+    @Test
+    void restoreKeepsTenantsAndExportWarnsThatItDropsThem(@TempDir Path folder) throws Exception {
+        String backup = folder.resolve("zk.qbk").toString();
+        try (var ensemble = new InProcessEnsemble(folder.resolve("source"), 1)) {
+            Cli cli = ensemble.cli();
+            cli.ok("tenant", "app", "--path", "/apps/app", "--add-identity", "sasl:app");
+            cli.ok("backup", backup);
+
+            assertThat(cli.fails(
+                            ExitCode.NOT_CONFIRMED,
+                            "export",
+                            "--live",
+                            "--to",
+                            folder.resolve("live").toString()))
+                    .contains("only ACLs protect /apps/app");
+        }
+        assertThat(new Cli()
+                        .ok("export", backup, "--to", folder.resolve("exported").toString())
+                        .err())
+                .contains("only ACLs protect /apps/app");
+
+        try (var restored = new InProcessEnsemble(folder.resolve("restored"), 0)) {
+            restored.configure(restored.serverLine(1));
+            assertThat(new Cli()
+                            .ok(
+                                    "restore",
+                                    backup,
+                                    "--data-dir",
+                                    restored.dataDir(1).toString(),
+                                    "--id",
+                                    "1",
+                                    "--member",
+                                    restored.serverLine(1),
+                                    "--cluster-id",
+                                    "new")
+                            .err())
+                    .contains("the backup's 1 tenant");
+            restored.start(1);
+            restored.awaitServing();
+            assertThat(restored.cli().ok("tenant", "app").out()).contains("sasl:app");
+            restored.cli().fails(ExitCode.DENIED, "get", "/apps/app");
+        }
+    }
+}

@@ -1,0 +1,119 @@
+package dev.quorate.ensemble.member.client;
+
+import dev.quorate.ensemble.member.replica.Forwarder;
+import dev.quorate.ensemble.member.replica.Replica;
+import dev.quorate.ensemble.settings.Settings;
+import dev.quorate.ensemble.tree.Confinement;
+import dev.quorate.ensemble.tree.DataTree;
+import dev.quorate.ensemble.tree.model.Caller;
+import dev.quorate.ensemble.tree.model.Command;
+import dev.quorate.ensemble.tree.model.Tenant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Assigns this member's clients to their tenants. It enforces the limit on connections, and closes the sessions whose
+ * credentials are revoked. Confinement does not depend on it: the tree decides that for each request.
+ */
+final class TenantClients {
+    private final Replica replica;
+    private final Forwarder forwarder;
+    private final RefusalLog refusals;
+    private final Consumer<Client> closer;
+    private final boolean skipsAcl;
+
+    /** By name. A client is in the set of a share exactly while {@link Client#tenant} is that share. */
+    private final Map<String, TenantShare> shares = new HashMap<>();
+
+    TenantClients(RequestPipeline.Services services) {
+        this.replica = services.replica();
+        this.forwarder = services.forwarder();
+        this.refusals = services.refusals();
+        this.closer = services.closer();
+        this.skipsAcl = services.settings().get(Settings.SKIP_ACL);
+    }
+
+    Confinement confinement(Caller caller) {
+        return Confinement.of(replica.tree().tenants(), caller.identities());
+    }
+
+    /** With {@code skipACL} every client is a superuser, so this member must serve none while there are tenants. */
+    boolean conflictsWithSkipAcl() {
+        return skipsAcl && !replica.tree().tenants().isEmpty();
+    }
+
+    /**
+     * Assigns a client that has got its session or a further identity. Returns false if its tenant has no connection
+     * left on this member.
+     */
+    boolean admit(Client client) {
+        Tenant tenant = confinement(client.caller()).tenant();
+        if (tenant != null && client.tenant() == null) {
+            TenantShare share = share(tenant);
+            if (Tenant.Limits.exceeds(
+                    share.clients().size() + 1L, tenant.limits().connections())) {
+                share.onConnectionRefused();
+                refusals.onTenantConnectionLimit(client, tenant);
+                return false;
+            }
+        }
+        assign(client, tenant);
+        return true;
+    }
+
+    void remove(Client client) {
+        assign(client, null);
+    }
+
+    /** @param clients a copy of the list of all clients, including those in the handshake */
+    void onTenantsChanged(List<Client> clients) {
+        for (Client client : clients) {
+            Confinement confinement = confinement(client.caller());
+            if (conflictsWithSkipAcl()) {
+                refusals.onSkipAclWithTenants(client.connection(), client.sessionId());
+                closer.accept(client);
+            } else if (client.tenant() != null && confinement.tenant() == null) {
+                revoke(client);
+            } else if (client.sessionId() != 0) {
+                assign(client, confinement.tenant());
+            }
+        }
+        shares.keySet().removeIf(name -> replica.tree().tenants().named(name) == null);
+    }
+
+    /** Closes the session too, so that the client cannot keep its locks by resuming it without credentials. */
+    private void revoke(Client client) {
+        refusals.onRevoked(client);
+        closer.accept(client);
+        forwarder.submit(client.caller(), new Command.CloseSession(client.sessionId(), false), (zxid, outcome) -> {});
+    }
+
+    private void assign(Client client, @Nullable Tenant tenant) {
+        TenantShare before = client.tenant();
+        if (before != null) {
+            before.clients().remove(client);
+        }
+        TenantShare after = tenant == null ? null : share(tenant);
+        if (after != null) {
+            after.clients().add(client);
+        }
+        client.setTenant(after);
+    }
+
+    /** Also updates the share's rate limit, which may have changed by a transaction or with a snapshot. */
+    private TenantShare share(Tenant tenant) {
+        TenantShare share = shares.computeIfAbsent(tenant.name(), TenantShare::new);
+        share.rateLimit().setRequestsPerSecond(tenant.limits().requestsPerSecond());
+        return share;
+    }
+
+    List<TenantStatus> status() {
+        DataTree tree = replica.tree();
+        return tree.tenants().all().stream()
+                .map(tenant -> share(tenant).status(tenant, tree.usage(tenant)))
+                .toList();
+    }
+}
