@@ -1,0 +1,178 @@
+package dev.quorate.e2e.applications;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.quorate.testkit.ChildProcess;
+import dev.quorate.testkit.Jvm;
+import dev.quorate.testkit.Tether;
+import java.io.ByteArrayOutputStream;
+import java.io.File;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import javax.tools.ToolProvider;
+import org.awaitility.core.ConditionFactory;
+
+/**
+ * Installs a Java application, and runs its processes. Its jars never join the class path of the tests. Its folder in
+ * {@code src/test/applications} is on its own class path, and holds:
+ *
+ * <ul>
+ *   <li>{@code pom.xml}, whose dependencies Maven fetches when a test first needs them
+ *   <li>{@code jvm.options}, for each of its JVMs
+ *   <li>optionally Java sources, which are compiled against those dependencies
+ * </ul>
+ */
+final class Application implements AutoCloseable {
+    /** The limit of each step. */
+    static final Duration LIMIT = Duration.ofMinutes(Long.getLong("quorate.test.stepMinutes", 10));
+
+    private static final String LIST_JARS = "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath";
+    private static final HttpClient HTTP =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+    private final Path source;
+    private final Path installed;
+    /** The processes that must be running, with their logs. */
+    private final Map<ChildProcess, Path> running = new LinkedHashMap<>();
+
+    private final String classPath;
+    private final Path folder;
+
+    Application(String name) throws IOException, URISyntaxException {
+        source = Path.of("src", "test", "applications", name).toAbsolutePath();
+        installed =
+                Files.createDirectories(Path.of("target", "applications", name).toAbsolutePath());
+        folder = Files.createTempDirectory(installed, "run");
+        var jars = fetch();
+        var tether = Tether.class.getProtectionDomain().getCodeSource().getLocation();
+        classPath = String.join(
+                File.pathSeparator,
+                source.toString(),
+                compile(jars).toString(),
+                Path.of(tether.toURI()).toString(),
+                jars);
+    }
+
+    private String fetch() throws IOException {
+        var pom = source.resolve("pom.xml");
+        var jars = installed.resolve("jars");
+        if (jars.toFile().lastModified() <= pom.toFile().lastModified()) {
+            var maven =
+                    new ProcessBuilder("mvn", "-B", "-q", "-f", pom.toString(), LIST_JARS, "-Dmdep.outputFile=" + jars);
+            Files.deleteIfExists(jars);
+            assertSucceeds(new ChildProcess(maven, folder.resolve("maven.log")), LIMIT.multipliedBy(2));
+        }
+        return Files.readString(jars).strip();
+    }
+
+    private Path compile(String jars) throws IOException {
+        var classes = Files.createDirectory(folder.resolve("classes"));
+        List<String> sources;
+        try (var files = Files.list(source)) {
+            sources = files.map(Path::toString)
+                    .filter(file -> file.endsWith(".java"))
+                    .toList();
+        }
+        if (!sources.isEmpty()) {
+            var arguments = new ArrayList<>(List.of("-proc:none", "-cp", jars, "-d", classes.toString()));
+            arguments.addAll(sources);
+            var errors = new ByteArrayOutputStream();
+            int code = ToolProvider.getSystemJavaCompiler().run(null, null, errors, arguments.toArray(String[]::new));
+            assertThat(code).as(errors.toString(StandardCharsets.UTF_8)).isZero();
+        }
+        return classes;
+    }
+
+    /** Returns a folder of this run, which stays for diagnosis until the next {@code mvn clean}. */
+    Path folder(String name) throws IOException {
+        return Files.createDirectories(folder.resolve(name));
+    }
+
+    /**
+     * Starts a process, which must run until it is {@linkplain #kill killed} or {@linkplain #awaitSuccess awaited}.
+     *
+     * @param home its working directory, which gets its log and is first on its class path
+     */
+    ChildProcess start(Path home, String mainClass, String... arguments) throws IOException {
+        var command = Jvm.command(
+                "@" + source.resolve("jvm.options"),
+                "-Djava.io.tmpdir=" + folder("tmp"),
+                "-cp",
+                home + File.pathSeparator + classPath,
+                Tether.class.getName(),
+                mainClass);
+        command.addAll(List.of(arguments));
+        var log = Files.createTempFile(home, mainClass.replaceFirst(".*\\.", "") + "-", ".log");
+        var process = new ChildProcess(new ProcessBuilder(command).directory(home.toFile()), log);
+        running.put(process, log);
+        return process;
+    }
+
+    /** Runs a command, which must succeed. */
+    void run(Path home, String mainClass, String... arguments) throws IOException {
+        awaitSuccess(start(home, mainClass, arguments));
+    }
+
+    void awaitSuccess(ChildProcess process) {
+        running.remove(process);
+        assertSucceeds(process, LIMIT);
+    }
+
+    private static void assertSucceeds(ChildProcess process, Duration limit) {
+        process.awaitExit(limit);
+        assertThat(process.exitCode()).as(process.logTail()).isZero();
+    }
+
+    /** Sends SIGKILL, and waits for the exit. */
+    void kill(ChildProcess process) {
+        running.remove(process);
+        process.kill();
+    }
+
+    /** Starts a wait that fails at once if a process exits, and that retries after an {@link IOException}. */
+    ConditionFactory waiting(String what) {
+        return await(what + " (see " + folder + ")")
+                .atMost(LIMIT)
+                .pollInterval(Duration.ofMillis(500))
+                .pollInSameThread()
+                .failFast(() -> running.forEach((process, log) -> process.checkAlive(log.toString())))
+                .ignoreExceptionsInstanceOf(IOException.class);
+    }
+
+    void awaitOutput(ChildProcess process, String text) {
+        var log = running.get(process);
+        waiting(text)
+                .until(() -> Files.readString(log, StandardCharsets.ISO_8859_1).contains(text));
+    }
+
+    /** Returns the body of a successful response from a port on the loopback address. */
+    static String http(String method, int port, String path) throws IOException, InterruptedException {
+        var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
+                .method(method, HttpRequest.BodyPublishers.noBody())
+                .timeout(Duration.ofMinutes(1))
+                .build();
+        var response = HTTP.send(request, HttpResponse.BodyHandlers.ofString());
+        if (response.statusCode() / 100 != 2) {
+            throw new IOException(request + " returned " + response.statusCode() + ": " + response.body());
+        }
+        return response.body();
+    }
+
+    @Override
+    public void close() {
+        running.keySet().forEach(ChildProcess::kill);
+    }
+}
