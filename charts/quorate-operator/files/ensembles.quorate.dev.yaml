@@ -619,8 +619,8 @@ spec:
                     type: "array"
                   clients:
                     description: "The sources that may connect to the client port,\
-                      \ as in the from list of a NetworkPolicy. If omitted or empty,\
-                      \ no client can connect."
+                      \ as in the from list of a NetworkPolicy. The namespaces in\
+                      \ spec.tenants always may. No other client can connect."
                     items:
                       properties:
                         ipBlock:
@@ -1973,6 +1973,70 @@ spec:
                         \ or 10Gi"
                       rule: "self.matches('^[1-9][0-9]*([.][0-9]+)?(k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$')"
                 type: "object"
+              tenants:
+                description: "Which namespaces may share this ensemble through EnsembleTenants,\
+                  \ and their largest limits. If omitted, none may. A change restarts\
+                  \ no member."
+                properties:
+                  maxLimits:
+                    description: "The largest limits of each tenant. They also apply\
+                      \ to a tenant that asks for none."
+                    properties:
+                      bytes:
+                        description: "The size of the subtree, as the size limit of\
+                          \ the tree counts it."
+                        format: "int64"
+                        minimum: 1.0
+                        type: "integer"
+                      connections:
+                        description: "The connections to each member."
+                        format: "int64"
+                        minimum: 1.0
+                        type: "integer"
+                      requestsPerSecond:
+                        description: "The requests a second to each member. Further\
+                          \ requests are delayed."
+                        format: "int64"
+                        minimum: 1.0
+                        type: "integer"
+                      watches:
+                        description: "The watches on each member."
+                        format: "int64"
+                        minimum: 1.0
+                        type: "integer"
+                      znodes:
+                        description: "The number of znodes in the subtree, including\
+                          \ its root."
+                        format: "int64"
+                        minimum: 1.0
+                        type: "integer"
+                    type: "object"
+                  maxPerNamespace:
+                    default: 10
+                    description: "How many tenants one namespace may have. A deleted\
+                      \ tenant counts while its data is kept. A lower value only refuses\
+                      \ new tenants. Default: 10."
+                    type: "integer"
+                    x-kubernetes-validations:
+                    - message: "tenants.maxPerNamespace must be from 1 to 1000"
+                      rule: "self >= 1 && self <= 1000"
+                  namespaces:
+                    description: "The namespaces that may have tenants. Removing one\
+                      \ revokes the access of its tenants, and keeps their data. If\
+                      \ spec.networkPolicy is set, it admits their Pods to the client\
+                      \ port."
+                    items:
+                      maxLength: 63
+                      type: "string"
+                    maxItems: 1000
+                    type: "array"
+                    x-kubernetes-validations:
+                    - message: "tenants.namespaces must list names of namespaces,\
+                        \ without wildcards"
+                      rule: "self.all(name, name.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$'))"
+                required:
+                - "namespaces"
+                type: "object"
               tls:
                 description: "Encrypts the connections of members, clients and the\
                   \ operator. An empty value ({}) requires TLS on every port, with\
@@ -2100,6 +2164,10 @@ spec:
             - message: "spec must have at most one of image and rolloutName: remove\
                 \ image to follow the rollout"
               rule: "!(has(self.image) && has(self.rolloutName))"
+            - message: "tenants must not be combined with config.skipACL, which lets\
+                \ every client use all data"
+              rule: "!(has(self.tenants) && has(self.config) && 'skipACL' in self.config\
+                \ && self.config['skipACL'] == 'yes')"
           status:
             default:
               observedGeneration: -1

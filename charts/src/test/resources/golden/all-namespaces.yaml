@@ -52,6 +52,28 @@ rules:
   - "get"
   - "patch"
 - apiGroups:
+  - "quorate.dev"
+  resources:
+  - "ensembletenants"
+  verbs:
+  - "get"
+  - "list"
+  - "watch"
+  - "patch"
+- apiGroups:
+  - "quorate.dev"
+  resources:
+  - "ensembletenants/status"
+  verbs:
+  - "get"
+  - "patch"
+- apiGroups:
+  - ""
+  resources:
+  - "namespaces"
+  verbs:
+  - "get"
+- apiGroups:
   - "batch"
   resources:
   - "jobs"
@@ -191,6 +213,7 @@ rules:
   - "ensemblebackups"
   - "ensembles"
   - "ensembles/scale"
+  - "ensembletenants"
   verbs:
   - "create"
   - "update"
@@ -224,6 +247,8 @@ rules:
   - "ensembles"
   - "ensembles/status"
   - "ensembles/scale"
+  - "ensembletenants"
+  - "ensembletenants/status"
   verbs:
   - "get"
   - "list"

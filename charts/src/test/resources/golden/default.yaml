@@ -20,6 +20,7 @@ rules:
   - "ensemblebackups"
   - "ensembles"
   - "ensembles/scale"
+  - "ensembletenants"
   verbs:
   - "create"
   - "update"
@@ -91,6 +92,8 @@ rules:
   - "ensembles"
   - "ensembles/status"
   - "ensembles/scale"
+  - "ensembletenants"
+  - "ensembletenants/status"
   verbs:
   - "get"
   - "list"
@@ -314,6 +317,28 @@ rules:
   verbs:
   - "get"
   - "patch"
+- apiGroups:
+  - "quorate.dev"
+  resources:
+  - "ensembletenants"
+  verbs:
+  - "get"
+  - "list"
+  - "watch"
+  - "patch"
+- apiGroups:
+  - "quorate.dev"
+  resources:
+  - "ensembletenants/status"
+  verbs:
+  - "get"
+  - "patch"
+- apiGroups:
+  - ""
+  resources:
+  - "namespaces"
+  verbs:
+  - "get"
 - apiGroups:
   - "batch"
   resources:

@@ -21,6 +21,7 @@ rules:
   - "ensemblebackups"
   - "ensembles"
   - "ensembles/scale"
+  - "ensembletenants"
   verbs:
   - "create"
   - "update"
@@ -94,6 +95,8 @@ rules:
   - "ensembles"
   - "ensembles/status"
   - "ensembles/scale"
+  - "ensembletenants"
+  - "ensembletenants/status"
   verbs:
   - "get"
   - "list"
@@ -703,6 +706,28 @@ rules:
   - "get"
   - "patch"
 - apiGroups:
+  - "quorate.dev"
+  resources:
+  - "ensembletenants"
+  verbs:
+  - "get"
+  - "list"
+  - "watch"
+  - "patch"
+- apiGroups:
+  - "quorate.dev"
+  resources:
+  - "ensembletenants/status"
+  verbs:
+  - "get"
+  - "patch"
+- apiGroups:
+  - ""
+  resources:
+  - "namespaces"
+  verbs:
+  - "get"
+- apiGroups:
   - "batch"
   resources:
   - "jobs"
@@ -947,6 +972,28 @@ rules:
   verbs:
   - "get"
   - "patch"
+- apiGroups:
+  - "quorate.dev"
+  resources:
+  - "ensembletenants"
+  verbs:
+  - "get"
+  - "list"
+  - "watch"
+  - "patch"
+- apiGroups:
+  - "quorate.dev"
+  resources:
+  - "ensembletenants/status"
+  verbs:
+  - "get"
+  - "patch"
+- apiGroups:
+  - ""
+  resources:
+  - "namespaces"
+  verbs:
+  - "get"
 - apiGroups:
   - "batch"
   resources:

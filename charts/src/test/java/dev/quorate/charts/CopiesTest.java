@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleBackup;
 import dev.quorate.crds.EnsembleRollout;
+import dev.quorate.crds.EnsembleTenant;
 import dev.quorate.operator.Operator;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,6 +24,7 @@ class CopiesTest {
         compare("files/ensembles.quorate.dev.yaml", Ensemble.definitionYaml());
         compare("files/ensemblebackups.quorate.dev.yaml", EnsembleBackup.definitionYaml());
         compare("files/ensemblerollouts.quorate.dev.yaml", EnsembleRollout.definitionYaml());
+        compare("files/ensembletenants.quorate.dev.yaml", EnsembleTenant.definitionYaml());
     }
 
     @Test

@@ -128,7 +128,7 @@ class RenderingTest {
                 .filter(object -> object.getKind().equals("CustomResourceDefinition"))
                 .toList();
         assertThat(definition)
-                .hasSize(3)
+                .hasSize(4)
                 .allSatisfy(crd -> assertThat(crd.getMetadata().getAnnotations())
                         .containsEntry("helm.sh/resource-policy", "keep")
                         .containsEntry("argocd.argoproj.io/sync-options", "Prune=false,Delete=false"));

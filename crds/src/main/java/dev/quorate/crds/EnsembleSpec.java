@@ -19,6 +19,10 @@ import org.jspecify.annotations.Nullable;
 @ValidationRule(
         value = "!(has(self.image) && has(self.rolloutName))",
         message = "spec must have at most one of image and rolloutName: remove image to follow the rollout")
+@ValidationRule(
+        value =
+                "!(has(self.tenants) && has(self.config) && 'skipACL' in self.config && self.config['skipACL'] == 'yes')",
+        message = "tenants must not be combined with config.skipACL, which lets every client use all data")
 public record EnsembleSpec(
         @JsonPropertyDescription("The number of members. The largest odd number of them, up to maxVoters, are voters. "
                 + "The rest are observers, which serve clients but do not vote. The ensemble is available while a "
@@ -193,7 +197,12 @@ public record EnsembleSpec(
         @ValidationRule(
                 value = "self.matches('^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$')",
                 message = "rolloutName must be the name of an EnsembleRollout, without a namespace")
-        String rolloutName) {
+        String rolloutName,
+
+        @JsonPropertyDescription("Which namespaces may share this ensemble through EnsembleTenants, and their largest "
+                + "limits. If omitted, none may. A change restarts no member.")
+        @Nullable
+        TenantsSpec tenants) {
 
     /** The default of {@code replicas}. */
     public static final int DEFAULT_REPLICAS = 3;
@@ -270,6 +279,7 @@ public record EnsembleSpec(
                 backup,
                 bootstrap,
                 auth,
+                null,
                 null,
                 null,
                 null);

@@ -33,6 +33,7 @@ public final class EnsembleSpecBuilder {
     private @Nullable List<String> preferredLeaderZones;
     private @Nullable Boolean rebalanceClients;
     private @Nullable String rolloutName;
+    private @Nullable TenantsSpec tenants;
 
     EnsembleSpecBuilder(EnsembleSpec spec) {
         replicas = spec.replicas();
@@ -62,6 +63,7 @@ public final class EnsembleSpecBuilder {
         preferredLeaderZones = spec.preferredLeaderZones();
         rebalanceClients = spec.rebalanceClients();
         rolloutName = spec.rolloutName();
+        tenants = spec.tenants();
     }
 
     public EnsembleSpecBuilder replicas(Integer value) {
@@ -199,6 +201,11 @@ public final class EnsembleSpecBuilder {
         return this;
     }
 
+    public EnsembleSpecBuilder tenants(@Nullable TenantsSpec value) {
+        tenants = value;
+        return this;
+    }
+
     public EnsembleSpec build() {
         return new EnsembleSpec(
                 replicas,
@@ -227,6 +234,7 @@ public final class EnsembleSpecBuilder {
                 auth,
                 preferredLeaderZones,
                 rebalanceClients,
-                rolloutName);
+                rolloutName,
+                tenants);
     }
 }

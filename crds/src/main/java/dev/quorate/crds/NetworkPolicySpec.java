@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record NetworkPolicySpec(
         @JsonPropertyDescription("The sources that may connect to the client port, as in the from list of a "
-                + "NetworkPolicy. If omitted or empty, no client can connect.")
+                + "NetworkPolicy. The namespaces in spec.tenants always may. No other client can connect.")
         @Nullable
         List<NetworkPolicyPeer> clients,
 

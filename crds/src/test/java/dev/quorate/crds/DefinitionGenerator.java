@@ -60,6 +60,10 @@ final class DefinitionGenerator {
         return generate(EnsembleRollout.class, DefinitionGenerator::completeRollout);
     }
 
+    static CustomResourceDefinition generateTenant() {
+        return generate(EnsembleTenant.class, DefinitionGenerator::completeTenant);
+    }
+
     private static CustomResourceDefinition generate(
             Class<? extends QuorateResource<?, ?>> model, Consumer<CustomResourceDefinition> complete) {
         var out = new ByteArrayOutputStream();
@@ -93,8 +97,7 @@ final class DefinitionGenerator {
 
     private static void completeEnsemble(CustomResourceDefinition crd) {
         CustomResourceDefinitionVersion version = crd.getSpec().getVersions().getFirst();
-        // Tells service binding operators, and their aggregated roles, that the status names a binding Secret.
-        crd.getMetadata().setLabels(new TreeMap<>(Map.of("servicebinding.io/provisioned-service", "true")));
+        markAsProvisionedService(crd);
         JSONSchemaProps schema = version.getSchema().getOpenAPIV3Schema();
         complete(schema);
         version.getSubresources()
@@ -103,6 +106,34 @@ final class DefinitionGenerator {
                         .withStatusReplicasPath(".status.replicas")
                         .withLabelSelectorPath(".status.selector")
                         .build());
+    }
+
+    /** Tells service binding operators, and their aggregated roles, that the status names a binding Secret. */
+    private static void markAsProvisionedService(CustomResourceDefinition crd) {
+        crd.getMetadata().setLabels(new TreeMap<>(Map.of("servicebinding.io/provisioned-service", "true")));
+    }
+
+    private static void completeTenant(CustomResourceDefinition crd) {
+        markAsProvisionedService(crd);
+        JSONSchemaProps root =
+                crd.getSpec().getVersions().getFirst().getSchema().getOpenAPIV3Schema();
+        root.setDescription("One application's subtree of a shared Ensemble, with its own credentials and limits.");
+        root.setRequired(List.of("spec"));
+        property(root, "spec").setDescription("The Ensemble, and what the application asks of it.");
+        property(root, "spec", "ensemble").setMaxLength(104L);
+        property(root, "status").setDescription("Whether the tenant can be used, and its usage.");
+        property(root, "status")
+                .setDefault(
+                        notPickedUp(
+                                "EnsembleTenant",
+                                "running, watches this namespace (chart value watch.namespaces) and was started after the CRD was installed"));
+        property(root, "status", "binding", "name")
+                .setDescription("The name of the Secret in this resource's namespace.");
+        JSONSchemaProps conditions = property(root, "status", "conditions");
+        conditions.setXKubernetesListType("map");
+        conditions.setXKubernetesListMapKeys(List.of("type"));
+        property(conditions.getItems().getSchema(), "type").setDescription("Ready.");
+        property(conditions.getItems().getSchema(), "lastTransitionTime").setFormat("date-time");
     }
 
     private static void completeBackup(CustomResourceDefinition crd) {
@@ -246,6 +277,7 @@ final class DefinitionGenerator {
         zones.getItems().getSchema().setMaxLength(63L);
         zones.getItems().getSchema().setPattern("^[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$");
         property(root, "spec", "rolloutName").setMaxLength(63L);
+        boundList(property(root, "spec", "tenants", "namespaces"), 1000, 63);
         UNTYPED_POD_FIELDS.forEach(name -> keepAsGiven(property(root, "spec", "podTemplate", name)));
         describe("podTemplate", property(root, "spec", "podTemplate"), podApi());
         describe("networkPolicy", property(root, "spec", "networkPolicy"), podApi());

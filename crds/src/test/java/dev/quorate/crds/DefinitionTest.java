@@ -29,6 +29,10 @@ class DefinitionTest {
     private static final CustomResourceDefinition ROLLOUT_CRD = DefinitionGenerator.generateRollout();
     private static final String ROLLOUT_YAML = NumberBounds.asIntegers(Serialization.asYaml(ROLLOUT_CRD));
 
+    private static final Path TENANT_FILE = FILE.resolveSibling("ensembletenants.quorate.dev.yaml");
+    private static final CustomResourceDefinition TENANT_CRD = DefinitionGenerator.generateTenant();
+    private static final String TENANT_YAML = NumberBounds.asIntegers(Serialization.asYaml(TENANT_CRD));
+
     @BeforeAll
     static void rewrite() throws IOException {
         if (Boolean.getBoolean("quorate.rewrite")) {
@@ -36,6 +40,7 @@ class DefinitionTest {
             Files.writeString(FILE, YAML, StandardCharsets.UTF_8);
             Files.writeString(BACKUP_FILE, BACKUP_YAML, StandardCharsets.UTF_8);
             Files.writeString(ROLLOUT_FILE, ROLLOUT_YAML, StandardCharsets.UTF_8);
+            Files.writeString(TENANT_FILE, TENANT_YAML, StandardCharsets.UTF_8);
         }
     }
 
@@ -47,12 +52,14 @@ class DefinitionTest {
                 .isEqualTo(YAML);
         assertThat(BACKUP_FILE).content().isEqualTo(BACKUP_YAML);
         assertThat(ROLLOUT_FILE).content().isEqualTo(ROLLOUT_YAML);
+        assertThat(TENANT_FILE).content().isEqualTo(TENANT_YAML);
     }
 
     @Test
     void everyFieldIsDescribed() {
         describe("", schema());
         describe("", ROLLOUT_CRD.getSpec().getVersions().getFirst().getSchema().getOpenAPIV3Schema());
+        describe("", TENANT_CRD.getSpec().getVersions().getFirst().getSchema().getOpenAPIV3Schema());
         describe("", BACKUP_CRD.getSpec().getVersions().getFirst().getSchema().getOpenAPIV3Schema());
     }
 

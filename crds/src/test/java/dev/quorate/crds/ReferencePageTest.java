@@ -36,12 +36,14 @@ class ReferencePageTest {
         String page = """
                 # Custom resources
 
-                [Ensemble](#ensemble), [EnsembleBackup](#ensemblebackup) and [EnsembleRollout](#ensemblerollout) have the API version
-                `%s/%s`. This page is generated from their CRDs. `kubectl explain ens.spec` shows the same text.
+                [Ensemble](#ensemble), [EnsembleBackup](#ensemblebackup), [EnsembleRollout](#ensemblerollout) and
+                [EnsembleTenant](#ensembletenant) have the API version `%s/%s`. This page is generated from their CRDs.
+                `kubectl explain ens.spec` shows the same text.
                 """.formatted(Ensemble.GROUP, Ensemble.VERSION)
                 + ensemble()
                 + other(DefinitionGenerator.generateBackup())
-                + other(DefinitionGenerator.generateRollout());
+                + other(DefinitionGenerator.generateRollout())
+                + other(DefinitionGenerator.generateTenant());
         if (Boolean.getBoolean("quorate.rewrite")) {
             Files.writeString(PAGE, page, StandardCharsets.UTF_8);
         }

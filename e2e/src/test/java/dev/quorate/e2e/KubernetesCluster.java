@@ -7,6 +7,7 @@ import com.marcnuri.helm.Helm;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleBackup;
 import dev.quorate.crds.EnsembleRollout;
+import dev.quorate.crds.EnsembleTenant;
 import dev.quorate.localcluster.Cluster;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
@@ -22,6 +23,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
@@ -49,6 +51,7 @@ final class KubernetesCluster implements Cluster {
     private final KubernetesClient client;
     private final String namespace = "e2e-" + UUID.randomUUID().toString().substring(0, 8);
     private final PodPorts ports;
+    private final List<String> otherNamespaces = new ArrayList<>();
     /** Whether this namespace's Helm release owns the CRD. */
     private boolean ownsCrd;
 
@@ -65,14 +68,18 @@ final class KubernetesCluster implements Cluster {
         return cluster;
     }
 
-    private void prepare() {
+    private void createRestricted(String name) {
         client.resource(new NamespaceBuilder()
                         .withNewMetadata()
-                        .withName(namespace)
+                        .withName(name)
                         .addToLabels("pod-security.kubernetes.io/enforce", "restricted")
                         .endMetadata()
                         .build())
                 .create();
+    }
+
+    private void prepare() {
+        createRestricted(namespace);
         // The first Helm release owns the CRD. Later tests reset it to this build's version.
         var definition =
                 client.resource(Serialization.unmarshal(Ensemble.definitionYaml(), CustomResourceDefinition.class));
@@ -81,6 +88,7 @@ final class KubernetesCluster implements Cluster {
             definition.forceConflicts().serverSideApply();
             applyCrd(EnsembleBackup.definitionYaml());
             applyCrd(EnsembleRollout.definitionYaml());
+            applyCrd(EnsembleTenant.definitionYaml());
         }
         install(RELEASE, 0, ownsCrd);
         definition.waitUntilCondition(
@@ -162,6 +170,35 @@ final class KubernetesCluster implements Cluster {
     }
 
     @Override
+    public String createNamespace(String suffix) {
+        String name = namespace + "-" + suffix;
+        createRestricted(name);
+        otherNamespaces.add(name);
+        return name;
+    }
+
+    @Override
+    public void startOperatorAlsoFor(List<String> namespaces) {
+        try {
+            Path values = Files.createTempFile("values", ".yaml");
+            Files.writeString(
+                    values, "watch:\n  namespaces: [" + namespace + ", " + String.join(", ", namespaces) + "]\n");
+            new Helm(CHART)
+                    .upgrade()
+                    .withName(RELEASE)
+                    .withNamespace(namespace)
+                    .withKubeConfig(nodes.kubeconfig())
+                    .resetThenReuseValues()
+                    .withValuesFile(values)
+                    .call();
+            Files.delete(values);
+        } catch (IOException unwritable) {
+            throw new UncheckedIOException(unwritable);
+        }
+        startOperator();
+    }
+
+    @Override
     public void stopOperator() {
         deployment().scale(0);
         var pods = client.pods().inNamespace(namespace).withLabel("app.kubernetes.io/instance", RELEASE);
@@ -212,6 +249,7 @@ final class KubernetesCluster implements Cluster {
             applyCrd(Ensemble.definitionYaml());
             applyCrd(EnsembleBackup.definitionYaml());
             applyCrd(EnsembleRollout.definitionYaml());
+            applyCrd(EnsembleTenant.definitionYaml());
         }
         new Helm(CHART)
                 .upgrade()
@@ -412,6 +450,7 @@ final class KubernetesCluster implements Cluster {
             own.delete();
             own.waitUntilCondition(Objects::isNull, LIMIT.toSeconds(), TimeUnit.SECONDS);
         }
+        otherNamespaces.forEach(name -> client.namespaces().withName(name).delete());
         client.close();
     }
 

@@ -51,6 +51,12 @@ public interface Cluster extends AutoCloseable {
     /** Starts the operator. */
     void startOperator();
 
+    /** Creates a further namespace, which {@link #close} deletes, and returns its name. */
+    String createNamespace(String suffix);
+
+    /** Starts the operator for its own namespace and these, as the chart value {@code watch.namespaces} does. */
+    void startOperatorAlsoFor(List<String> namespaces);
+
     /** Kills the operator, whatever it is doing. */
     void stopOperator();
 

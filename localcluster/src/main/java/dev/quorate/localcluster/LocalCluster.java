@@ -2,9 +2,11 @@ package dev.quorate.localcluster;
 
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleRollout;
+import dev.quorate.crds.EnsembleTenant;
 import dev.quorate.localcluster.apiserver.ApiServer;
 import dev.quorate.localcluster.kubelet.Kubelet;
 import dev.quorate.operator.Settings;
+import io.fabric8.kubernetes.api.model.NamespaceBuilder;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceDefinition;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.ConfigBuilder;
@@ -22,6 +24,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** An imitation of Kubernetes: API server, kubelet and operator run in this JVM, and members are child processes. */
@@ -40,6 +43,7 @@ public final class LocalCluster implements Cluster {
     private final KubernetesClient client;
     private final Kubelet kubelet;
     private final LocalImages images;
+    private List<String> watched = List.of(NAMESPACE);
     private @Nullable RunningOperator operator;
     private @Nullable RunningOperator secondOperator;
 
@@ -58,7 +62,8 @@ public final class LocalCluster implements Cluster {
     public static LocalCluster start(Path folder) throws IOException {
         var api = ApiServer.start(Files.createDirectories(folder).resolve("objects.json"));
         var client = newClient(api, OWN_RETRIES);
-        for (String definition : List.of(Ensemble.definitionYaml(), EnsembleRollout.definitionYaml())) {
+        for (String definition :
+                List.of(Ensemble.definitionYaml(), EnsembleRollout.definitionYaml(), EnsembleTenant.definitionYaml())) {
             client.resource(Serialization.unmarshal(definition, CustomResourceDefinition.class))
                     .createOr(existing -> existing.update());
         }
@@ -127,7 +132,25 @@ public final class LocalCluster implements Cluster {
 
     @Override
     public void startOperator() {
-        startOperator(NAMESPACE);
+        startOperator(watched.toArray(String[]::new));
+    }
+
+    @Override
+    public String createNamespace(String suffix) {
+        String name = NAMESPACE + "-" + suffix;
+        client.resource(new NamespaceBuilder()
+                        .withNewMetadata()
+                        .withName(name)
+                        .endMetadata()
+                        .build())
+                .create();
+        return name;
+    }
+
+    @Override
+    public void startOperatorAlsoFor(List<String> namespaces) {
+        watched = Stream.concat(Stream.of(NAMESPACE), namespaces.stream()).toList();
+        startOperator();
     }
 
     /** Starts an operator that gives this build's server to an Ensemble without an image, as the chart's does. */

@@ -1,6 +1,8 @@
 package dev.quorate.operator;
 
 import dev.quorate.crds.Ensemble;
+import dev.quorate.crds.EnsembleRollout;
+import dev.quorate.crds.EnsembleTenant;
 import dev.quorate.operator.client.ApiGuard;
 import dev.quorate.operator.reconcile.EnsembleReconciler;
 import dev.quorate.operator.reconcile.access.AccessCheck;
@@ -9,6 +11,9 @@ import dev.quorate.operator.reconcile.backup.BackupReconciler;
 import dev.quorate.operator.reconcile.backup.EnsembleJobsReconciler;
 import dev.quorate.operator.reconcile.fleet.Fleet;
 import dev.quorate.operator.reconcile.rollout.RolloutReconciler;
+import dev.quorate.operator.reconcile.tenant.TenantReconciler;
+import dev.quorate.operator.reconcile.tenant.TenantResources;
+import dev.quorate.operator.reconcile.tenant.TenantRevoker;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.javaoperatorsdk.operator.RegisteredController;
@@ -29,6 +34,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import org.slf4j.event.Level;
 
 /**
  * Assembles, starts and stops one operator: its reconcilers on the Java Operator SDK (called the framework here),
@@ -86,7 +92,8 @@ public final class Operator implements AutoCloseable {
                         .withName(name)
                         .get()));
         String ownNamespace = Objects.requireNonNullElse(client.getNamespace(), "default");
-        boolean hasRollouts = RolloutSupport.isAvailable(client, ownNamespace);
+        boolean hasRollouts =
+                OptionalKinds.canList(client, Set.of(ownNamespace), EnsembleRollout.class, "Rollouts", Level.INFO);
         var fleet = new Fleet(client, ownNamespace, hasRollouts);
         var reconciler = new EnsembleReconciler(
                 client, registry, settings.busyPoll(), settings.settledPoll(), settings.serverImage(), access, fleet);
@@ -98,6 +105,13 @@ public final class Operator implements AutoCloseable {
             controllers.add(framework.register(
                     new RolloutReconciler(client, fleet, registry, reconciler),
                     overrider -> configure(overrider, Set.of(ownNamespace))));
+        }
+        if (OptionalKinds.canList(client, readable, EnsembleTenant.class, "Tenants", Level.INFO)) {
+            var tenants = new TenantResources(client, readable, reconciler.shared());
+            controllers.add(framework.register(
+                    new TenantReconciler(client, tenants, reconciler), overrider -> configure(overrider, readable)));
+            controllers.add(
+                    framework.register(new TenantRevoker(tenants), overrider -> configure(overrider, readable)));
         }
         var jobs = new EnsembleJobsReconciler(client, settings.toolsImage(), registry, access, reconciler.backups());
         if (BackupSupport.isAvailable(client, readable, settings.toolsImage())) {

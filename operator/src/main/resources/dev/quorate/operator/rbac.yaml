@@ -1,4 +1,4 @@
-# The operator's permissions in a namespace with Ensembles. Bind this Role to its ServiceAccount in each such namespace.
+# The operator's permissions in a namespace with Ensembles or tenants. Bind this Role to its ServiceAccount in each one.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -22,6 +22,18 @@ rules:
   - apiGroups: [quorate.dev]
     resources: [ensemblebackups/status]
     verbs: [get, patch]
+  # Reports on tenants, and keeps a finalizer on those that ask for the deletion of their data.
+  - apiGroups: [quorate.dev]
+    resources: [ensembletenants]
+    verbs: [get, list, watch, patch]
+  - apiGroups: [quorate.dev]
+    resources: [ensembletenants/status]
+    verbs: [get, patch]
+  # The uid of a tenant's namespace tells it from an earlier one of the same name. In a Role, this covers only the
+  # Role's own namespace.
+  - apiGroups: [""]
+    resources: [namespaces]
+    verbs: [get]
   # Runs backups and restores.
   - apiGroups: [batch]
     resources: [jobs, cronjobs]

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks {@code spec.networkPolicy} from Pods of the test's namespace, on a cluster that enforces policies. */
+/** Checks {@code spec.networkPolicy} from Pods, on a cluster that enforces policies. */
 @Tag("cluster")
 @EnabledIfSystemProperty(named = "quorate.cluster", matches = "kubernetes")
 class NetworkPolicyTest {
@@ -38,14 +38,45 @@ class NetworkPolicyTest {
             // The second member joins only if the operator reaches the admin ports, and the members each other.
             ensemble.scale(2);
 
-            upload(cluster);
+            upload(cluster, cluster.namespace());
             String member = ensemble.pods().getFirst().getStatus().getPodIP();
             assertSucceed(List.of(
-                    probe(cluster, "client", Map.of("app", "a"), member, "2181", "2888", "8080"),
-                    probe(cluster, "backup", Map.of("app.kubernetes.io/component", "backup"), member, "8080", "2181")));
+                    probe(cluster, cluster.namespace(), "client", Map.of("app", "a"), member, "2181", "2888", "8080"),
+                    probe(
+                            cluster,
+                            cluster.namespace(),
+                            "backup",
+                            Map.of("app.kubernetes.io/component", "backup"),
+                            member,
+                            "8080",
+                            "2181")));
 
             ensemble.change("{\"networkPolicy\":null}");
-            assertSucceed(List.of(probe(cluster, "other", Map.of(), member, "2181")));
+            assertSucceed(List.of(probe(cluster, cluster.namespace(), "other", Map.of(), member, "2181")));
+        }
+    }
+
+    @Test
+    void onlyTheNamespacesOfTenantsReachTheClientPort(@TempDir Path folder) throws Exception {
+        try (var cluster = Clusters.open(folder);
+                var ensemble = new LoadedEnsemble(cluster, "zk")) {
+            String tenant = cluster.createNamespace("tenant");
+            String other = cluster.createNamespace("other");
+            cluster.startOperator();
+            ensemble.create(1);
+            // The admin port shows the other namespace's probe when the policy is in effect for it.
+            ensemble.change("""
+                    {"tenants": {"namespaces": ["%s"]},
+                     "networkPolicy": {"admin": [{"namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": "%s"}}}]}}
+                    """.formatted(tenant, other));
+            ensemble.awaitSettled(1);
+
+            upload(cluster, tenant);
+            upload(cluster, other);
+            String member = ensemble.pods().getFirst().getStatus().getPodIP();
+            assertSucceed(List.of(
+                    probe(cluster, tenant, "client", Map.of(), member, "2181", "2888", "8080"),
+                    probe(cluster, other, "client", Map.of(), member, "8080", "2181")));
         }
     }
 
@@ -57,13 +88,13 @@ class NetworkPolicyTest {
         }
     }
 
-    private static void upload(Cluster cluster) throws IOException {
+    private static void upload(Cluster cluster, String namespace) throws IOException {
         try (InputStream in = Objects.requireNonNull(PortProbe.class.getResourceAsStream(CLASS_FILE))) {
             cluster.client()
                     .resource(new ConfigMapBuilder()
                             .withNewMetadata()
                             .withName("probe")
-                            .withNamespace(cluster.namespace())
+                            .withNamespace(namespace)
                             .endMetadata()
                             .addToBinaryData(CLASS_FILE, Base64.getEncoder().encodeToString(in.readAllBytes()))
                             .build())
@@ -72,7 +103,8 @@ class NetworkPolicyTest {
     }
 
     /** Runs {@link PortProbe} on the JVM of the server's image. */
-    private static PodResource probe(Cluster cluster, String name, Map<String, String> labels, String... arguments) {
+    private static PodResource probe(
+            Cluster cluster, String namespace, String name, Map<String, String> labels, String... arguments) {
         var pod = new PodBuilder()
                 .withNewMetadata()
                 .withName(name)
@@ -112,7 +144,7 @@ class NetworkPolicyTest {
                 .endContainer()
                 .endSpec()
                 .build();
-        var pods = cluster.client().pods().inNamespace(cluster.namespace());
+        var pods = cluster.client().pods().inNamespace(namespace);
         pods.resource(pod).create();
         return pods.withName(name);
     }

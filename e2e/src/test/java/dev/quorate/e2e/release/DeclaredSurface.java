@@ -32,6 +32,7 @@ import dev.quorate.cli.CliReference;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleBackup;
 import dev.quorate.crds.EnsembleRollout;
+import dev.quorate.crds.EnsembleTenant;
 import dev.quorate.ensemble.member.ExclusionReason;
 import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.operator.desired.meta.Labels;
@@ -39,6 +40,7 @@ import dev.quorate.operator.plan.fleet.EntryReason;
 import dev.quorate.operator.plan.fleet.RolloutReason;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.step.StepReason;
+import dev.quorate.operator.plan.tenant.TenantReason;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Member;
@@ -91,6 +93,11 @@ final class DeclaredSurface {
         rollout.at("/names/shortNames").forEach(name -> add("crd-short-name", name.asText()));
         for (JsonNode version : rollout.required("versions")) {
             addSchema("rollout-crd-field", version.required("name").asText(), version.at("/schema/openAPIV3Schema"));
+        }
+        JsonNode tenant = YAML.readTree(EnsembleTenant.definitionYaml()).required("spec");
+        tenant.at("/names/shortNames").forEach(name -> add("crd-short-name", name.asText()));
+        for (JsonNode version : tenant.required("versions")) {
+            addSchema("tenant-crd-field", version.required("name").asText(), version.at("/schema/openAPIV3Schema"));
         }
         for (Class<?> type : crdsClasses()) {
             add("crds-jar", type.getName());
@@ -179,6 +186,7 @@ final class DeclaredSurface {
         }
         Arrays.stream(RolloutReason.values()).forEach(reason -> add("rollout-condition-reason", reason.name()));
         Arrays.stream(EntryReason.values()).forEach(reason -> add("rollout-ensemble-reason", reason.name()));
+        Arrays.stream(TenantReason.values()).forEach(reason -> add("tenant-condition-reason", reason.name()));
         constants(Labels.class).forEach(name -> add(name.contains("/") ? "label-or-annotation" : "label-value", name));
         for (String sources : List.of("operator/src/main/java", "crds/src/main/java")) {
             addMatches("label-or-annotation", "String \\w+ = \"(quorate\\.dev/[^\"]+)\"", sources);

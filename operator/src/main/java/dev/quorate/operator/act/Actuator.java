@@ -51,6 +51,7 @@ public final class Actuator {
     static final String LABELS_MANAGER = "quorate-operator-labels";
 
     private static final int SECRET_BYTES = 32;
+    private static final SecureRandom RANDOM = new SecureRandom();
 
     private final KubernetesClient client;
     private final ApiCalls api;
@@ -58,7 +59,6 @@ public final class Actuator {
     private final PvcAnnotations pvcAnnotations;
     private final SecretWrites secrets;
     private final Nodes nodes;
-    private final SecureRandom random = new SecureRandom();
     private final ObjectMapper mapper = new ObjectMapper();
 
     /** The caller owns the clients and closes them. */
@@ -91,7 +91,7 @@ public final class Actuator {
                 api.create(Credentials.secret(names, owner, randomSecret(), randomSecret()));
             case Step.IssueCertificate issue -> secrets.write(CertificateIssuer.issue(issue), names);
             case Step.OfferCredentials offer ->
-                secrets.write(Credentials.withAlternates(offer.secret(), this::randomSecret), names);
+                secrets.write(Credentials.withAlternates(offer.secret(), Actuator::randomSecret), names);
             case Step.WriteSecret write -> secrets.write(write.secret(), names);
             case Step.StartMembers start -> start(start.starts(), names, owner);
             case Step.ApplyObjects apply -> apply(apply.objects());
@@ -394,9 +394,9 @@ public final class Actuator {
         return true;
     }
 
-    private String randomSecret() {
+    static String randomSecret() {
         byte[] bytes = new byte[SECRET_BYTES];
-        random.nextBytes(bytes);
+        RANDOM.nextBytes(bytes);
         return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
     }
 }

@@ -9,8 +9,6 @@ import dev.quorate.admin.RebalanceRequest;
 import dev.quorate.admin.RecoverRequest;
 import dev.quorate.admin.RequestRefusedException;
 import dev.quorate.admin.RuntimeSettings;
-import dev.quorate.operator.client.ApiGuard;
-import dev.quorate.operator.desired.config.Credentials;
 import dev.quorate.operator.desired.meta.ResourceNames;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.Problem.Reason;
@@ -18,18 +16,14 @@ import dev.quorate.operator.plan.step.Step.ChangeMembers;
 import dev.quorate.operator.plan.step.Step.Contact;
 import dev.quorate.operator.plan.step.Step.MoveLeader;
 import dev.quorate.operator.plan.step.Step.RecoverQuorum;
-import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -38,7 +32,6 @@ import java.util.stream.Collectors;
  */
 final class MemberCommands {
     private static final long TIMEOUT_SECONDS = 12;
-    private static final Pattern HEADER_VALUE = Pattern.compile("[ -~]+");
 
     private final KubernetesClient client;
     private final AdminClients admins;
@@ -241,29 +234,7 @@ final class MemberCommands {
         return admins.of(member.podUid(), member.ip()).address();
     }
 
-    /** Returns the admin token. Every command needs it, so this is the last check of the Lease before one is sent. */
     private String token(ResourceNames names) {
-        Secret secret = client.secrets()
-                .inNamespace(names.namespace())
-                .withName(names.credentials())
-                .get();
-        if (secret == null || !Credentials.isComplete(secret)) {
-            throw new StaleViewException("Secret " + names.credentials() + " is missing or incomplete");
-        }
-        // Members also ignore a byte order mark and surrounding white space.
-        String token = new String(
-                        Base64.getDecoder().decode(secret.getData().get(Credentials.ADMIN_TOKEN)),
-                        StandardCharsets.UTF_8)
-                .replaceFirst("^\uFEFF", "")
-                .strip();
-        if (!HEADER_VALUE.matcher(token).matches()) {
-            // The HTTP client's own error would quote the token.
-            throw new StepRefusedException(
-                    Reason.CredentialsIncomplete,
-                    "The key " + Credentials.ADMIN_TOKEN + " of Secret " + names.credentials()
-                            + " must be one line of printable ASCII characters");
-        }
-        ApiGuard.requireLease(client, "a command to a member");
-        return token;
+        return AdminToken.read(client, names);
     }
 }

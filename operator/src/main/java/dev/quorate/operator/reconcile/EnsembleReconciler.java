@@ -21,6 +21,7 @@ import dev.quorate.operator.reconcile.access.AccessCheck;
 import dev.quorate.operator.reconcile.fleet.Fleet;
 import dev.quorate.operator.reconcile.fleet.LevelBackups;
 import dev.quorate.operator.reconcile.fleet.RolloutFollower;
+import dev.quorate.operator.reconcile.shared.SharedEnsembles;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -97,6 +98,7 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
     private final BackupHealth backups = new BackupHealth();
     private final Fleet fleet;
     private final LevelBackups levelBackups;
+    private final SharedEnsembles shared;
     private @Nullable EnsembleObserver observer;
 
     /**
@@ -114,6 +116,7 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
             Fleet fleet) {
         this.fleet = fleet;
         this.levelBackups = new LevelBackups(client, backups::isAvailable);
+        this.shared = new SharedEnsembles(client);
         this.access = access;
         this.serverImage = serverImage;
         this.client = client;
@@ -153,7 +156,12 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
         return backups;
     }
 
+    public SharedEnsembles shared() {
+        return shared;
+    }
+
     private void forget(Ensemble ensemble) {
+        shared.forget(names(ensemble));
         backups.forget(ensemble);
         ensembles.forget(names(ensemble));
         timers.forget(ResourceID.fromResource(ensemble));
@@ -238,6 +246,7 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
                     Objects.requireNonNull(observer).dataPvcs(ensemble, observed.names()),
                     admin,
                     now);
+            shared.report(ensemble, observed, admin, now);
             ensembles.report(observed, outcome.decision(), status, outcome.problem(), now);
             forgetIfDeleted(ensemble, context);
             boolean written = update(ensemble, status, context);

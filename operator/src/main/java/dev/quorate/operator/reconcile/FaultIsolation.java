@@ -29,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Wraps the reconciliation of an Ensemble or EnsembleBackup. If the resource cannot be decoded or its reconciliation
+ * Wraps the reconciliation of a custom resource. If the resource cannot be decoded or its reconciliation
  * fails repeatedly, this class writes the cause to its conditions and an Event, so that it does not keep a healthy
  * status. The kind's status must have {@code observedGeneration} and {@code conditions}.
  *

@@ -144,6 +144,15 @@ public final class Labels {
     /** Annotation on Pods: the version of the last changed Secret. Setting it makes the kubelet refresh the mounts. */
     public static final String SECRET_VERSION = "quorate.dev/secret-version";
 
+    /**
+     * Prefix of an annotation on Ensembles, followed by the name of a namespace: the uid that the namespace had when it
+     * got its first tenant. A later namespace of the same name gets no access.
+     */
+    public static final String TENANT_NAMESPACE = "tenant-namespace.quorate.dev/";
+
+    /** Finalizer on EnsembleTenants whose data is deleted with them. */
+    public static final String DELETE_DATA = "quorate.dev/delete-data";
+
     static final String APP = "app.kubernetes.io/name";
     static final String INSTANCE = "app.kubernetes.io/instance";
     public static final String COMPONENT = "app.kubernetes.io/component";
@@ -154,10 +163,15 @@ public final class Labels {
 
     private Labels() {}
 
+    /** Returns the label of an object that the operator creates, but that belongs to no ensemble. */
+    public static Map<String, String> managed() {
+        return Map.of(MANAGED_BY, "quorate-operator");
+    }
+
     /** Returns the labels of every object that the operator creates for an ensemble, except PVCs. */
     public static Map<String, String> common(ResourceNames names) {
         var labels = new TreeMap<>(selector(names));
-        labels.put(MANAGED_BY, "quorate-operator");
+        labels.putAll(managed());
         labels.put(ENSEMBLE, names.ensemble());
         return labels;
     }

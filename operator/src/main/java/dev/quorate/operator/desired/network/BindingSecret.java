@@ -18,31 +18,40 @@ import java.util.TreeMap;
 public final class BindingSecret {
     private static final String TYPE = "zookeeper";
 
+    /** The type of the Secret. */
+    public static final String SECRET_TYPE = "servicebinding.io/" + TYPE;
+
     private BindingSecret() {}
 
     public static Secret secret(ResourceNames names, Owner owner) {
-        String address = names.clientHost() + ":" + ServerConfig.CLIENT_PORT;
-        var data = new TreeMap<String, String>();
-        Map.of(
-                        "type",
-                        TYPE,
-                        "provider",
-                        "quorate",
-                        "host",
-                        names.clientHost(),
-                        "port",
-                        Integer.toString(ServerConfig.CLIENT_PORT),
-                        "uri",
-                        TYPE + "://" + address,
-                        "connection-string",
-                        address)
-                .forEach((key, value) ->
-                        data.put(key, Base64.getEncoder().encodeToString(value.getBytes(StandardCharsets.UTF_8))));
         return new SecretBuilder()
                 .withMetadata(owner.metadata(names, names.binding()))
-                .withType("servicebinding.io/" + TYPE)
+                .withType(SECRET_TYPE)
                 .withImmutable(true)
-                .withData(data)
+                .withData(data(names, ""))
                 .build();
+    }
+
+    /**
+     * Returns the entries that locate the ensemble, in base64.
+     *
+     * @param chroot the path that follows the address, or empty
+     */
+    public static Map<String, String> data(ResourceNames names, String chroot) {
+        String address = names.clientHost() + ":" + ServerConfig.CLIENT_PORT + chroot;
+        var data = new TreeMap<String, String>();
+        data.put("type", TYPE);
+        data.put("provider", "quorate");
+        data.put("host", names.clientHost());
+        data.put("port", Integer.toString(ServerConfig.CLIENT_PORT));
+        data.put("uri", TYPE + "://" + address);
+        data.put("connection-string", address);
+        data.replaceAll((key, value) -> encode(value));
+        return data;
+    }
+
+    /** Returns a text as the data of a Secret holds it. */
+    public static String encode(String value) {
+        return Base64.getEncoder().encodeToString(value.getBytes(StandardCharsets.UTF_8));
     }
 }

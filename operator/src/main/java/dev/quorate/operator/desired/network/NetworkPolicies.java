@@ -1,6 +1,7 @@
 package dev.quorate.operator.desired.network;
 
 import dev.quorate.crds.NetworkPolicySpec;
+import dev.quorate.crds.TenantsSpec;
 import dev.quorate.operator.desired.config.ServerConfig;
 import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.meta.Owner;
@@ -16,21 +17,31 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Builds the NetworkPolicy that restricts ingress to the members' peer, client and admin ports. Egress is not limited.
  */
 public final class NetworkPolicies {
+    private static final String NAMESPACE_NAME = "kubernetes.io/metadata.name";
+
     private NetworkPolicies() {}
 
-    /** @param operatorNamespace the namespace in which the operator's Pods run */
+    /**
+     * @param tenants null if the ensemble allows none
+     * @param operatorNamespace the namespace in which the operator's Pods run
+     */
     public static NetworkPolicy policy(
-            ResourceNames names, Owner owner, NetworkPolicySpec spec, String operatorNamespace) {
+            ResourceNames names,
+            Owner owner,
+            NetworkPolicySpec spec,
+            @Nullable TenantsSpec tenants,
+            String operatorNamespace) {
         NetworkPolicyPeer members = pods(Labels.selector(names));
         NetworkPolicyPeer backups = pods(Map.of(Labels.COMPONENT, "backup"));
         NetworkPolicyPeer operator = new NetworkPolicyPeerBuilder(pods(Map.of(Labels.COMPONENT, "operator")))
                 .withNewNamespaceSelector()
-                .addToMatchLabels("kubernetes.io/metadata.name", operatorNamespace)
+                .addToMatchLabels(NAMESPACE_NAME, operatorNamespace)
                 .endNamespaceSelector()
                 .build();
         return new NetworkPolicyBuilder()
@@ -40,7 +51,7 @@ public final class NetworkPolicies {
                 .withPolicyTypes("Ingress")
                 .withIngress(
                         rule(ServerConfig.PEER_PORT, List.of(), members),
-                        rule(ServerConfig.CLIENT_PORT, Objects.requireNonNullElse(spec.clients(), List.of()), members),
+                        rule(ServerConfig.CLIENT_PORT, clients(spec, tenants), members),
                         rule(
                                 ServerConfig.ADMIN_PORT,
                                 Objects.requireNonNullElse(spec.admin(), List.of()),
@@ -49,6 +60,22 @@ public final class NetworkPolicies {
                                 backups))
                 .endSpec()
                 .build();
+    }
+
+    private static List<NetworkPolicyPeer> clients(NetworkPolicySpec spec, @Nullable TenantsSpec tenants) {
+        var clients = new ArrayList<NetworkPolicyPeer>(Objects.requireNonNullElse(spec.clients(), List.of()));
+        if (tenants != null && !tenants.namespaces().isEmpty()) {
+            clients.add(new NetworkPolicyPeerBuilder()
+                    .withNewNamespaceSelector()
+                    .addNewMatchExpression()
+                    .withKey(NAMESPACE_NAME)
+                    .withOperator("In")
+                    .withValues(tenants.namespaces())
+                    .endMatchExpression()
+                    .endNamespaceSelector()
+                    .build());
+        }
+        return clients;
     }
 
     /** A rule without sources would allow all of them, so every rule names at least the members. */

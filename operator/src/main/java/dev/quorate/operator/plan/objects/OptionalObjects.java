@@ -33,6 +33,7 @@ public final class OptionalObjects {
                                 observed.names(),
                                 observed.owner(),
                                 spec,
+                                observed.spec().tenants(),
                                 observed.planningInputs().operatorNamespace()));
     }
 

@@ -1,0 +1,52 @@
+package dev.quorate.crds;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import io.fabric8.generator.annotation.Default;
+import io.fabric8.generator.annotation.Required;
+import io.fabric8.generator.annotation.ValidationRule;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Which namespaces may have {@link EnsembleTenant}s of an Ensemble, and how much each tenant may use. */
+@JsonIgnoreProperties(ignoreUnknown = true)
+@JsonInclude(JsonInclude.Include.NON_NULL)
+public record TenantsSpec(
+        @JsonPropertyDescription(
+                "The namespaces that may have tenants. Removing one revokes the access of its "
+                        + "tenants, and keeps their data. If spec.networkPolicy is set, it admits their Pods to the client port.")
+        @Required
+        @ValidationRule(
+                value = "self.all(name, name.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$'))",
+                message = "tenants.namespaces must list names of namespaces, without wildcards")
+        List<String> namespaces,
+
+        @JsonPropertyDescription("The largest limits of each tenant. They also apply to a tenant that asks for none.")
+        @Nullable
+        TenantLimits maxLimits,
+
+        @JsonPropertyDescription("How many tenants one namespace may have. A deleted tenant counts while its data is "
+                + "kept. A lower value only refuses new tenants. Default: 10.")
+        @Default("10")
+        @ValidationRule(value = "self >= 1 && self <= 1000", message = "tenants.maxPerNamespace must be from 1 to 1000")
+        Integer maxPerNamespace) {
+
+    private static final int DEFAULT_MAX_PER_NAMESPACE = 10;
+
+    @SuppressWarnings("NullAway") // the decoder passes null for omitted fields
+    public TenantsSpec {
+        namespaces = namespaces == null ? List.of() : List.copyOf(namespaces);
+        maxPerNamespace = maxPerNamespace == null ? DEFAULT_MAX_PER_NAMESPACE : maxPerNamespace;
+    }
+
+    /** Returns a spec that allows these namespaces, with defaults for all other fields. */
+    public static TenantsSpec of(List<String> namespaces) {
+        return new TenantsSpec(namespaces, null, DEFAULT_MAX_PER_NAMESPACE);
+    }
+
+    /** Returns a builder that starts with this spec's fields. */
+    public TenantsSpecBuilder toBuilder() {
+        return new TenantsSpecBuilder(this);
+    }
+}

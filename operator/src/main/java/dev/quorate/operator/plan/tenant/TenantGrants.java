@@ -1,0 +1,53 @@
+package dev.quorate.operator.plan.tenant;
+
+import dev.quorate.admin.TenantSpec;
+import dev.quorate.crds.TenantsSpec;
+import dev.quorate.operator.desired.meta.Labels;
+import dev.quorate.operator.desired.tenant.TenantName;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What an Ensemble grants to namespaces.
+ *
+ * @param namespaceUids by the name of each namespace that has or had a tenant; see {@link Labels#TENANT_NAMESPACE}
+ */
+public record TenantGrants(TenantsSpec spec, Map<String, String> namespaceUids) {
+    public static TenantGrants of(@Nullable TenantsSpec spec, ObjectMeta ensemble) {
+        var uids = new HashMap<String, String>();
+        Objects.requireNonNullElse(ensemble.getAnnotations(), Map.<String, String>of())
+                .forEach((key, uid) -> {
+                    if (key.startsWith(Labels.TENANT_NAMESPACE)) {
+                        uids.put(key.substring(Labels.TENANT_NAMESPACE.length()), uid);
+                    }
+                });
+        return new TenantGrants(Objects.requireNonNullElse(spec, TenantsSpec.of(List.of())), uids);
+    }
+
+    /** Whether the Ensemble allows no EnsembleTenant, and has had none. */
+    public boolean isEmpty() {
+        return spec.namespaces().isEmpty() && namespaceUids.isEmpty();
+    }
+
+    public boolean allows(String namespace) {
+        return spec.namespaces().contains(namespace);
+    }
+
+    /**
+     * Returns the resource whose password a tenant of the ensemble has. It is empty for a tenant without a password, and
+     * for one that administrators manage with {@code quorate tenant}. The path identifies a tenant that came with
+     * restored data, for which the Ensemble has no annotation.
+     */
+    public Optional<TenantName> resourceOf(TenantSpec tenant) {
+        return TenantName.ofUser(tenant.name())
+                .filter(name -> !tenant.passwordHashes().isEmpty())
+                .filter(name -> allows(name.namespace())
+                        || namespaceUids.containsKey(name.namespace())
+                        || name.defaultPath().equals(tenant.path()));
+    }
+}

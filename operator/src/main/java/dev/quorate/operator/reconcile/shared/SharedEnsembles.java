@@ -1,0 +1,114 @@
+package dev.quorate.operator.reconcile.shared;
+
+import dev.quorate.crds.Ensemble;
+import dev.quorate.operator.act.AdminClients;
+import dev.quorate.operator.act.TenantCommands;
+import dev.quorate.operator.desired.meta.ResourceNames;
+import dev.quorate.operator.desired.tenant.TenantSecret;
+import dev.quorate.operator.desired.tls.TlsObjects;
+import dev.quorate.operator.plan.state.MemberReport;
+import dev.quorate.operator.plan.state.ObservedState;
+import dev.quorate.operator.plan.state.ObservedTls;
+import dev.quorate.operator.plan.step.MemberContacts;
+import dev.quorate.operator.plan.tenant.TenantGrants;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The last observation of each running Ensemble that has or had tenants. Thread-safe. */
+public final class SharedEnsembles {
+    /** A settled ensemble is reconciled every 30 seconds. If that keeps failing, its Pods' addresses are not trusted. */
+    private static final Duration MAX_AGE = Duration.ofMinutes(2);
+
+    /**
+     * The part of an observation on which the tenants depend.
+     *
+     * @param tls the {@link TenantSecret#TLS_KEYS} of the binding Secret, or null while that is missing or lacks its CA
+     */
+    public record Facts(
+            String uid,
+            TenantGrants grants,
+            int level,
+            @Nullable Map<String, String> tls) {}
+
+    /** An ensemble that has a member in sync. */
+    public record Shared(Facts facts, TenantCommands commands, Instant at) {}
+
+    private final KubernetesClient client;
+    private final Map<ResourceNames, Shared> ensembles = new ConcurrentHashMap<>();
+    private final List<Consumer<ResourceNames>> listeners = new CopyOnWriteArrayList<>();
+
+    public SharedEnsembles(KubernetesClient client) {
+        this.client = client;
+    }
+
+    /** Calls the listener when an ensemble appears or disappears here, or its {@link Facts} change. */
+    public void onChange(Consumer<ResourceNames> listener) {
+        listeners.add(listener);
+    }
+
+    /** Returns the observation of an Ensemble, unless it is too old. */
+    public Optional<Shared> get(ResourceNames names, Instant now) {
+        return Optional.ofNullable(ensembles.get(names))
+                .filter(shared -> shared.at.plus(MAX_AGE).isAfter(now));
+    }
+
+    /** Takes note of a reconciliation. */
+    public void report(Ensemble ensemble, ObservedState observed, AdminClients admin, Instant now) {
+        ResourceNames names = observed.names();
+        var grants = TenantGrants.of(ensemble.getSpec().tenants(), ensemble.getMetadata());
+        if (grants.isEmpty()) {
+            forget(names);
+            return;
+        }
+        List<AdminClients.Endpoint> members = observed.pods().values().stream()
+                .filter(pod -> observed.isInSync(pod.id()))
+                .flatMap(pod -> MemberContacts.of(pod).stream())
+                .map(contact -> admin.of(contact.podUid(), contact.ip()))
+                .toList();
+        if (members.isEmpty()) {
+            forget(names);
+            return;
+        }
+        int level = observed.freshReports().stream()
+                .filter(MemberReport::inSync)
+                .mapToInt(report -> report.committed().level())
+                .max()
+                .orElseThrow();
+        var facts = new Facts(
+                ensemble.getMetadata().getUid(), grants, level, tls(observed).orElse(null));
+        Shared before = ensembles.get(names);
+        boolean all = members.size() == observed.pods().size();
+        TenantCommands commands = before != null && before.commands.asks(members, all)
+                ? before.commands
+                : new TenantCommands(client, names, members, all);
+        ensembles.put(names, new Shared(facts, commands, now));
+        if (before == null || !before.facts.equals(facts)) {
+            listeners.forEach(listener -> listener.accept(names));
+        }
+    }
+
+    private static Optional<Map<String, String>> tls(ObservedState observed) {
+        return ObservedTls.secret(observed, observed.names().binding())
+                .filter(binding -> observed.owner().controls(binding.getMetadata()))
+                .filter(binding -> !ObservedTls.needsCertificate(observed)
+                        || binding.getData().containsKey(TlsObjects.CA))
+                .map(binding -> binding.getData().entrySet().stream()
+                        .filter(entry -> TenantSecret.TLS_KEYS.contains(entry.getKey()))
+                        .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
+    }
+
+    public void forget(ResourceNames names) {
+        if (ensembles.remove(names) != null) {
+            listeners.forEach(listener -> listener.accept(names));
+        }
+    }
+}

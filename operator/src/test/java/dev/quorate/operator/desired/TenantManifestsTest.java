@@ -1,0 +1,56 @@
+package dev.quorate.operator.desired;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.crds.EnsembleSpec;
+import dev.quorate.crds.NetworkPolicySpec;
+import dev.quorate.crds.StorageSpec;
+import dev.quorate.crds.TenantsSpec;
+import dev.quorate.operator.desired.config.InputHash;
+import dev.quorate.operator.desired.meta.Owner;
+import dev.quorate.operator.desired.meta.ResourceNames;
+import dev.quorate.operator.desired.network.NetworkPolicies;
+import io.fabric8.kubernetes.api.model.LabelSelectorRequirement;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyIngressRule;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** Tests what {@code spec.tenants} changes in an ensemble's objects. */
+class TenantManifestsTest {
+    private static final TenantsSpec TENANTS = TenantsSpec.of(List.of("shop", "search"));
+
+    private static List<NetworkPolicyIngressRule> ingress(@Nullable TenantsSpec tenants) {
+        return NetworkPolicies.policy(
+                        new ResourceNames("platform", "zk"),
+                        new Owner("zk", "uid"),
+                        new NetworkPolicySpec(null, null),
+                        tenants,
+                        "quorate-system")
+                .getSpec()
+                .getIngress();
+    }
+
+    @Test
+    void policyAdmitsTheNamespacesOnlyToTheClientPort() {
+        List<NetworkPolicyIngressRule> without = ingress(null);
+
+        assertThat(ingress(TenantsSpec.of(List.of()))).isEqualTo(without);
+        assertThat(ingress(TENANTS))
+                .filteredOn(rule -> !without.contains(rule))
+                .singleElement()
+                .satisfies(rule -> {
+                    assertThat(rule.getPorts().getFirst().getPort().getIntVal()).isEqualTo(2181);
+                    assertThat(rule.getFrom().getLast().getNamespaceSelector().getMatchExpressions())
+                            .containsExactly(new LabelSelectorRequirement(
+                                    "kubernetes.io/metadata.name", "In", List.of("shop", "search")));
+                });
+    }
+
+    @Test
+    void allowingTenantsRestartsNoMember() {
+        EnsembleSpec spec = EnsembleSpec.of(3, "image", StorageSpec.defaults());
+
+        assertThat(InputHash.of(spec.toBuilder().tenants(TENANTS).build())).isEqualTo(InputHash.of(spec));
+    }
+}

@@ -1,0 +1,298 @@
+package dev.quorate.operator.plan.tenant;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.admin.TenantSpec;
+import dev.quorate.crds.BindingStatus;
+import dev.quorate.crds.EnsembleTenantSpec.DeletionPolicy;
+import dev.quorate.crds.EnsembleTenantStatus;
+import dev.quorate.crds.TenantLimits;
+import dev.quorate.crds.TenantsSpec;
+import dev.quorate.operator.desired.meta.Labels;
+import dev.quorate.operator.desired.network.BindingSecret;
+import dev.quorate.operator.desired.tenant.TenantSecret;
+import io.fabric8.kubernetes.api.model.SecretBuilder;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Tests the life of one EnsembleTenant on a {@link TenantModel}. */
+class TenantPlannerTest {
+    private static final Duration OVERLAP = Duration.ofMinutes(10);
+
+    private final TenantModel model = new TenantModel();
+
+    private void assertSettlesAs(TenantReason reason) {
+        TenantStep.Report report = model.settle();
+        assertThat(report.reason()).as(report.message()).isEqualTo(reason);
+    }
+
+    private void setPolicy(DeletionPolicy policy) {
+        model.spec = model.spec.toBuilder().deletionPolicy(policy).build();
+    }
+
+    private void removeKey(String key) {
+        model.secret = new TenantSecret(
+                new SecretBuilder(Objects.requireNonNull(model.secret).secret())
+                        .removeFromData(key)
+                        .build());
+    }
+
+    private static TenantSpec handMade(String name, String path, List<String> identities, List<String> hashes) {
+        return new TenantSpec(name, path, identities, hashes, TenantSpec.Limits.NONE);
+    }
+
+    @Test
+    void newTenantGetsItsSubtreeAndASecret() {
+        assertSettlesAs(TenantReason.Active);
+
+        assertThat(model.tenant().path()).isEqualTo("/tenants/shop/kafka");
+        model.assertAcceptsOnly(model.password());
+        assertThat(model.value("username")).isEqualTo("shop.kafka");
+        assertThat(model.value("connection-string")).isEqualTo("zk-client.platform.svc:2181/tenants/shop/kafka");
+        assertThat(model.namespaceUids).isEqualTo(Map.of("shop", "shop-1"));
+        assertThat(model.metadata.getFinalizers()).isEmpty();
+        assertThat(model.status().binding()).isEqualTo(new BindingStatus("kafka-tenant"));
+    }
+
+    @Test
+    void namespaceThatIsNotAllowedNeitherChangesNorSeesATenantOfItsName() {
+        var other = handMade(TenantModel.USER, "/other", List.of(), List.of("hash"));
+        model.tenants.put(other.name(), other);
+        model.allowed = TenantsSpec.of(List.of("search"));
+
+        assertSettlesAs(TenantReason.NamespaceNotAllowed);
+        assertThat(model.tenant()).isEqualTo(other);
+        assertThat(model.secret).isNull();
+        assertThat(model.status())
+                .extracting(EnsembleTenantStatus::path, EnsembleTenantStatus::usage, EnsembleTenantStatus::limits)
+                .containsOnlyNulls();
+    }
+
+    @Test
+    void nothingIsCreatedUntilTheEnsembleServesAtTheLevel() {
+        TenantsSpec allowed = model.allowed;
+        model.allowed = null;
+        assertSettlesAs(TenantReason.EnsembleNotFound);
+        model.allowed = allowed;
+        model.serving = false;
+        assertSettlesAs(TenantReason.EnsembleUnavailable);
+        model.serving = true;
+        model.level = 2;
+        assertSettlesAs(TenantReason.LevelTooLow);
+
+        assertThat(model.secret).isNull();
+        assertThat(model.tenants).isEmpty();
+    }
+
+    @Test
+    void limitsNeverExceedTheEnsemblesMaximum() {
+        model.allowed = TenantsSpec.of(List.of("shop")).toBuilder()
+                .maxLimits(new TenantLimits(100L, 1000L, 10L, 50L, null))
+                .build();
+        model.spec = model.spec.toBuilder()
+                .limits(new TenantLimits(101L, 1000L, null, 0L, null))
+                .build();
+
+        assertSettlesAs(TenantReason.LimitsCapped);
+        assertThat(model.settle().message()).endsWith(": znodes is 100 instead of 101");
+        assertThat(model.tenant().limits()).isEqualTo(new TenantSpec.Limits(100, 1000, 10, 50, 0));
+        assertThat(model.status().limits()).isEqualTo(new TenantLimits(100L, 1000L, 10L, 50L, null));
+
+        model.spec = model.spec.toBuilder()
+                .limits(new TenantLimits(5L, null, null, null, 7L))
+                .build();
+        assertSettlesAs(TenantReason.Active);
+        assertThat(model.tenant().limits()).isEqualTo(new TenantSpec.Limits(5, 1000, 10, 50, 7));
+    }
+
+    @Test
+    void retainedTenantsCountAgainstTheNamespaceButExistingOnesStay() {
+        TenantsSpec one =
+                TenantsSpec.of(List.of("shop")).toBuilder().maxPerNamespace(1).build();
+        model.allowed = one;
+        model.tenants.put("shop.old", handMade("shop.old", "/tenants/shop/old", List.of(), List.of()));
+        model.tenants.put("shop-2.a", handMade("shop-2.a", "/tenants/shop-2/a", List.of(), List.of()));
+        assertSettlesAs(TenantReason.TooManyTenants);
+        assertThat(model.settle().message()).endsWith(": old");
+
+        model.allowed = one.toBuilder().maxPerNamespace(2).build();
+        assertSettlesAs(TenantReason.Active);
+        model.allowed = one;
+        assertSettlesAs(TenantReason.Active);
+    }
+
+    @Test
+    void tenantThatAnAdministratorPreparedKeepsItsPathAndIdentities() {
+        model.tenants.put(TenantModel.USER, handMade(TenantModel.USER, "/kafka", List.of("x509:CN=k"), List.of()));
+
+        assertSettlesAs(TenantReason.Active);
+        assertThat(model.tenant().identities()).containsExactly("x509:CN=k");
+        assertThat(model.value("connection-string")).endsWith(":2181/kafka");
+    }
+
+    @Test
+    void secretFollowsTheCaAndKeepsItWhileItIsUnknown() {
+        model.tls = Map.of("ca.crt", BindingSecret.encode("first"));
+        model.settle();
+        String password = model.password();
+        model.tls = Map.of("ca.crt", BindingSecret.encode("second"));
+        model.settle();
+        model.tls = null;
+        model.settle();
+        assertThat(model.value("ca.crt")).isEqualTo("second");
+
+        model.tls = Map.of();
+        model.settle();
+        assertThat(model.value("ca.crt")).isEmpty();
+        assertThat(model.password()).isEqualTo(password);
+    }
+
+    @Test
+    void rotationKeepsThePreviousPasswordUntilItHasBeenUnusedForTheOverlap() {
+        model.requestRotation("at creation");
+        assertSettlesAs(TenantReason.Active);
+        String first = model.password();
+
+        model.requestRotation("1");
+        assertSettlesAs(TenantReason.RotatingCredentials);
+        String second = model.password();
+        model.requestRotation("2");
+        model.previousPasswordUnused = OVERLAP.minusSeconds(1);
+        assertSettlesAs(TenantReason.RotatingCredentials);
+        model.assertAcceptsOnly(first, second);
+
+        model.previousPasswordUnused = OVERLAP;
+        model.secret = ((TenantStep.WriteSecret) model.plan()).secret();
+        model.previousPasswordUnused = null;
+        assertSettlesAs(TenantReason.RotatingCredentials);
+        model.assertAcceptsOnly(second, model.password());
+
+        model.previousPasswordUnused = OVERLAP;
+        assertSettlesAs(TenantReason.Active);
+        model.assertAcceptsOnly(model.password());
+        assertThat(model.value(TenantSecret.PREVIOUS_PASSWORD)).isEmpty();
+    }
+
+    @Test
+    void operatorThatIsKilledBeforeItPublishesAPasswordLeavesNoUnknownOne() {
+        model.settle();
+        String first = model.password();
+        model.requestRotation("1");
+        model.tenants.put(TenantModel.USER, ((TenantStep.IssuePassword) model.plan()).tenant());
+        assertThat(model.tenant().passwordHashes()).contains(TenantSpec.passwordHash(TenantModel.USER, first));
+
+        assertSettlesAs(TenantReason.RotatingCredentials);
+        model.assertAcceptsOnly(first, model.password());
+    }
+
+    @Test
+    void passwordThatIsRemovedFromTheSecretIsRevokedAtOnce() {
+        model.settle();
+        model.requestRotation("1");
+        model.settle();
+        String second = model.password();
+        removeKey(TenantSecret.PREVIOUS_PASSWORD);
+        assertSettlesAs(TenantReason.Active);
+        model.assertAcceptsOnly(second);
+
+        model.secret = null;
+        assertSettlesAs(TenantReason.Active);
+        assertThat(model.password()).isNotEqualTo(second);
+        model.assertAcceptsOnly(model.password());
+    }
+
+    @Test
+    void restoredEnsembleGetsThePasswordOfTheSecretAgain() {
+        model.settle();
+        String password = model.password();
+        model.tenants.put(
+                TenantModel.USER, handMade(TenantModel.USER, model.tenant().path(), List.of(), List.of("old")));
+
+        assertSettlesAs(TenantReason.Active);
+        model.assertAcceptsOnly(password);
+    }
+
+    @Test
+    void recreatedResourceRevokesItsPredecessorAndLeavesItsSecretAlone() {
+        model.settle();
+        TenantSecret old = model.secret;
+        String oldPassword = model.password();
+        model.metadata = TenantModel.resource("second");
+
+        assertSettlesAs(TenantReason.ForeignObject);
+        assertThat(model.secret).isSameAs(old);
+        assertThat(model.status().binding()).isNull();
+        model.assertAcceptsOnly();
+
+        model.secret = null;
+        assertSettlesAs(TenantReason.Active);
+        assertThat(model.password()).isNotEqualTo(oldPassword);
+    }
+
+    @Test
+    void recreatedNamespaceGetsNothingUntilTheEnsemblesOwnerAdmitsIt() {
+        model.settle();
+        model.metadata = TenantModel.resource("second");
+        model.secret = null;
+        model.namespaceUid = "shop-2";
+
+        assertSettlesAs(TenantReason.NamespaceRecreated);
+        assertThat(model.settle().message())
+                .endsWith("kubectl -n platform annotate ensemble zk tenant-namespace.quorate.dev/shop-");
+        assertThat(model.secret).isNull();
+        assertThat(model.status().usage()).isNull();
+        model.assertAcceptsOnly();
+
+        model.namespaceUids.clear();
+        assertSettlesAs(TenantReason.Active);
+        assertThat(model.namespaceUids).containsEntry("shop", "shop-2");
+    }
+
+    @Test
+    void dataIsDeletedOnlyOnRequestAndOnceTheEnsembleServes() {
+        setPolicy(DeletionPolicy.Delete);
+        model.settle();
+        model.delete();
+        model.serving = false;
+        assertSettlesAs(TenantReason.Deleting);
+        assertThat(model.metadata.getFinalizers()).containsExactly(Labels.DELETE_DATA);
+
+        model.serving = true;
+        model.settle();
+        assertThat(model.tenants).isEmpty();
+        assertThat(model.metadata.getFinalizers()).isEmpty();
+    }
+
+    static Stream<Consumer<TenantModel>> reasonsToKeepTheData() {
+        return Stream.of(
+                model -> model.allowed = null,
+                model -> model.allowed = TenantsSpec.of(List.of()),
+                model -> model.namespaceUid = "shop-2",
+                model -> {
+                    model.serving = false;
+                    model.spec = model.spec.toBuilder()
+                            .deletionPolicy(DeletionPolicy.Retain)
+                            .build();
+                });
+    }
+
+    @ParameterizedTest
+    @MethodSource("reasonsToKeepTheData")
+    void finalizerIsRemovedWithoutDeletingData(Consumer<TenantModel> change) {
+        setPolicy(DeletionPolicy.Delete);
+        model.settle();
+        model.delete();
+        change.accept(model);
+
+        model.settle();
+        assertThat(model.metadata.getFinalizers()).isEmpty();
+        assertThat(model.tenants).containsKey(TenantModel.USER);
+    }
+}
