@@ -1,6 +1,7 @@
 package dev.quorate.ensemble;
 
 import com.sun.management.OperatingSystemMXBean;
+import dev.quorate.ensemble.config.ContainerConfig;
 import dev.quorate.ensemble.settings.MemoryBudget;
 import dev.quorate.ensemble.system.Exec;
 import java.io.IOException;
@@ -11,7 +12,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * The entry point of the image. JVM flags can size the heap only as a percentage, which either wastes a large container
@@ -33,12 +36,15 @@ public final class Launcher {
             "-XX:ArchiveClassesAtExit=",
             "-XX:+RecordDynamicDumpInfo");
 
+    private static final Pattern HEAP_SIZE = Pattern.compile("-Xmx(\\d+)([kKmMgGtT]?)");
+
     private Launcher() {}
 
     /** @param args the arguments of {@link Main} */
     public static void main(String[] args) {
-        heapWarning(containerBytes(), Runtime.getRuntime().maxMemory()).ifPresent(System.err::println);
-        var flags = addedFlags();
+        var flags = addedFlags(args);
+        heapWarning(containerBytes(), nextHeapBytes(flags, Runtime.getRuntime().maxMemory()))
+                .ifPresent(System.err::println);
         if (!flags.isEmpty()) {
             try {
                 Exec.replaceProcess(nextCommand(ownCommand(), flags));
@@ -49,10 +55,16 @@ public final class Launcher {
         Main.main(args);
     }
 
-    static List<String> addedFlags() {
+    static List<String> addedFlags(String[] args) {
         var jvmFlags = ManagementFactory.getRuntimeMXBean().getInputArguments();
         var flags = new ArrayList<String>();
-        heapFlags(jvmFlags, containerBytes(), Runtime.getRuntime().maxMemory()).ifPresent(flags::addAll);
+        if (List.of(args).equals(List.of(Main.CONTAINER)) && hasDefaultHeap(jvmFlags)) {
+            flags.addAll(ContainerConfig.ofThisProcess().heapFlag().stream().toList());
+        }
+        if (flags.isEmpty()) {
+            heapFlags(jvmFlags, containerBytes(), Runtime.getRuntime().maxMemory())
+                    .ifPresent(flags::addAll);
+        }
         cacheFlag(jvmFlags, Path.of(System.getProperty("java.home")).resolveSibling("quorate/member.aot"))
                 .ifPresent(flags::add);
         return flags;
@@ -80,6 +92,13 @@ public final class Launcher {
         return chosen || !Files.exists(cache) ? Optional.empty() : Optional.of("-XX:AOTCache=" + cache);
     }
 
+    private static boolean hasDefaultHeap(List<String> jvmFlags) {
+        return jvmFlags.stream()
+                .filter(flag -> HEAP_FLAGS.stream().anyMatch(flag::startsWith))
+                .toList()
+                .equals(List.of(IMAGE_HEAP_FLAG));
+    }
+
     /** Returns the container's memory limit, or 0 if it may use the whole machine, which it shares with others. */
     private static long containerBytes() {
         long bytes = ((OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean()).getTotalMemorySize();
@@ -89,6 +108,16 @@ public final class Launcher {
         } catch (IOException | NumberFormatException notLinux) {
             return 0;
         }
+    }
+
+    /** Returns the heap of the JVM that gets these flags, of which the first may come from {@code JVMFLAGS}. */
+    static long nextHeapBytes(List<String> addedFlags, long heapBytes) {
+        var size = HEAP_SIZE.matcher(addedFlags.isEmpty() ? "" : addedFlags.getFirst());
+        if (!size.matches()) {
+            return heapBytes;
+        }
+        int power = size.group(2).isEmpty() ? 0 : "kmgt".indexOf(size.group(2).toLowerCase(Locale.ROOT)) + 1;
+        return (long) Math.scalb(Double.parseDouble(size.group(1)), 10 * power);
     }
 
     /** The limits follow a heap that the user chose, so they do not keep the member within its container. */
@@ -107,11 +136,8 @@ public final class Launcher {
      * @param jvmFlags the flags of this JVM, the image's first
      */
     static Optional<List<String>> heapFlags(List<String> jvmFlags, long containerBytes, long heapBytes) {
-        var given = jvmFlags.stream()
-                .filter(flag -> HEAP_FLAGS.stream().anyMatch(flag::startsWith))
-                .toList();
         var budget = MemoryBudget.ofContainer(containerBytes);
-        return given.equals(List.of(IMAGE_HEAP_FLAG)) && budget.heapBytes() > heapBytes
+        return hasDefaultHeap(jvmFlags) && budget.heapBytes() > heapBytes
                 ? Optional.of(List.of(
                         "-Xmx" + (budget.heapBytes() >> 20) + "m",
                         "-D" + MemoryBudget.CONTAINER_PROPERTY + "=" + containerBytes))

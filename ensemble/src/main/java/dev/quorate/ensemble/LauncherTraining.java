@@ -12,7 +12,7 @@ final class LauncherTraining {
     private LauncherTraining() {}
 
     public static void main(String[] args) throws IOException {
-        List<String> command = Launcher.nextCommand(Launcher.ownCommand(), Launcher.addedFlags());
+        List<String> command = Launcher.nextCommand(Launcher.ownCommand(), Launcher.addedFlags(args));
         try {
             Exec.replaceProcess(List.of("/", String.join(" ", command)));
         } catch (IOException directoryIsNoProgram) {

@@ -2,7 +2,9 @@ package dev.quorate.ensemble;
 
 import dev.quorate.ensemble.config.Config;
 import dev.quorate.ensemble.config.ConfigException;
+import dev.quorate.ensemble.config.ContainerConfig;
 import dev.quorate.ensemble.config.ScriptFlags;
+import dev.quorate.ensemble.container.MissingFileGuard;
 import dev.quorate.ensemble.logging.Logging;
 import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.storage.UnusableDataDirException;
@@ -15,32 +17,62 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs one member in the foreground: {@code Main ZOO_CFG}. {@link ExitCode} lists the exit codes. */
+/** Runs one member in the foreground. {@link ExitCode} lists the exit codes. */
 public final class Main {
+    /** The default argument of the image. */
+    static final String CONTAINER = "--container";
+
+    private static final String DEV = "--dev";
     private static final String USAGE =
-            "usage: quorate-server FILE, where FILE is a zoo.cfg (see docs/reference/configuration.md)";
+            "usage: quorate-server FILE, where FILE is a zoo.cfg (see docs/reference/configuration.md)\n"
+                    + "       quorate-server --dev, for one member on 127.0.0.1:2181";
 
     /** Acknowledged writes are already durable, so exiting after this limit loses none of them. */
     private static final Duration CLOSE_LIMIT = Duration.ofSeconds(10);
 
     private Main() {}
 
-    /** @param args the path of a zoo.cfg */
+    /** @param args the path of a zoo.cfg, {@value #DEV} or {@value #CONTAINER} */
     public static void main(String[] args) {
         prepareProcess();
-        if (args.length != 1 || args[0].startsWith("-")) {
+        if (args.length != 1 || (args[0].startsWith("-") && !args[0].equals(DEV) && !args[0].equals(CONTAINER))) {
             exit(ExitCode.USAGE, USAGE);
             return;
         }
         runOrExit(() -> {
-            var config = Config.load(
-                    Path.of(args[0]), System.getenv(), System.getProperty("quorate.bind"), System.getProperties());
-            Logging.configure(config.get(Settings.LOG_LEVEL), config.get(Settings.LOG_FORMAT));
+            var config = configure(args[0]);
             // Recovery can take long, so handle SIGTERM before it begins. The data on disk is always crash-safe.
             var running = new AtomicReference<@Nullable Server>();
             Runtime.getRuntime().addShutdownHook(new Thread(() -> shutDown(running), "shutdown"));
             start(config, running);
+            if (args[0].equals(DEV)) {
+                log().info(
+                                "Development mode: connect clients to {}. The data stays in {} until you delete it",
+                                config.clientAddress(),
+                                config.get(Settings.DATA_DIR));
+            }
         });
+    }
+
+    private static Config configure(String argument) throws ConfigException, IOException {
+        var bind = System.getProperty("quorate.bind");
+        var container = argument.equals(CONTAINER) ? ContainerConfig.ofThisProcess() : null;
+        Config config;
+        if (container != null) {
+            config = container.load(bind, System.getProperties());
+        } else if (argument.equals(DEV)) {
+            config = Config.forDevelopment(System.getenv(), System.getProperties());
+        } else {
+            config = Config.load(Path.of(argument), System.getenv(), bind, System.getProperties());
+        }
+        Logging.configure(config.get(Settings.LOG_LEVEL), config.get(Settings.LOG_FORMAT));
+        if (container != null && container.hasNoFile()) {
+            MissingFileGuard.startWithoutFile(
+                    config.get(Settings.DATA_DIR), config.servers().size());
+        } else if (!argument.equals(DEV)) {
+            MissingFileGuard.startWithFile(config.get(Settings.DATA_DIR));
+        }
+        return config;
     }
 
     /** A start-up step whose failure terminates the process. */

@@ -24,7 +24,7 @@ class BoundariesTest {
     /** A layer may use only those of lower rows. A layer's name lists its packages, and every package needs a layer. */
     private static final List<List<String>> LAYERS = List.of(
             List.of("offline"),
-            List.of("root config lifecycle system"),
+            List.of("root config container lifecycle system"),
             List.of("net", "storage", "admin", "auth", "audit"),
             List.of("member"),
             List.of("wire"),

@@ -51,6 +51,15 @@ class LauncherTest {
     }
 
     @Test
+    void heapFromAVariableIsCheckedInsteadOfTheLaunchersOwn() {
+        for (var flag : List.of("-Xmx2g", "-Xmx2048M", "-Xmx2147483648")) {
+            assertThat(Launcher.nextHeapBytes(List.of(flag), GIB)).isEqualTo(2 * GIB);
+        }
+        assertThat(Launcher.nextHeapBytes(List.of("-XX:AOTCache=a"), GIB)).isEqualTo(GIB);
+        assertThat(Launcher.nextHeapBytes(List.of(), GIB)).isEqualTo(GIB);
+    }
+
+    @Test
     void cacheIsAddedIfTheImageHasOne(@TempDir Path folder) throws Exception {
         Path cache = folder.resolve("member.aot");
         assertThat(Launcher.cacheFlag(List.of(IMAGE_FLAG), cache)).isEmpty();

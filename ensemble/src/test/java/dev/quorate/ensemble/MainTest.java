@@ -17,6 +17,27 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the start-up log of the server. It runs as a process, because logging is configured once per JVM. */
 @Tag("integration")
 class MainTest {
+    @Test
+    void developmentModeListensOnLoopbackAndNamesItsData(@TempDir Path folder) throws Exception {
+        int port = FreePorts.next();
+        var command = new ProcessBuilder(Jvm.running(Main.class.getName(), "--dev")).redirectErrorStream(true);
+        command.environment().put("XDG_DATA_HOME", folder.toString());
+        command.environment().put("JVMFLAGS", "-Dzookeeper.admin.serverPort=0 -Dzookeeper.clientPort=" + port);
+        var member = command.start();
+        CompletableFuture.delayedExecutor(2, TimeUnit.MINUTES).execute(member::destroyForcibly);
+        try (var log = member.inputReader(UTF_8)) {
+            assertThat(log.lines()
+                            .filter(line -> line.contains("Development mode"))
+                            .findFirst())
+                    .get()
+                    .asString()
+                    .contains("127.0.0.1:" + port, folder.resolve("quorate/dev").toString());
+            assertThat(folder.resolve("quorate/dev/epoch.0")).exists();
+        } finally {
+            member.destroyForcibly().waitFor();
+        }
+    }
+
     /** Fails if a logger is created while the configuration is read, which is before logging is configured. */
     @Test
     void startUpSummaryIsLoggedInTheConfiguredFormat(@TempDir Path folder) throws Exception {

@@ -43,11 +43,20 @@ record ImageTar(String base, String name, Architecture architecture, Instant tim
         if (runtime.remove(staged.archive())) {
             application.add(staged.archive());
         }
+        var health = staged.root().resolve(ContainerFiles.HEALTH_COMMAND);
+        if (Files.exists(health)) {
+            application.add(health);
+        }
+        var owned = new ArrayList<Path>();
+        for (var folder : ContainerFiles.OWNED) {
+            if (Files.exists(staged.root().resolve(folder))) {
+                owned.addAll(walkSorted(staged.root().resolve(folder)));
+            }
+        }
         var image = Jib.from(base)
                 .addFileEntriesLayer(layer("java", staged, runtime, ROOT))
                 .addFileEntriesLayer(layer("quorate", staged, application, ROOT))
-                .addFileEntriesLayer(
-                        layer("data", staged, walkSorted(staged.root().resolve("data")), USER))
+                .addFileEntriesLayer(layer("data", staged, owned, USER))
                 .setEntrypoint(staged.entryPoint(product))
                 .setProgramArguments(product.arguments())
                 .setEnvironment(Map.of("LANG", "C.UTF-8"))

@@ -71,6 +71,9 @@ public final class Main {
                         Boolean.parseBoolean(options.get("reproducible")))
                 .stage(product, jars(product), target.output().resolve(product.id()));
         Files.copy(built(product, "bom.json"), staged.root().resolve(Staged.QUORATE + "/sbom.json"));
+        if (product.equals(Product.SERVER)) {
+            ContainerFiles.addTo(staged);
+        }
         var name = get("registry") + "/" + product.id() + ":" + get("version");
         var tar = target.output().resolve(product.id() + ".tar");
         var digest = new ImageTar(target.base(), name, target.architecture(), time, labels(product, target.base()))

@@ -64,7 +64,7 @@ record Product(
             "ensemble",
             "The server of Quorate, a ZooKeeper-compatible coordination service",
             "dev.quorate.ensemble.Launcher",
-            List.of("/etc/quorate/zoo.cfg"),
+            List.of("--container"),
             List.of(2181, 2888, 8080),
             List.of(),
             // The launcher raises this heap to that of the memory budget, unless the user has chosen one.

@@ -33,6 +33,7 @@ import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleBackup;
 import dev.quorate.crds.EnsembleRollout;
 import dev.quorate.crds.EnsembleTenant;
+import dev.quorate.ensemble.config.VariableTable;
 import dev.quorate.ensemble.member.ExclusionReason;
 import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.operator.desired.meta.Labels;
@@ -139,6 +140,10 @@ final class DeclaredSurface {
     private void addServer() throws IOException, ReflectiveOperationException {
         Settings.all().forEach(setting -> add("config-key", setting.key()));
         addMatches("server-environment", "\"(QUORATE_[A-Z_]+)\"", "ensemble/src/main/java");
+        VariableTable.names().stream()
+                .filter(name -> !name.startsWith("QUORATE_"))
+                .forEach(name -> add("image-variable", name));
+        addMatches("server-flag", "= \"(--[a-z]+)\"", "ensemble/src/main/java/dev/quorate/ensemble/Main.java");
         addMatches("server-property", "System\\.getProperty\\(\"(quorate\\.[^\"]+)\"", "ensemble/src/main/java");
         addMatches(
                 "server-exit-code",

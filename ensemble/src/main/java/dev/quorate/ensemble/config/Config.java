@@ -155,4 +155,27 @@ public record Config(
         scripts.check(lines, directory.isEmpty() ? file.resolveSibling("") : Path.of(directory), flags);
         return new ConfigReader(lines, environment, bind).read();
     }
+
+    /**
+     * Returns the configuration of {@code --dev}: one member that listens only on the loopback address.
+     *
+     * @param flags the system properties, which may set any key
+     */
+    public static Config forDevelopment(Map<String, String> environment, Properties flags) throws ConfigException {
+        var scripts = new ScriptFlags(environment);
+        var lines = new ConfigFile(Map.of(), null, scripts.below(flags));
+        scripts.check(lines);
+        if (!lines.has(Settings.DATA_DIR)) {
+            var home = environment.getOrDefault("HOME", flags.getProperty("user.home", ""));
+            var given = environment.getOrDefault("XDG_DATA_HOME", "");
+            var parent = given.isEmpty() ? Path.of(home, ".local", "share") : Path.of(given);
+            lines.set(
+                    Settings.DATA_DIR.key(),
+                    parent.resolve("quorate/dev").toAbsolutePath().toString());
+        }
+        if (!lines.has(Settings.CLIENT_PORT)) {
+            lines.set(Settings.CLIENT_PORT.key(), "2181");
+        }
+        return new ConfigReader(lines, environment, "127.0.0.1").read();
+    }
 }

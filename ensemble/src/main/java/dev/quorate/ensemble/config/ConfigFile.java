@@ -34,6 +34,8 @@ final class ConfigFile {
     private static final String SERVER_PREFIX = "server.";
 
     private final Properties lines = new Properties();
+    /** The variable that each line comes from, by key. Null for a file. */
+    private final @Nullable Map<String, String> variables;
     /** Whether a value that only ZooKeeper accepts is replaced, with a warning, instead of being a problem. */
     private final boolean substitutes;
     /** Sets, so that a finding that is detected twice is reported once. */
@@ -48,8 +50,15 @@ final class ConfigFile {
 
     /** @param flags the system properties, of which those that ZooKeeper reads are settings */
     ConfigFile(Path file, Properties flags) throws ConfigException {
+        this(load(file, "pass the path of a zoo.cfg"), null, flags);
+    }
+
+    /** @param variables the variable that each value comes from; null if they come from a file */
+    ConfigFile(Map<String, String> values, @Nullable Map<String, String> variables, Properties flags)
+            throws ConfigException {
         substitutes = true;
-        lines.putAll(load(file, "pass the path of a zoo.cfg"));
+        this.variables = variables;
+        values.forEach((key, value) -> lines.setProperty(key, variables == null ? value : clean(key, value)));
         if (has(Settings.DYNAMIC_CONFIG_FILE)) {
             var dynamicFile = parse(Settings.DYNAMIC_CONFIG_FILE);
             throwProblems();
@@ -71,6 +80,7 @@ final class ConfigFile {
     /** Creates a configuration from the key-value pairs of a request, whose sender can correct a value at once. */
     ConfigFile(Map<String, String> lines) {
         substitutes = false;
+        variables = null;
         this.lines.putAll(lines);
         lines.keySet().stream().sorted().forEach(this::checkKey);
     }
@@ -132,6 +142,20 @@ final class ConfigFile {
         return lines.stringPropertyNames().stream().collect(Collectors.toMap(key -> key, lines::getProperty));
     }
 
+    /** Sets a value that the server has chosen. */
+    void set(String key, String value) {
+        lines.setProperty(key, value);
+    }
+
+    boolean isFromVariables() {
+        return variables != null;
+    }
+
+    /** Returns the key, or the variable that has set it. */
+    private String source(String key) {
+        return variables == null ? key : variables.getOrDefault(key, key);
+    }
+
     boolean has(Setting<?> setting) {
         return text(setting) != null;
     }
@@ -144,7 +168,7 @@ final class ConfigFile {
     /** Returns the configured value, or the default if it is unset or invalid. An invalid value is a problem. */
     <T> T parse(Setting<T> setting) {
         var text = text(setting);
-        return text == null ? SettingValues.DEFAULTS.get(setting) : parse(setting, setting.key(), text);
+        return text == null ? SettingValues.DEFAULTS.get(setting) : parse(setting, source(setting.key()), text);
     }
 
     /** @param source the key or the environment variable that the text comes from */
@@ -235,6 +259,11 @@ final class ConfigFile {
         warnings.add(warning);
     }
 
+    /** Records a variable that has no effect. */
+    void ignore(String variable) {
+        ignoredKeys.add(variable);
+    }
+
     List<String> warnings() {
         return List.copyOf(warnings);
     }
@@ -242,7 +271,9 @@ final class ConfigFile {
     /** Returns the keys that are set, are known to ZooKeeper and have no effect here, in alphabetical order. */
     List<String> ignoredKeys() {
         var keys = new TreeSet<>(ignoredKeys);
-        Settings.all(Setting.Trait.IGNORED).stream().filter(this::has).forEach(setting -> keys.add(setting.key()));
+        Settings.all(Setting.Trait.IGNORED).stream()
+                .filter(this::has)
+                .forEach(setting -> keys.add(source(setting.key())));
         return List.copyOf(keys);
     }
 
@@ -260,7 +291,7 @@ final class ConfigFile {
 
     private void checkKey(String key) {
         if (!key.startsWith(SERVER_PREFIX) && !isRead(key)) {
-            classify(key, lines.getProperty(key), key, lines::getProperty);
+            classify(key, lines.getProperty(key), source(key), lines::getProperty);
         }
     }
 
@@ -269,7 +300,8 @@ final class ConfigFile {
         var key = ZooKeeperKeys.keyOfFlag(flag);
         var value = clean(key, flags.getProperty(flag));
         if (lines.containsKey(key)) {
-            warning("The flag -D" + flag + " has no effect: the configuration file sets " + key);
+            warning("The flag -D" + flag + " has no effect: "
+                    + (variables == null ? "the configuration file" : "a variable") + " sets " + key);
         } else if (key.equals(Settings.DYNAMIC_CONFIG_FILE.key())) {
             problem("-D" + flag + ": set " + key + " in the configuration file");
         } else if (isRead(key)) {
@@ -302,7 +334,7 @@ final class ConfigFile {
     /**
      * Rejects, ignores or warns of a key that is not a declared setting.
      *
-     * @param source the key or the flag, as the administrator wrote it
+     * @param source the key, the flag or the variable, as the administrator wrote it
      * @param others looks up the value of another key
      */
     private void classify(String key, String value, String source, Function<String, @Nullable String> others) {
@@ -310,9 +342,13 @@ final class ConfigFile {
         if (rejection != null) {
             problem(source + ": " + rejection);
         } else if (ZooKeeperKeys.contains(key)) {
-            ignoredKeys.add(key);
+            ignoredKeys.add(source(key));
         } else {
-            warnOfUnknown(key, value, (source.equals(key) ? "The key " : "The flag ") + source);
+            warnOfUnknown(
+                    key,
+                    value,
+                    (source.equals(key) ? "The key " : source.startsWith("-D") ? "The flag " : "The variable ")
+                            + source);
         }
     }
 

@@ -29,16 +29,25 @@ final class ConfigReader {
     private final List<ServerLine> servers;
     private final SettingValues values;
     private final SecretFiles secrets;
+    /** Null unless the variables of the images apply. */
+    private final @Nullable InlineSecrets inline;
+
     private boolean peerAuthRequired = true;
     private boolean lacksPeerAuth;
 
     ConfigReader(ConfigFile file, Map<String, String> environment, @Nullable String bind) {
+        this(file, environment, bind, null);
+    }
+
+    ConfigReader(
+            ConfigFile file, Map<String, String> environment, @Nullable String bind, @Nullable InlineSecrets inline) {
+        this.inline = inline;
         this.file = file;
         this.environment = environment;
         this.bind = bind;
         this.servers = file.servers();
         this.values = resolveDefaults(parseSettings());
-        this.secrets = new SecretFiles(file);
+        this.secrets = new SecretFiles(file, inline == null ? null : inline.peerKey());
     }
 
     /** Reads the file of a ZooKeeper server, which cannot be expected to name a peer key. */
@@ -71,7 +80,8 @@ final class ConfigReader {
         checkPeerType(own);
         checkSessionTimeouts();
         checkDirectoriesExist();
-        var sasl = new SaslConfigReader(file, values).read(secrets::superPassword);
+        var sasl = new SaslConfigReader(file, values, inline == null ? Map.of() : inline.saslUsers())
+                .read(secrets::superPassword);
         ClientAuthChecks.check(file, values, sasl != null);
         var secure = secureClientAddress(own);
         boolean secureOnly = secure != null && hasNoPlainPort(own, secure.getPort());
@@ -94,7 +104,7 @@ final class ConfigReader {
                 sasl,
                 file.warnings(),
                 file.ignoredKeys());
-        ImageVariables.check(file, environment, config);
+        ImageDemands.check(file, environment, config);
         file.throwProblems();
         return config;
     }
@@ -118,7 +128,7 @@ final class ConfigReader {
         boolean joinsThatMember = givenId != null && givenId != line.id();
         boolean preparedForPeers = !values.get(Settings.STANDALONE_ENABLED)
                 || !variable("QUORATE_CLUSTER_ID").isEmpty()
-                || file.has(Settings.PEER_KEY_FILE)
+                || !secrets.peerKeys().isEmpty()
                 || (file.has(Settings.PEER_AUTH) && !line.isLoopback());
         return !joinsThatMember && !preparedForPeers;
     }
@@ -376,9 +386,10 @@ final class ConfigReader {
 
     private byte @Nullable [] peerKey(List<ServerLine> members, @Nullable ServerLine own, TlsSettings tls) {
         boolean authDisabled = file.has(Settings.PEER_AUTH);
-        if (file.has(Settings.PEER_KEY_FILE)) {
+        if (!secrets.peerKeys().isEmpty()) {
             if (authDisabled) {
-                file.problem("quorate.peerKeyFile and quorate.peerAuth=none are mutually exclusive: remove one");
+                file.problem((file.has(Settings.PEER_KEY_FILE) ? Settings.PEER_KEY_FILE.key() : VariableTable.PEER_KEY)
+                        + " and quorate.peerAuth=none are mutually exclusive: remove one");
             }
             return secrets.peerKeys().getFirst();
         }
@@ -386,7 +397,10 @@ final class ConfigReader {
             return null;
         }
         lacksPeerAuth = !authDisabled && !members.stream().allMatch(ServerLine::isLoopback);
-        if (lacksPeerAuth && peerAuthRequired) {
+        if (lacksPeerAuth && inline != null) {
+            file.problem("Members must authenticate each other: set " + VariableTable.PEER_KEY
+                    + " to the same secret on all of them. Create it with: head -c 32 /dev/urandom | base64");
+        } else if (lacksPeerAuth && peerAuthRequired) {
             file.problem("Peer authentication is not configured: give all members the same secret (head -c 32"
                     + " /dev/urandom | base64 > peer.key) and set quorate.peerKeyFile to that file, use mutual TLS"
                     + " (sslQuorum=true without portUnification), or set"

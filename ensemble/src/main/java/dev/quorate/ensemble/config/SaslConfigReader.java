@@ -34,7 +34,10 @@ final class SaslConfigReader {
     private boolean hasPasswordModule;
     private @Nullable KerberosService kerberos;
 
-    SaslConfigReader(ConfigFile file, SettingValues values) {
+    /** @param users further DIGEST-MD5 users, with their passwords */
+    SaslConfigReader(ConfigFile file, SettingValues values, Map<String, String> users) {
+        jaasUsers.putAll(users);
+        hasPasswordModule = !users.isEmpty();
         this.file = file;
         this.values = values;
     }

@@ -92,10 +92,15 @@ public final class ScriptFlags {
         return flags;
     }
 
-    /** Reports the flags that do not take effect, including those in a shell script that was not run. */
-    void check(ConfigFile file, Path directory, Properties flags) {
+    /** Reports the flags in the variables that do not take effect. */
+    void check(ConfigFile file) {
         problems.forEach(file::problem);
         warnings.forEach(file::warning);
+    }
+
+    /** Also reports the flags in a shell script that was not run. */
+    void check(ConfigFile file, Path directory, Properties flags) {
+        check(file);
         if (!flags.containsKey(FILES_SOURCED)) {
             missingSettings(file, directory)
                     .forEach((script, names) -> file.problem(script + " sets " + names + ", but only bin/quorate-server"

@@ -33,14 +33,28 @@ public final class SecretFiles {
         }
     }
 
+    private final List<String> inlinePeerKeys;
     private final @Nullable Path peerKeyFile;
     private final @Nullable Path adminTokenFile;
     private final @Nullable Path superPasswordFile;
     private volatile Contents contents;
 
-    /** Reads the files that the configuration names, and reports their problems to it. */
-    SecretFiles(ConfigFile file) {
+    /**
+     * Reads the files that the configuration names, and reports their problems to it.
+     *
+     * @param inlinePeerKey takes the place of a file with this text
+     */
+    SecretFiles(ConfigFile file, @Nullable String inlinePeerKey) {
+        inlinePeerKeys = inlinePeerKey == null
+                ? List.of()
+                : List.of(new String(inlinePeerKey.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1));
         peerKeyFile = pathOf(file, Settings.PEER_KEY_FILE);
+        if (inlinePeerKey != null && peerKeyFile != null) {
+            file.problem(VariableTable.PEER_KEY + " and a key file are mutually exclusive: remove one");
+        } else if (inlinePeerKeys.stream().anyMatch(key -> key.length() < MIN_KEY_BYTES)) {
+            file.problem(VariableTable.PEER_KEY + " is shorter than " + MIN_KEY_BYTES
+                    + " bytes. Create one with: head -c 32 /dev/urandom | base64");
+        }
         adminTokenFile = pathOf(file, Settings.ADMIN_TOKEN_FILE);
         superPasswordFile = pathOf(file, Settings.SUPER_PASSWORD_FILE);
         contents = read(file::problem);
@@ -89,9 +103,11 @@ public final class SecretFiles {
 
     private Contents read(Consumer<String> problems) {
         return new Contents(
-                withAlternate(peerKeyFile).stream()
-                        .map(path -> readKey(path, problems))
-                        .toList(),
+                peerKeyFile == null
+                        ? inlinePeerKeys
+                        : withAlternate(peerKeyFile).stream()
+                                .map(path -> readKey(path, problems))
+                                .toList(),
                 withAlternate(adminTokenFile).stream()
                         .map(path -> readText(Settings.ADMIN_TOKEN_FILE, path, problems))
                         .toList(),

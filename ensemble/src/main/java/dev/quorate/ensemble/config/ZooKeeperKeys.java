@@ -121,6 +121,20 @@ final class ZooKeeperKeys {
                 .orElse(null);
     }
 
+    /** Returns the known key with the same letters and digits, in any case, or null. */
+    static @Nullable String withSameLetters(String name) {
+        var letters = letters(name);
+        return Stream.concat(
+                        Settings.all().stream().map(Setting::key), KEYS.stream().sorted())
+                .filter(key -> letters(key).equalsIgnoreCase(letters))
+                .findFirst()
+                .orElse(null);
+    }
+
+    private static String letters(String name) {
+        return name.replace("_", "").replace(".", "").replace("-", "");
+    }
+
     /** Returns whether ZooKeeper takes this system property for a setting. */
     static boolean isSettingFlag(String flag) {
         return flag.startsWith(FLAG_PREFIX) || BARE_FLAG_PREFIXES.stream().anyMatch(flag::startsWith);

@@ -32,7 +32,7 @@ import java.util.regex.Pattern;
 public record DataDirLayout(Disk disk, String dataDir, String dataLogDir) {
     private static final String PREFIX = "history-";
     /** An empty marker file in the snapshot directory of a history whose log is in a separate {@code dataLogDir}. */
-    static final String SEPARATE_LOG_MARKER = "log-is-in-dataLogDir";
+    public static final String SEPARATE_LOG_MARKER = "log-is-in-dataLogDir";
 
     private static final Pattern NAME = Pattern.compile(PREFIX + "[0-9]{1,18}");
 

@@ -81,12 +81,30 @@ class StartScriptTest {
         assertThat(result.lines()).singleElement().asString().contains("java.env");
     }
 
+    @Test
+    void developmentModeRunsNoEnvironmentFile() throws Exception {
+        Files.writeString(folder.resolve("java.env"), "JVMFLAGS=-Xmx400m\n");
+        assertThat(run(Map.of(), "--dev").lines()).contains("--dev").doesNotContain("-Xmx400m");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "--container", "--dev zoo.cfg"})
+    void otherArgumentsAreAUsageError(String arguments) throws Exception {
+        var result = run(Map.of(), arguments.isEmpty() ? new String[0] : arguments.split(" ", -1));
+        assertThat(result.exitCode()).isEqualTo(2);
+        assertThat(result.lines()).anyMatch(line -> line.contains("quorate-server --dev"));
+    }
+
     private Result run(Map<String, String> environment) throws Exception {
+        return run(environment, folder.resolve("my conf/zoo.cfg").toString());
+    }
+
+    private Result run(Map<String, String> environment, String... arguments) throws Exception {
         var builder = new ProcessBuilder(
-                        "bash",
-                        folder.resolve("bin/quorate-server").toString(),
-                        folder.resolve("my conf/zoo.cfg").toString())
+                        "bash", folder.resolve("bin/quorate-server").toString())
+                .directory(folder.toFile())
                 .redirectErrorStream(true);
+        builder.command().addAll(List.of(arguments));
         builder.environment().keySet().retainAll(List.of("PATH"));
         builder.environment().put("JAVA_HOME", folder.resolve("jdk").toString());
         builder.environment().putAll(environment);

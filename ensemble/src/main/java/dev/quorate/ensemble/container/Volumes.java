@@ -1,0 +1,123 @@
+package dev.quorate.ensemble.container;
+
+import dev.quorate.ensemble.storage.UnusableDataDirException;
+import dev.quorate.ensemble.tree.model.ServerLine;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Decides where a member keeps its data. It only reads. Existing data takes precedence over mounts, and mounts over
+ * defaults, so that no data is left unnoticed. Each refusal is an {@link UnusableDataDirException} with the remedy.
+ */
+public final class Volumes {
+    private static final Path THIS_PROCESS = Path.of("/proc/self");
+
+    private final Mounts mounts;
+    private final Consumer<String> warnings;
+
+    public Volumes(Mounts mounts, Consumer<String> warnings) {
+        this.mounts = mounts;
+        this.warnings = warnings;
+    }
+
+    /** @param layouts the directories of ZooKeeper's images, the most likely first */
+    public DataFolders choose(List<DataFolders> layouts) {
+        var used = layouts.stream().filter(DataFolders::hasAnyData).toList();
+        if (used.size() > 1) {
+            throw new UnusableDataDirException("Both " + used.get(0).data() + " and "
+                    + used.get(1).data() + " hold data. Unmount one of them, or choose one with ZOO_DATA_DIR.");
+        }
+        return Stream.concat(
+                        used.stream(),
+                        layouts.stream().filter(layout -> layout.both().stream().anyMatch(mounts::isOnVolume)))
+                .findFirst()
+                .orElse(layouts.getFirst());
+    }
+
+    /**
+     * Returns the directories that the member opens. ZooKeeper's images give each directory an anonymous volume, and
+     * this image does not. So a log directory without a volume is not used, because it would lose the log.
+     *
+     * @param logIsConfigured whether the user has named the log directory
+     * @param number the N of this member
+     * @param servers the members that are configured
+     */
+    public DataFolders check(DataFolders chosen, boolean logIsConfigured, int number, List<ServerLine> servers)
+            throws IOException {
+        boolean dataIsMounted = mounts.isOnVolume(chosen.data());
+        boolean logIsMounted = mounts.isOnVolume(chosen.log());
+        if (logIsMounted && !dataIsMounted) {
+            throw new UnusableDataDirException(chosen.log() + " is on a volume, but " + chosen.data() + " is not."
+                    + " The log is useless without the snapshots: mount a volume there too.");
+        }
+        if (!dataIsMounted) {
+            warnings.accept(chosen.data() + " is not on a volume, so the data is lost when this container is removed");
+        }
+        var own = chosen.ofMember();
+        if (chosen.hasZooKeeperData() && !own.hasMemberData()) {
+            var source = logIsMounted ? chosen : chosen.withoutLog();
+            throw new UnusableDataDirException(new ImportAdvice(mounts, source, user()).text(number, servers));
+        }
+        if (chosen.hasNewerZooKeeperData()) {
+            throw new UnusableDataDirException("ZooKeeper has written to "
+                    + chosen.data().resolve("version-2")
+                    + " since a member last used " + own.data() + ", so the two differ. To keep the member's data,"
+                    + " move version-2 out of " + list(chosen.both(), " and ") + ". To keep ZooKeeper's, move the"
+                    + " member's files away and import again.");
+        }
+        boolean separateLog = own.hasMemberData() ? own.hasSeparateLog() : logIsMounted;
+        if ((logIsMounted || logIsConfigured) && !separateLog && chosen.both().size() > 1) {
+            warnings.accept(chosen.log() + (logIsMounted ? " was added later" : " is not on a volume")
+                    + ", so the log stays in " + own.data());
+        }
+        var used = separateLog ? own : own.withoutLog();
+        checkWritable(used);
+        return used;
+    }
+
+    private void checkWritable(DataFolders folders) throws IOException {
+        for (var folder : folders.both()) {
+            Path existing = folder.toAbsolutePath();
+            while (!Files.exists(existing) && existing.getParent() != null) {
+                existing = existing.getParent();
+            }
+            if (!mounts.isOnVolume(folder) && !Files.isWritable(existing)) {
+                throw new UnusableDataDirException(
+                        "User " + user() + " cannot write " + folder + ", which is not on a volume: mount one there.");
+            }
+            for (var path : List.of(existing, folder.resolve("lock"))) {
+                // The storage reports other causes, such as a read-only mount.
+                if (Files.exists(path) && !Files.isWritable(path) && !uid(path).equals(uid(THIS_PROCESS))) {
+                    throw wrongOwner(path, existing, folders);
+                }
+            }
+        }
+    }
+
+    private UnusableDataDirException wrongOwner(Path path, Path existing, DataFolders folders) throws IOException {
+        var owned = Stream.concat(Stream.of(existing), folders.both().stream().filter(Files::exists))
+                .distinct()
+                .toList();
+        return new UnusableDataDirException(path + " belongs to user " + uid(path) + ", and this member runs as user "
+                + uid(THIS_PROCESS) + ". Change the owner:\n  " + mounts.dockerRun(owned) + " busybox chown -R "
+                + user() + " " + list(owned, " ") + "\nOn Kubernetes, set securityContext.fsGroup instead.");
+    }
+
+    private static String list(List<Path> folders, String separator) {
+        return folders.stream().map(Mounts::shellWord).collect(Collectors.joining(separator));
+    }
+
+    private static Object uid(Path path) throws IOException {
+        return Files.getAttribute(path, "unix:uid");
+    }
+
+    /** Returns {@code UID:GID} of this process. */
+    private static String user() throws IOException {
+        return uid(THIS_PROCESS) + ":" + Files.getAttribute(THIS_PROCESS, "unix:gid");
+    }
+}

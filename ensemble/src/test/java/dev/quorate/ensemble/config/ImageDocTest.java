@@ -1,0 +1,51 @@
+package dev.quorate.ensemble.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.ensemble.config.VariableTable.Image;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+
+/** Compares docs/reference/image.md with the {@link VariableTable}. {@code -Dquorate.update=true} rewrites it. */
+class ImageDocTest {
+    private static final Path PAGE = Path.of("..", "docs", "reference", "image.md");
+    private static final String BEGIN = "<!-- variables -->\n";
+    private static final String END = "<!-- end of variables -->\n";
+
+    @Test
+    void manualListsEveryVariable() throws IOException {
+        var page = Files.readString(PAGE);
+        int from = page.indexOf(BEGIN) + BEGIN.length();
+        int to = page.indexOf(END);
+        if (Boolean.getBoolean("quorate.update")) {
+            Files.writeString(PAGE, page.substring(0, from) + tables() + page.substring(to));
+        } else {
+            assertThat(page.substring(from, to)).isEqualTo(tables());
+        }
+    }
+
+    private static String tables() {
+        var text = new StringBuilder();
+        for (var image : Image.values()) {
+            text.append("### ").append(title(image)).append("\n\n| Variable | Effect |\n|---|---|\n");
+            VariableTable.ROWS.stream()
+                    .filter(row -> row.image() == image)
+                    .forEach(row -> text.append("| `" + row.name() + "` | " + row.meaning()
+                            + (row.needs() == null ? "" : " Needs `" + row.needs() + "`.") + " |\n"));
+            text.append('\n');
+        }
+        return text.toString();
+    }
+
+    private static String title(Image image) {
+        return switch (image) {
+            case QUORATE -> "Quorate's own";
+            case OFFICIAL -> "The official image";
+            case OFFICIAL_AND_BITNAMI -> "The official image and Bitnami's";
+            case BITNAMI -> "Bitnami's image";
+            case CONFLUENT -> "Confluent's image";
+        };
+    }
+}
