@@ -1,0 +1,38 @@
+package dev.quorate.images;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** Runs the {@code docker} command with additional variables. */
+record Docker(Map<String, String> variables) {
+    /** @param output standard output and standard error */
+    record Result(int exitCode, String output) {}
+
+    /** Returns the output, and fails unless the command succeeds. */
+    String run(List<String> start, String... arguments) throws IOException, InterruptedException {
+        var result = attempt(start, arguments);
+        assertThat(result.exitCode())
+                .as("%s %s: %s", start, List.of(arguments), result.output())
+                .isZero();
+        return result.output().strip();
+    }
+
+    Result attempt(List<String> start, String... arguments) throws IOException, InterruptedException {
+        var command = new ArrayList<>(List.of("docker"));
+        command.addAll(start);
+        command.addAll(List.of(arguments));
+        var builder = new ProcessBuilder(command).redirectErrorStream(true);
+        builder.environment().putAll(variables);
+        var process = builder.start();
+        CompletableFuture.delayedExecutor(6, TimeUnit.MINUTES).execute(process::destroyForcibly);
+        var output = new String(process.getInputStream().readAllBytes(), UTF_8);
+        return new Result(process.waitFor(), output);
+    }
+}
