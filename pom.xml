@@ -530,6 +530,7 @@
           <java>
             <includes>
               <include>src/*/java/**/*.java</include>
+              <include>src/test/applications/**/*.java</include>
               <include>docs/examples/**/*.java</include>
             </includes>
             <toggleOffOn/>
