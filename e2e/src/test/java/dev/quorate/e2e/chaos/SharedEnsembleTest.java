@@ -208,6 +208,19 @@ class SharedEnsembleTest {
         allow(shop, search);
         shop.awaitReason("Active");
 
+        // kubectl replace, with the manifest from before the grant, also removes the operator's annotations.
+        application = connect(shop);
+        cluster.stopOperator();
+        ensemble.resource()
+                .patch(
+                        PatchContext.of(PatchType.JSON_MERGE),
+                        "{\"metadata\": {\"annotations\": {\"tenant-namespace.quorate.dev/%s\": null}}, \"spec\": {\"tenants\": null}}"
+                                .formatted(shop.namespace()));
+        cluster.startOperator();
+        awaitRevoked(application);
+        allow(shop, search);
+        shop.awaitReason("Active");
+
         // Another team gets the namespace's name, and asks for the deletion of the data.
         application = connect(shop);
         cluster.stopOperator();

@@ -47,7 +47,7 @@ public final class TenantPlanner {
                         "No data was deleted. " + denial.get().message()));
             }
             // A namespace that is not allowed must not be able to lock a tenant by choosing its name.
-            return denial.get().reason() == TenantReason.NamespaceRecreated
+            return denial.get().reason() == TenantReason.NamespaceRecreated || hasValidPassword(state)
                     ? afterLocking(state, denial.get())
                     : denial.get();
         }
@@ -72,6 +72,15 @@ public final class TenantPlanner {
 
     private static boolean hasFinalizer(TenantState state) {
         return state.metadata().getFinalizers().contains(Labels.DELETE_DATA);
+    }
+
+    private static boolean hasValidPassword(TenantState state) {
+        List<String> valid =
+                state.entry().map(entry -> entry.spec().passwordHashes()).orElse(List.of());
+        return state.ownSecret().stream()
+                .flatMap(secret -> secret.passwords().stream())
+                .anyMatch(password ->
+                        valid.contains(TenantSpec.passwordHash(state.name().user(), password)));
     }
 
     /** Says why the resource has no right to the tenant of its name. */

@@ -54,7 +54,7 @@ public record TenantState(
         return Optional.ofNullable(served).flatMap(known -> known.entry(name()));
     }
 
-    Optional<TenantSecret> ownSecret() {
+    public Optional<TenantSecret> ownSecret() {
         return Optional.ofNullable(secret).filter(found -> found.isOwnedBy(metadata));
     }
 }

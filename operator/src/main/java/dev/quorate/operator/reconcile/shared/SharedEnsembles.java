@@ -17,6 +17,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
@@ -44,6 +45,9 @@ public final class SharedEnsembles {
 
     private final KubernetesClient client;
     private final Map<ResourceNames, Shared> ensembles = new ConcurrentHashMap<>();
+    /** Replacing an Ensemble can remove its grants and its annotations at once. Its tenants must still be revoked. */
+    private final Set<ResourceNames> everShared = ConcurrentHashMap.newKeySet();
+
     private final List<Consumer<ResourceNames>> listeners = new CopyOnWriteArrayList<>();
 
     public SharedEnsembles(KubernetesClient client) {
@@ -61,12 +65,22 @@ public final class SharedEnsembles {
                 .filter(shared -> shared.at.plus(MAX_AGE).isAfter(now));
     }
 
+    /** Takes note that an Ensemble may have tenants, whatever its spec says now. */
+    public void markShared(ResourceNames names) {
+        everShared.add(names);
+    }
+
+    public boolean wasShared(ResourceNames names) {
+        return everShared.contains(names);
+    }
+
     /** Takes note of a reconciliation. */
     public void report(Ensemble ensemble, ObservedState observed, AdminClients admin, Instant now) {
         ResourceNames names = observed.names();
         var grants = TenantGrants.of(ensemble.getSpec().tenants(), ensemble.getMetadata());
-        if (grants.isEmpty()) {
-            forget(names);
+        if (!grants.isEmpty()) {
+            markShared(names);
+        } else if (!wasShared(names)) {
             return;
         }
         List<AdminClients.Endpoint> members = observed.pods().values().stream()
@@ -75,7 +89,7 @@ public final class SharedEnsembles {
                 .map(contact -> admin.of(contact.podUid(), contact.ip()))
                 .toList();
         if (members.isEmpty()) {
-            forget(names);
+            dropObservation(names);
             return;
         }
         int level = observed.freshReports().stream()
@@ -107,6 +121,11 @@ public final class SharedEnsembles {
     }
 
     public void forget(ResourceNames names) {
+        everShared.remove(names);
+        dropObservation(names);
+    }
+
+    private void dropObservation(ResourceNames names) {
         if (ensembles.remove(names) != null) {
             listeners.forEach(listener -> listener.accept(names));
         }

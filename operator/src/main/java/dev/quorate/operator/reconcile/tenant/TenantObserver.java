@@ -85,6 +85,9 @@ final class TenantObserver {
                 ensemble.map(TenantObserver::grants).orElse(null),
                 served.orElse(null),
                 updateTimers(served, name));
+        if (ensemble.isPresent() && state.ownSecret().isPresent()) {
+            resources.shared.markShared(names);
+        }
         return new Observed(state, ensemble.orElse(null), members);
     }
 

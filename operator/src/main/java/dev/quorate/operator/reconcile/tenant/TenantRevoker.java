@@ -46,11 +46,11 @@ public final class TenantRevoker implements Reconciler<Ensemble> {
 
     @Override
     public UpdateControl<Ensemble> reconcile(Ensemble ensemble, Context<Ensemble> context) {
-        if (grants(ensemble).filter(grants -> !grants.isEmpty()).isEmpty()) {
-            return UpdateControl.noUpdate();
-        }
         var names = new ResourceNames(
                 ensemble.getMetadata().getNamespace(), ensemble.getMetadata().getName());
+        if (!resources.shared.wasShared(names)) {
+            return UpdateControl.noUpdate();
+        }
         Duration next = resources
                 .shared
                 .get(names, Instant.now())

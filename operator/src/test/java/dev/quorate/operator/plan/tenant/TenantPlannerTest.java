@@ -62,6 +62,15 @@ class TenantPlannerTest {
     }
 
     @Test
+    void passwordIsRevokedWhenItsNamespaceIsNoLongerAllowed() {
+        assertSettlesAs(TenantReason.Active);
+        model.allowed = TenantsSpec.of(List.of());
+
+        assertSettlesAs(TenantReason.NamespaceNotAllowed);
+        assertThat(model.tenant().passwordHashes()).isEmpty();
+    }
+
+    @Test
     void namespaceThatIsNotAllowedNeitherChangesNorSeesATenantOfItsName() {
         var other = handMade(TenantModel.USER, "/other", List.of(), List.of("hash"));
         model.tenants.put(other.name(), other);
