@@ -7,6 +7,7 @@ import dev.quorate.crds.Condition;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleRollout;
 import dev.quorate.crds.EnsembleRolloutSpec;
+import dev.quorate.crds.EnsembleTenant;
 import dev.quorate.e2e.Rollout;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -45,7 +46,11 @@ class LargeFleetTest {
     @Test
     void oneOperatorRunsALargeFleet(@TempDir Path folder) throws Exception {
         try (var api = BareApiServer.start(
-                        folder, List.of(Ensemble.definitionYaml(), EnsembleRollout.definitionYaml()));
+                        folder,
+                        List.of(
+                                Ensemble.definitionYaml(),
+                                EnsembleRollout.definitionYaml(),
+                                EnsembleTenant.definitionYaml()));
                 var members = new StandInFleet(api.client(), "127.76");
                 var operator = new MeasuredOperator(api.kubeconfig(), folder.resolve("operator.log"))) {
             var rollout = new Rollout(api.client(), "default");
