@@ -9,7 +9,9 @@ import dev.quorate.ensemble.member.replica.Forwarder;
  * do handshakes.
  */
 final class WriteScheduler {
-    private static final long TURN_BYTES = 8 << 10;
+    /** The replies to one turn share a system call, so shorter turns cost throughput. */
+    private static final long TURN_BYTES = 32 << 10;
+
     private static final long LARGE_WRITE_BYTES = 32 << 10;
     /** The window of a session that is the only writer in the ensemble. It holds a connection's default limit. */
     private static final long SOLE_WRITER_BYTES = 4 << 20;
