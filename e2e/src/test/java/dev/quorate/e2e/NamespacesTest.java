@@ -9,6 +9,8 @@ import dev.quorate.crds.Ensemble;
 import dev.quorate.localcluster.LocalCluster;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -32,14 +34,7 @@ class NamespacesTest {
     void ensemblesInDifferentNamespacesAreIndependent(@TempDir Path folder) throws Exception {
         try (var cluster = LocalCluster.start(folder)) {
             var client = cluster.client();
-            for (var namespace : List.of("red", "blue", "unwatched")) {
-                client.resource(new NamespaceBuilder()
-                                .withNewMetadata()
-                                .withName(namespace)
-                                .endMetadata()
-                                .build())
-                        .create();
-            }
+            List.of("red", "blue", "unwatched").forEach(namespace -> createNamespace(client, namespace));
             cluster.startOperator("red", "blue");
             create(cluster, "red", "zk");
             create(cluster, "blue", "zk");
@@ -72,6 +67,48 @@ class NamespacesTest {
             awaitReady(client, "blue", "zk2");
             assertThat(client.pods().inNamespace("unwatched").list().getItems()).isEmpty();
         }
+    }
+
+    /** An operator that starts lists each namespace, and one list must not displace another from its caches. */
+    @Test
+    void newOperatorFindsTheMembersOfEveryNamespace(@TempDir Path folder) throws Exception {
+        try (var cluster = LocalCluster.start(folder)) {
+            var client = cluster.client();
+            List<String> namespaces = List.of("red", "blue");
+            namespaces.forEach(namespace -> createNamespace(client, namespace));
+            cluster.startOperator("red", "blue");
+            namespaces.forEach(namespace -> create(cluster, namespace, "zk"));
+            namespaces.forEach(namespace -> awaitReady(client, namespace, "zk"));
+            cluster.stopOperator();
+            namespaces.forEach(namespace -> client.resources(Ensemble.class)
+                    .inNamespace(namespace)
+                    .withName("zk")
+                    .patch(PatchContext.of(PatchType.JSON_MERGE), "{\"spec\": {\"readyTimeoutSeconds\": 301}}"));
+
+            cluster.startOperator("red", "blue");
+
+            for (String namespace : namespaces) {
+                var resource =
+                        client.resources(Ensemble.class).inNamespace(namespace).withName("zk");
+                Ensemble seen = await().atMost(LIMIT)
+                        .until(
+                                resource::require,
+                                ensemble -> ensemble.getStatus().observedGeneration()
+                                        == ensemble.getMetadata().getGeneration());
+                assertThat(seen.getStatus().conditions())
+                        .noneMatch(condition -> condition.reason().equals("DataLost"));
+                awaitReady(client, namespace, "zk");
+            }
+        }
+    }
+
+    private static void createNamespace(KubernetesClient client, String name) {
+        client.resource(new NamespaceBuilder()
+                        .withNewMetadata()
+                        .withName(name)
+                        .endMetadata()
+                        .build())
+                .create();
     }
 
     private static void create(LocalCluster cluster, String namespace, String name) {

@@ -15,7 +15,6 @@ import io.javaoperatorsdk.operator.api.reconciler.EventSourceContext;
 import io.javaoperatorsdk.operator.processing.event.ResourceID;
 import io.javaoperatorsdk.operator.processing.event.source.EventSource;
 import io.javaoperatorsdk.operator.processing.event.source.informer.InformerEventSource;
-import io.javaoperatorsdk.operator.processing.event.source.informer.TransformingItemStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -50,21 +49,36 @@ final class Caches {
 
     private static <T extends HasMetadata> InformerEventSource<T, Ensemble> source(
             Class<T> kind, EventSourceContext<Ensemble> context) {
-        return new InformerEventSource<>(
+        return new LeanCache<>(
                 InformerEventSourceConfiguration.from(kind, Ensemble.class)
                         .withName(HasMetadata.getKind(kind))
                         .withLabelSelector(Labels.ENSEMBLE)
                         .withInformerListLimit(PAGE_SIZE)
-                        .withItemStore(new TransformingItemStore<T>(Caches::withoutManagedFields))
                         .withSecondaryToPrimaryMapper(Caches::ensembleOf)
                         .build(),
                 context);
     }
 
-    /** No decision needs the managed fields, and they take more memory than the rest of an object. */
-    private static <T extends HasMetadata> T withoutManagedFields(T object) {
-        object.getMetadata().setManagedFields(new ArrayList<>());
-        return object;
+    /**
+     * Drops the managed fields, which no decision needs and which take more memory than the rest of an object. An item
+     * store cannot do that: the informers of all namespaces would share it, and each list would empty it for the others.
+     */
+    private static final class LeanCache<T extends HasMetadata> extends InformerEventSource<T, Ensemble> {
+        LeanCache(InformerEventSourceConfiguration<T> configuration, EventSourceContext<Ensemble> context) {
+            super(configuration, context);
+        }
+
+        @Override
+        public void onAdd(T object) {
+            object.getMetadata().setManagedFields(new ArrayList<>());
+            super.onAdd(object);
+        }
+
+        @Override
+        public void onUpdate(T before, T object) {
+            object.getMetadata().setManagedFields(new ArrayList<>());
+            super.onUpdate(before, object);
+        }
     }
 
     private static Set<ResourceID> ensembleOf(HasMetadata object) {
