@@ -5,6 +5,7 @@ import dev.quorate.ensemble.member.port.ClientConnection;
 import dev.quorate.ensemble.member.port.ClientListener.ClientRequest;
 import dev.quorate.ensemble.metrics.ConnectionStats;
 import dev.quorate.ensemble.net.client.ClientPortLog.Cause;
+import dev.quorate.ensemble.net.client.RequestAdmission.Wait;
 import dev.quorate.ensemble.net.tls.PortTls;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.wire.ClientCodec;
@@ -74,7 +75,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Partia
     private boolean knownToLoop;
     private boolean withReadOnly;
     private boolean awaitingAdmission;
-    private boolean awaitingWhileIdle;
+    private Wait admissionWait = Wait.BUSY;
     private int admissionWaitCount;
     private boolean monitoringProgress;
     private long stalledMs;
@@ -539,12 +540,13 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Partia
 
     private void awaitAdmission() {
         // A connection that began to wait with outstanding requests can resume much earlier without them.
-        if (!awaitingAdmission || (outstanding == 0 && !awaitingWhileIdle)) {
+        Wait wait = outstanding > 0 ? Wait.BUSY : batch.isEmpty() ? Wait.IDLE : Wait.DECODED;
+        if (!awaitingAdmission || wait.compareTo(admissionWait) > 0) {
             awaitingAdmission = true;
-            awaitingWhileIdle = outstanding == 0;
+            admissionWait = wait;
             admissionWaitCount++;
             reportSharedRequestLimit();
-            server.admission().await(this, outstanding);
+            server.admission().await(this, wait);
             if (outstanding == 0) {
                 monitorAdmission();
             }

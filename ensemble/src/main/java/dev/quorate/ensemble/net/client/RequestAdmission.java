@@ -19,16 +19,29 @@ final class RequestAdmission {
     /** All shares together are the remaining space divided by this. */
     private static final int SHARE_DIVISOR = 4;
 
+    /** Why a connection waits. Each kind can resume earlier than the one before it. */
+    enum Wait {
+        /** It has outstanding requests. It resumes well below the limit, or after a reply. */
+        BUSY,
+        /** It has no requests. It resumes below twice the limit. */
+        IDLE,
+        /**
+         * It has only requests that it could not pass to the loop. It resumes below twice the limit on their number,
+         * whatever the size: such requests count toward the size, and may be all that fills it.
+         */
+        DECODED
+    }
+
     private final int maxRequests;
     private final long maxBytes;
     private final AtomicInteger requests = new AtomicInteger();
     private final AtomicLong bytes = new AtomicLong();
     /** The connections that have outstanding requests. */
     private final AtomicInteger busy = new AtomicInteger();
-    /** Waiting connections that have outstanding requests. They resume well below the limit, or after a reply. */
-    private final Set<ClientHandler> waiting = ConcurrentHashMap.newKeySet();
-    /** Waiting connections without outstanding requests. They resume below twice the limit. */
+
+    private final Set<ClientHandler> waitingBusy = ConcurrentHashMap.newKeySet();
     private final Set<ClientHandler> waitingIdle = ConcurrentHashMap.newKeySet();
+    private final Set<ClientHandler> waitingDecoded = ConcurrentHashMap.newKeySet();
 
     RequestAdmission(ClientLimits.Requests limits) {
         this.maxRequests = limits.total();
@@ -85,27 +98,38 @@ final class RequestAdmission {
     }
 
     /** Registers a handler that stopped reading because of {@link #isFullFor}. It is resumed on its own thread. */
-    void await(ClientHandler handler, int ownRequests) {
-        (ownRequests > 0 ? waiting : waitingIdle).add(handler);
+    void await(ClientHandler handler, Wait wait) {
+        Set<ClientHandler> handlers = switch (wait) {
+            case BUSY -> waitingBusy;
+            case IDLE -> waitingIdle;
+            case DECODED -> waitingDecoded;
+        };
+        handlers.add(handler);
         wake(); // all requests may have been answered since the check, and then no other call would wake it
     }
 
     /** Forgets a closed connection. Throttled clients can keep the member at its limit for a long time. */
     void cancel(ClientHandler handler) {
-        waiting.remove(handler);
+        waitingBusy.remove(handler);
         waitingIdle.remove(handler);
+        waitingDecoded.remove(handler);
     }
 
     private void wake() {
         // Under a flood the total stays near the limit, and each reply would wake every connection.
-        if (requests.get() <= maxRequests * 3L / 4) {
-            wake(waiting, 1);
+        if (requests.get() <= maxRequests * 3L / 4 && !isFull(1)) {
+            wake(waitingBusy);
         }
-        wake(waitingIdle, 2);
+        if (!isFull(2)) {
+            wake(waitingIdle);
+        }
+        if (requests.get() < 2L * maxRequests) {
+            wake(waitingDecoded);
+        }
     }
 
-    private void wake(Set<ClientHandler> handlers, int multiple) {
-        if (handlers.isEmpty() || isFull(multiple)) {
+    private static void wake(Set<ClientHandler> handlers) {
+        if (handlers.isEmpty()) {
             return;
         }
         for (ClientHandler handler : List.copyOf(handlers)) {

@@ -59,6 +59,7 @@ class ClientServerTest {
     private final List<Consumer<String>> heldWords = new CopyOnWriteArrayList<>();
     private final List<RawClient> open = new ArrayList<>();
     private volatile boolean holdWords;
+    private long outstandingBytesLimit = 1 << 20;
     private @Nullable ClientServer server;
     private InetSocketAddress address = new InetSocketAddress(0);
 
@@ -249,6 +250,27 @@ class ClientServerTest {
             assertThat(flooding.requireReply().xid()).isEqualTo(xid);
         }
         await().untilAsserted(() -> assertThat(server().outstanding()).isZero());
+    }
+
+    /** No reply frees the bytes of requests that have not reached the loop. */
+    @Test
+    void waitingRequestsThatFillTheByteLimitAreServed() throws Exception {
+        clients.hold = true;
+        outstandingBytesLimit = 500;
+        listen(100, 100);
+        var late = session();
+        for (int i = 1; i <= 6; i++) {
+            send(session(), 1, 9);
+            int expected = i * 9;
+            await().untilAsserted(() -> assertThat(clients.xids).hasSize(expected));
+        }
+        send(late, 1, 150);
+        assertWarned("Throttling client 127.0.0.1", "quorate.outstandingBytesLimit");
+        clients.hold = false;
+        loop.submit(clients::answerAll).get();
+        for (int xid = 1; xid <= 150; xid++) {
+            assertThat(late.requireReply().xid()).isEqualTo(xid);
+        }
     }
 
     @Test
@@ -704,7 +726,7 @@ class ClientServerTest {
     private void listen(int perAddress, int total, int slowTimeoutMs) throws IOException {
         var limits = new ClientLimits(
                 new ClientLimits.Connections(perAddress, total, 300, slowTimeoutMs, 2000, 16 << 20, TOTAL_UNREAD_BYTES),
-                new ClientLimits.Requests(1_048_575, PER_CONNECTION, GLOBAL_LIMIT, 1 << 20, 1 << 20));
+                new ClientLimits.Requests(1_048_575, PER_CONNECTION, GLOBAL_LIMIT, outstandingBytesLimit, 1 << 20));
         server = new ClientServer(
                 network,
                 limits,
