@@ -132,8 +132,15 @@ public final class Confinement {
                 && tenants.atOrBelow(subject(path).substring(0, subject(path).lastIndexOf('/'))) != null;
     }
 
-    /** Returns the path that a znode below {@code /zookeeper/quota} is about, and any other path itself. */
+    /**
+     * Returns the path that a znode below {@code /zookeeper/quota} is about, and any other path itself. A quota can be
+     * about the znodes of another quota.
+     */
     private static String subject(String path) {
-        return ZnodePaths.isQuotaPath(path) ? path.substring(ZnodePaths.QUOTA.length()) : path;
+        int start = 0;
+        while (path.startsWith(ZnodePaths.QUOTA + "/", start)) {
+            start += ZnodePaths.QUOTA.length();
+        }
+        return path.substring(start);
     }
 }

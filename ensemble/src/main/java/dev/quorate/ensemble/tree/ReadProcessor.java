@@ -216,9 +216,11 @@ final class ReadProcessor {
 
     /**
      * Estimates the reply size in bytes; for getAllChildrenNumber, the number of znodes visited. This must be cheap
-     * however large the reply is, because it runs before the read is scheduled.
+     * however large the reply is, because it runs before the read is scheduled. The caller can measure that
+     * schedule, so the estimate does not depend on znodes that are hidden from it.
      */
     long estimate(Request.Read request, Caller caller) {
+        confinement = state.confinement(caller);
         return switch (request) {
             case Request.ReadOp op -> estimate(op);
             case Request.MultiRead multi -> {
@@ -230,7 +232,7 @@ final class ReadProcessor {
             }
             case Request.GetAllChildrenNumber count -> Response.FIXED_BYTES + state.znodes.count();
             case Request.GetAcl get -> {
-                int id = find(get.path());
+                int id = findUnlessHidden(get.path());
                 long bytes = id == ZnodeTable.NONE ? 0 : state.acls.bytes(Znode.acl(state.znodes.node(id)));
                 yield Response.FIXED_BYTES + bytes;
             }
@@ -245,12 +247,12 @@ final class ReadProcessor {
         return switch (op) {
             case Request.Exists exists -> Response.FIXED_BYTES;
             case Request.GetData get -> {
-                int id = find(get.path());
+                int id = findUnlessHidden(get.path());
                 Bytes data = id == ZnodeTable.NONE ? null : Znode.data(state.znodes.node(id));
                 yield Response.FIXED_BYTES + (data == null ? 0 : data.length());
             }
             case Request.GetChildren get -> {
-                int id = find(get.path());
+                int id = findUnlessHidden(get.path());
                 long count = id == ZnodeTable.NONE ? 0 : Znode.children(state.znodes.node(id));
                 yield Response.FIXED_BYTES + count * NAME_BYTES;
             }
@@ -452,6 +454,10 @@ final class ReadProcessor {
 
     private int find(String path) {
         return state.znodes.find(path);
+    }
+
+    private int findUnlessHidden(String path) {
+        return confinement.mayRead(path) ? find(path) : ZnodeTable.NONE;
     }
 
     private boolean isAllowed(int id, int perm, Caller caller) {

@@ -125,6 +125,33 @@ class TenantClientsTest extends TenantRig {
         assertThat(events(outsider)).containsExactly("/t/visible");
     }
 
+    /** A write waits behind reads with large replies, and its client can measure that wait. */
+    @Test
+    void refusedReadDelaysNoWriteWhateverTheSizeOfItsZnode() {
+        set(tenant("a", Tenant.Limits.NONE, "password"));
+        set(tenant("b", Tenant.Limits.NONE, "password"));
+        administer(new Command.SetData("/t/a", new Bytes(new byte[600_000]), -1));
+
+        send(logIn("b:password"), create("/t/b/first"), READ, READ, create("/t/b/second"));
+
+        assertThat(forwarder.size()).isEqualTo(2);
+    }
+
+    /** A new stats znode counts the subtree that it is about. */
+    @Test
+    void quotaOnAQuotaRevealsNothingOfATenant() {
+        set(tenant("a", Tenant.Limits.NONE, "password"));
+        RecordedConnection outsider = connect();
+        String quotas = "/zookeeper/quota/zookeeper";
+        for (String path : List.of(quotas, quotas + "/quota", quotas + "/quota/t")) {
+            assertThat(call(outsider, create(path)).error()).isEqualTo(ErrorCode.OK);
+        }
+
+        for (String path : List.of(quotas + "/quota/t/a", quotas + "/quota/t/zookeeper_stats")) {
+            assertThat(call(outsider, create(path)).error()).isEqualTo(ErrorCode.NO_AUTH);
+        }
+    }
+
     @Test
     void tenantFindsItsRootAndKeepersFlagsWhateverTheAclsAboveIt() {
         set(tenant("a", Tenant.Limits.NONE, "password"));
