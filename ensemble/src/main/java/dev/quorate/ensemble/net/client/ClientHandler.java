@@ -570,7 +570,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Partia
 
     /**
      * At twice the shared limit no connection is read, not even for pings. If that lasts, this disconnects the client
-     * with the most outstanding requests, so that the other sessions do not expire.
+     * that has the most of what is exhausted, so that the other sessions do not expire.
      */
     private void monitorAdmission() {
         int waitCount = admissionWaitCount;
@@ -578,7 +578,8 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Partia
                 .schedule(
                         () -> {
                             if (awaitingAdmission && admissionWaitCount == waitCount && channel.isActive()) {
-                                server.outputBudget().evictBusiest();
+                                server.outputBudget()
+                                        .evictBusiest(server.admission().isFullOfBytes());
                                 monitorAdmission();
                             }
                         },
@@ -589,6 +590,11 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Partia
     /** Any thread may call this. The value may be stale. */
     int outstanding() {
         return outstanding;
+    }
+
+    /** Any thread may call this. The value may be stale. */
+    long outstandingBytes() {
+        return outstandingBytes;
     }
 
     /**

@@ -138,6 +138,11 @@ final class LoopConnection implements ClientConnection {
         return handler.outstanding();
     }
 
+    /** Returns the approximate size of the unanswered requests. Any thread may call this. */
+    long outstandingBytes() {
+        return handler.outstandingBytes();
+    }
+
     /** Records that the socket accepted this much output. Runs on the channel's thread. */
     void onSent(long bytes) {
         if (closed) {

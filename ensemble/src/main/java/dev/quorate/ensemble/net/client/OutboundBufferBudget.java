@@ -8,6 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.ToLongFunction;
 
 /**
  * Limits the unread output of all clients together. Above the limit, a client with unread output gets no more reads
@@ -96,18 +97,19 @@ final class OutboundBufferBudget {
         }
     }
 
-    /** Disconnects the client with the most outstanding requests, at most once per second. */
-    void evictBusiest() {
+    /** Disconnects the client with the most outstanding requests, by size or by number, at most once per second. */
+    void evictBusiest(boolean byBytes) {
         long nowNs = System.nanoTime();
         long lastNs = lastEvictionNs.get();
         if (nowNs - lastNs < EVICTION_INTERVAL_NS || !lastEvictionNs.compareAndSet(lastNs, nowNs)) {
             return;
         }
+        ToLongFunction<LoopConnection> load = byBytes ? LoopConnection::outstandingBytes : LoopConnection::outstanding;
         connections.stream()
-                .max(Comparator.comparingInt(LoopConnection::outstanding))
+                .max(Comparator.comparingLong(load))
                 .ifPresent(busiest -> busiest.evict(
                         Cause.BLOCKS_OTHER_CLIENTS,
-                        "its " + busiest.outstanding()
+                        "its " + load.applyAsLong(busiest) + (byBytes ? " bytes of" : "")
                                 + " outstanding requests are the most, and all clients are blocked"));
     }
 

@@ -93,6 +93,11 @@ final class RequestAdmission {
         return bytes.get() >= maxBytes;
     }
 
+    /** Whether the size of the requests alone keeps every connection from being read. */
+    boolean isFullOfBytes() {
+        return bytes.get() >= 2 * maxBytes;
+    }
+
     private boolean isFull(int multiple) {
         return requests.get() >= multiple * (long) maxRequests || bytes.get() >= multiple * maxBytes;
     }

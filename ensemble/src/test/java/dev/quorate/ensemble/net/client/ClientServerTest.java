@@ -320,6 +320,27 @@ class ClientServerTest {
     }
 
     @Test
+    void clientWithTheMostBytesIsDisconnectedWhenBytesBlockAllOthers() throws Exception {
+        clients.hold = true;
+        outstandingBytesLimit = 200;
+        listen(100, 100);
+        var many = session();
+        send(many, 1, 5);
+        await().untilAsserted(() -> assertThat(clients.xids).hasSize(5));
+        session().send(Arrays.copyOf(RawClient.request(100, EXISTS), 600));
+        await().untilAsserted(() -> assertThat(clients.xids).contains(100));
+
+        send(session(), 1000, 1);
+
+        await().untilAsserted(() -> assertThat(clients.xids).contains(1000));
+        loop.submit(clients::answerAll).get();
+        assertThat(many.requireReply().xid()).isOne();
+        assertWarned(
+                "Disconnected client 127.0.0.1 (session 0x2): its 600 bytes of outstanding requests",
+                "globalOutstandingLimit or quorate.outstandingBytesLimit");
+    }
+
+    @Test
     void clientThatDoesNotReadIsDisconnectedAndOthersAreServed() throws IOException {
         clients.response = new Response.Created("/" + "x".repeat(500_000));
         listen(100, 100);
