@@ -4,6 +4,7 @@ import dev.quorate.ensemble.member.MemberInspector;
 import dev.quorate.ensemble.member.MemberInspector.SessionExpiry;
 import dev.quorate.ensemble.tree.Confinement;
 import dev.quorate.ensemble.tree.model.SessionPath;
+import dev.quorate.ensemble.tree.model.Tenants;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,6 +27,9 @@ final class Listings {
     private final LoopGateway loop;
     private final MemberInspector member;
     private final long maxBytes;
+
+    /** Both are from the same zxid, because a tenant may be deleted between two calls on the loop. */
+    private record Slice(List<SessionPath> elements, Tenants tenants) {}
 
     /** Thrown instead of building an answer that could exhaust the heap. */
     static final class TooLongException extends RuntimeException {
@@ -78,8 +82,9 @@ final class Listings {
         List<SessionPath> slice = List.of(SessionPath.START);
         do {
             SessionPath last = slice.getLast();
-            slice = loop.await(() -> sliceAfter.apply(last));
-            Confinement anonymous = Confinement.of(loop.await(member::tenants), List.of());
+            Slice fetched = loop.await(() -> new Slice(sliceAfter.apply(last), member.tenants()));
+            slice = fetched.elements();
+            Confinement anonymous = Confinement.of(fetched.tenants(), List.of());
             for (SessionPath element : slice) {
                 if (!anonymous.mayRead(element.path())) {
                     continue;

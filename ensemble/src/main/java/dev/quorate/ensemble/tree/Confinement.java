@@ -82,6 +82,11 @@ public final class Confinement {
         return kind == Kind.UNRESTRICTED;
     }
 
+    /** Returns true if a login could still give the caller access to a tenant's subtree. */
+    boolean isOutsider() {
+        return kind == Kind.OUTSIDER;
+    }
+
     /** Returns true if the caller may change what all clients share, such as the membership. */
     boolean mayAdminister() {
         return kind == Kind.UNRESTRICTED || kind == Kind.OUTSIDER;

@@ -148,9 +148,10 @@ public final class DataTree {
         return level() > 0 && !state.sessions.isValidPassword(sessionId, password);
     }
 
-    /** Updates a session's identities after it has authenticated. They decide which watch events it may receive. */
+    /** Updates a session's identities after it has authenticated. They decide which watch events it may receive, so this may fire events that were hidden from it. */
     public void updateIdentities(Caller caller) {
         watches.updateIdentities(caller);
+        reads.onAuthenticated(caller);
     }
 
     /** Removes the watches of a session whose connection to this member has closed. */

@@ -21,6 +21,7 @@ final class QuotaRules {
     private static final long ROOT_HASH = Hash.path(QUOTA_ROOT, QUOTA_ROOT.length);
     private static final byte[] LIMITS = "zookeeper_limits".getBytes(StandardCharsets.UTF_8);
     private static final byte[] STATS = "zookeeper_stats".getBytes(StandardCharsets.UTF_8);
+    static final String LIMITS_SUFFIX = "/zookeeper_limits";
     private static final String STATS_SUFFIX = "/zookeeper_stats";
     /** A transaction may walk this many znodes more than the tree has. Changing it needs a new feature level. */
     private static final int EXTRA_WALKED_ZNODES = 1_000_000;
@@ -90,7 +91,7 @@ final class QuotaRules {
 
     /** Returns true for the two znodes that make up a quota. */
     static boolean isLimitsOrStats(String path) {
-        return isStatsPath(path) || (ZnodePaths.isQuotaPath(path) && path.endsWith("/zookeeper_limits"));
+        return isStatsPath(path) || (ZnodePaths.isQuotaPath(path) && path.endsWith(LIMITS_SUFFIX));
     }
 
     private static boolean isStatsPath(String path) {

@@ -384,14 +384,36 @@ final class ReadProcessor {
 
     /**
      * Restores watches after a reconnect. Clients ignore an error in the reply, so on failure the caller must close the
-     * connection. A watch on a path that the caller may not read is kept, and stays silent unless it authenticates.
+     * connection.
      */
     private Response setWatches(Request.SetWatches set, Caller caller, ReadLimits limits) {
+        restore(set, caller);
+        if (confinement.isOutsider()) {
+            watches.checkAfterLogin(caller.sessionId(), set.relativeZxid());
+        }
+        // The clients of a failed member bring their watches along, so restoring may exceed the tenant's limit.
+        return watches.isWithinRestoreLimit(caller.sessionId(), limits)
+                        && !isAboveWatchLimit(0, RESTORED_WATCHES_MULTIPLE)
+                ? Response.Done.DONE
+                : tooManyWatches(true);
+    }
+
+    /** Fires the events that a client has missed because it restored its watches before it logged in. */
+    void onAuthenticated(Caller caller) {
+        confinement = state.confinement(caller);
+        Request.SetWatches unchecked = confinement.isOutsider() ? null : watches.takeUnchecked(caller.sessionId());
+        if (unchecked != null) {
+            restore(unchecked, caller);
+        }
+    }
+
+    /** A watch on a path that the caller may not read is kept, and stays silent unless it authenticates. */
+    private void restore(Request.SetWatches set, Caller caller) {
         long session = caller.sessionId();
         for (String path : set.data()) {
             int id = find(path);
             if (!confinement.mayRead(path)) {
-                watches.watchData(caller, path);
+                watches.watchDataUnchecked(caller, path, true);
             } else if (id == ZnodeTable.NONE) {
                 watches.fireMissed(session, EventType.DELETED, path);
             } else if (Znode.mzxid(state.znodes.node(id)) > set.relativeZxid() && isAllowed(id, Acl.READ, caller)) {
@@ -402,7 +424,9 @@ final class ReadProcessor {
         }
         for (String path : set.exist()) {
             int id = find(path);
-            if (confinement.mayRead(path) && id != ZnodeTable.NONE && isAllowed(id, Acl.READ, caller)) {
+            if (!confinement.mayRead(path)) {
+                watches.watchDataUnchecked(caller, path, false);
+            } else if (id != ZnodeTable.NONE && isAllowed(id, Acl.READ, caller)) {
                 watches.fireMissed(session, EventType.CREATED, path);
             } else {
                 watches.watchData(caller, path);
@@ -411,7 +435,7 @@ final class ReadProcessor {
         for (String path : set.child()) {
             int id = find(path);
             if (!confinement.mayRead(path)) {
-                watches.watchChildren(caller, path);
+                watches.watchChildrenUnchecked(caller, path);
             } else if (id == ZnodeTable.NONE) {
                 watches.fireMissed(session, EventType.DELETED, path);
             } else if (Znode.pzxid(state.znodes.node(id)) > set.relativeZxid() && isAllowed(id, Acl.READ, caller)) {
@@ -426,10 +450,6 @@ final class ReadProcessor {
         for (String path : set.recursive()) {
             watches.watchPersistently(caller, path, AddWatchMode.PERSISTENT_RECURSIVE);
         }
-        // The clients of a failed member bring their watches along, so restoring may exceed the tenant's limit.
-        return watches.isWithinRestoreLimit(session, limits) && !isAboveWatchLimit(0, RESTORED_WATCHES_MULTIPLE)
-                ? Response.Done.DONE
-                : tooManyWatches(true);
     }
 
     private Response tooManyWatches(boolean restored) {

@@ -121,6 +121,12 @@ final class TenantRules {
                     path + " overlaps " + overlapping.path() + ", the subtree of tenant " + overlapping.name());
         }
         int root = state.znodes.find(path);
+        String quota = foreignQuota(path, root != ZnodeTable.NONE);
+        if (quota != null) {
+            return refuse(
+                    TenantRefusal.PATH_UNUSABLE,
+                    "The quota at " + quota + " would limit the tenant: delete it first, or choose another path");
+        }
         if (root != ZnodeTable.NONE) {
             return checkAdoption(path, state.znodes.node(root), adopt);
         }
@@ -132,6 +138,21 @@ final class TenantRules {
             }
         }
         return null;
+    }
+
+    /**
+     * Returns the znode of a quota on an ancestor, or in a subtree that does not exist yet, or null. Any client may have
+     * set it, and the tenant can neither see nor change it. An adopted subtree keeps its own quotas.
+     */
+    private @Nullable String foreignQuota(String path, boolean rootExists) {
+        for (int end = path.indexOf('/', 1); end > 0; end = path.indexOf('/', end + 1)) {
+            String quota = ZnodePaths.QUOTA + path.substring(0, end);
+            if (state.znodes.find(quota + QuotaRules.LIMITS_SUFFIX) != ZnodeTable.NONE) {
+                return quota;
+            }
+        }
+        String own = ZnodePaths.QUOTA + path;
+        return rootExists || state.znodes.find(own) == ZnodeTable.NONE ? null : own;
     }
 
     private static @Nullable Outcome checkAdoption(String path, byte[] root, boolean adopt) {

@@ -6,6 +6,7 @@ import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.EventType;
 import dev.quorate.ensemble.tree.model.ReadLimits;
+import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.ensemble.tree.model.Tenant;
 import dev.quorate.ensemble.tree.model.Tenants;
 import dev.quorate.ensemble.tree.model.WatchEvent;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Manages this member's watches and fires their events. Data and existence watches are in one table, and child watches
@@ -40,6 +42,9 @@ final class WatchManager {
 
     /** By the name of each of {@link #tenants}. */
     private final Map<String, WatchTable.Group> groups = new HashMap<>();
+
+    /** The last zxid that a session had seen when it restored watches on hidden paths, before its login. */
+    private final Map<Long, Long> uncheckedSinceZxid = new HashMap<>();
 
     /** A change that may trigger watches. The parent is set only for creation and deletion. */
     private record Change(EventType type, String path, List<Acl> acl, String parent, List<Acl> parentAcl) {}
@@ -107,14 +112,14 @@ final class WatchManager {
     void fireChanges(long zxid) {
         for (int i = 0; i < changes.size(); i++) {
             Change change = changes.get(i);
-            Set<Long> seen = data.fire(change.path());
+            Set<Long> seen = fire(data, change.path());
             deliver(seen, Set.of(), change.type(), change.path(), zxid, change.acl());
             if (change.type() == EventType.DELETED) {
-                deliver(child.fire(change.path()), seen, EventType.DELETED, change.path(), zxid, change.acl());
+                deliver(fire(child, change.path()), seen, EventType.DELETED, change.path(), zxid, change.acl());
             }
             if (change.type() != EventType.DATA_CHANGED) {
                 deliver(
-                        child.fire(change.parent()),
+                        fire(child, change.parent()),
                         Set.of(),
                         EventType.CHILDREN_CHANGED,
                         change.parent(),
@@ -123,6 +128,10 @@ final class WatchManager {
             }
         }
         changes.clear();
+    }
+
+    private Set<Long> fire(WatchTable table, String path) {
+        return table.fire(path, session -> isHidden(session, path));
     }
 
     /** Fires an event that a session missed while it was disconnected. Its zxid is -1, as in ZooKeeper. */
@@ -155,11 +164,39 @@ final class WatchManager {
     }
 
     void watchData(Caller caller, String path) {
-        add(data, caller, path, WatchTable.ONE_SHOT);
+        add(data, caller, path, WatchTable.STANDARD);
     }
 
     void watchChildren(Caller caller, String path) {
-        add(child, caller, path, WatchTable.ONE_SHOT);
+        add(child, caller, path, WatchTable.STANDARD);
+    }
+
+    /** Restores a data or existence watch without checking whether it has missed an event. */
+    void watchDataUnchecked(Caller caller, String path, boolean isPresent) {
+        add(data, caller, path, isPresent ? WatchTable.UNCHECKED_PRESENT : WatchTable.UNCHECKED_ABSENT);
+    }
+
+    void watchChildrenUnchecked(Caller caller, String path) {
+        add(child, caller, path, WatchTable.UNCHECKED_PRESENT);
+    }
+
+    /** Lets {@link #takeUnchecked} return the session's unchecked watches. */
+    void checkAfterLogin(long session, long seenZxid) {
+        uncheckedSinceZxid.merge(session, seenZxid, Math::min);
+    }
+
+    /** Removes a session's unchecked watches, and returns the request that restores them, or null. */
+    Request.@Nullable SetWatches takeUnchecked(long session) {
+        Long seenZxid = uncheckedSinceZxid.remove(session);
+        return seenZxid == null
+                ? null
+                : new Request.SetWatches(
+                        seenZxid,
+                        data.removeAll(session, WatchTable.UNCHECKED_PRESENT),
+                        data.removeAll(session, WatchTable.UNCHECKED_ABSENT),
+                        child.removeAll(session, WatchTable.UNCHECKED_PRESENT),
+                        List.of(),
+                        List.of());
     }
 
     void watchPersistently(Caller caller, String path, AddWatchMode mode) {
@@ -197,6 +234,7 @@ final class WatchManager {
         data.removeSession(session);
         child.removeSession(session);
         identities.remove(session);
+        uncheckedSinceZxid.remove(session);
     }
 
     /** Frees some of the inactive watches of removed sessions. */
@@ -227,7 +265,7 @@ final class WatchManager {
 
     private void deliver(Set<Long> sessions, Set<Long> except, EventType type, String path, long zxid, List<Acl> acl) {
         for (long session : sessions) {
-            if (!except.contains(session) && mayRead(session, acl) && !isHidden(session, path)) {
+            if (!except.contains(session) && mayRead(session, acl)) {
                 sink.onEvent(new WatchEvent(session, type, path, zxid));
             }
         }

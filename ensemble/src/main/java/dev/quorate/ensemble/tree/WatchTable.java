@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,12 +19,20 @@ import org.jspecify.annotations.Nullable;
  * pauses, the path index is sharded and the watches of a removed session are freed incrementally.
  */
 final class WatchTable {
-    /** Removed when it fires. */
-    static final int ONE_SHOT = 1;
-
+    static final int STANDARD = 1;
     static final int PERSISTENT = 2;
     static final int RECURSIVE = 4;
-    static final int ANY = 7;
+
+    /** Restored on a hidden znode that the client knows to exist. It may have missed an event. */
+    static final int UNCHECKED_PRESENT = 8;
+
+    /** Like {@link #UNCHECKED_PRESENT}, for a znode that the client knows to be absent. */
+    static final int UNCHECKED_ABSENT = 16;
+
+    /** The modes that are removed when they fire. */
+    static final int ONE_SHOT = STANDARD | UNCHECKED_PRESENT | UNCHECKED_ABSENT;
+
+    static final int ANY = ONE_SHOT | PERSISTENT | RECURSIVE;
 
     private static final int SHARDS = 256;
 
@@ -120,6 +129,15 @@ final class WatchTable {
         return (before & modes) != 0;
     }
 
+    /** Removes one mode from all watches of a session, and returns the paths that had it. */
+    List<String> removeAll(long session, int mode) {
+        List<String> paths = paths(session).stream()
+                .filter(path -> contains(session, path, mode))
+                .toList();
+        paths.forEach(path -> remove(session, path, mode));
+        return paths;
+    }
+
     /** Returns a live view of the paths that a session watches. */
     Set<String> paths(long session) {
         Watcher watcher = bySession.get(session);
@@ -170,8 +188,11 @@ final class WatchTable {
     /**
      * Returns the sessions to notify of an event at {@code path}, in registration order, and removes their one-shot
      * watches.
+     *
+     * @param isHiddenFrom selects the sessions that must not learn of the event. Their watches stay, because a client
+     *     can check and count its watches.
      */
-    Set<Long> fire(String path) {
+    Set<Long> fire(String path, LongPredicate isHiddenFrom) {
         if (size == 0) {
             return Set.of();
         }
@@ -182,7 +203,7 @@ final class WatchTable {
         Set<Long> fired = new LinkedHashSet<>();
         if (watchers != null) {
             for (Watcher watcher : List.copyOf(watchers.keySet())) {
-                if (!watcher.isRemoved) {
+                if (!watcher.isRemoved && !isHiddenFrom.test(watcher.session)) {
                     fired.add(watcher.session);
                     remove(watcher.session, path, ONE_SHOT);
                 }
@@ -190,6 +211,7 @@ final class WatchTable {
         }
         if (!recursive.isEmpty() && path.length() > 1) {
             addRecursive(path, fired);
+            fired.removeIf(isHiddenFrom::test);
         }
         return fired;
     }

@@ -154,6 +154,21 @@ class TenantRulesTest {
     }
 
     @Test
+    void newTenantIsRefusedWhereAQuotaAwaitsIt() {
+        List.of("/above", "/above/zookeeper_limits", "/own", "/own/zookeeper_limits", "/t", "/t/sibling")
+                .forEach(path -> t.create("/zookeeper/quota" + path));
+
+        assertRefused(set(tenant("a", "/above/deep/a")), TenantRefusal.PATH_UNUSABLE);
+        assertRefused(set(tenant("a", "/own")), TenantRefusal.PATH_UNUSABLE);
+        assertThat(t.exists("/above")).isFalse();
+
+        List.of("/above", "/above/a", "/own").forEach(t::create);
+        assertRefused(set(tenant("a", "/above/a")), TenantRefusal.PATH_UNUSABLE);
+        assertThat(set(tenant("a", "/own"))).isEqualTo(DONE);
+        assertThat(set(tenant("b", "/t/b"))).isEqualTo(DONE);
+    }
+
+    @Test
     void largeSubtreeIsDeletedInStepsWhileItIsLocked() {
         set(limited(0, 0));
         t.create(member, "/a/ephemeral", "", CreateMode.EPHEMERAL, Acl.OPEN);

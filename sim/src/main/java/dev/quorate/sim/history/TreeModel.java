@@ -183,7 +183,7 @@ final class TreeModel {
         Node root = nodes.get(wanted.root());
         boolean rootFits = current != null
                 ? current.root().equals(wanted.root())
-                : root == null || (set.adopt() && root.owner == 0);
+                : root == null ? !nodes.containsKey(QuotaModel.ROOT + wanted.root()) : set.adopt() && root.owner == 0;
         if (wanted.equals(current)
                 || isOutdated(set.fromVersion())
                 || tenants.conflictsWith(wanted)

@@ -486,12 +486,14 @@ final class RequestPipeline {
         if (mayWait && mustWaitForOutput(pending, read)) {
             return false;
         }
-        Response response = services.reads().read(client, read, pending.caller, mayWait);
+        // A login may have overtaken the request, and the current identities decide which missed events fire.
+        Caller caller = read instanceof Request.SetWatches ? client.caller() : pending.caller;
+        Response response = services.reads().read(client, read, caller, mayWait);
         if (response == null) {
             return false;
         }
         Refusal refusal = services.replica().tree().refusal();
-        if (!pending.caller.equals(client.caller())) {
+        if (!caller.equals(client.caller())) {
             // The read may have set a watch, whose events must be checked against the current identities.
             services.replica().tree().updateIdentities(client.caller());
         }

@@ -8,7 +8,7 @@ public enum TenantRefusal {
     OVERLAP,
     /** The root of a new tenant exists, and the request does not adopt it. */
     PATH_EXISTS,
-    /** The root would be deleted automatically, or cannot have children. */
+    /** The root would be deleted automatically, cannot have children, or falls under an earlier quota. */
     PATH_UNUSABLE,
     /** The tenant exists with another path. */
     PATH_CHANGED,

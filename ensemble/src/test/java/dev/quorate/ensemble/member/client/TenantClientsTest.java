@@ -12,13 +12,18 @@ import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.CreateMode;
 import dev.quorate.ensemble.tree.model.ErrorCode;
+import dev.quorate.ensemble.tree.model.EventType;
 import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.ensemble.tree.model.Response;
 import dev.quorate.ensemble.tree.model.Session;
 import dev.quorate.ensemble.tree.model.Tenant;
+import dev.quorate.ensemble.tree.model.WatchEvent;
+import dev.quorate.ensemble.tree.model.WatcherType;
 import dev.quorate.testkit.TestCa;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how a member admits the clients of tenants, limits them, and revokes their credentials. */
 class TenantClientsTest extends TenantRig {
@@ -123,6 +128,91 @@ class TenantClientsTest extends TenantRig {
 
         assertThat(clients.tenants()).isEmpty();
         assertThat(events(outsider)).containsExactly("/t/visible");
+    }
+
+    /** A client that could tell which of its watches are gone would learn the names of the tenant's znodes. */
+    @ParameterizedTest
+    @ValueSource(strings = {"", "b:password"})
+    void hiddenChangeConsumesNoWatch(String credentials) {
+        set(tenant("b", Tenant.Limits.NONE, "password"));
+        List.of("/t/a", "/t/a/adopted", "/t/a/data", "/t/a/parent")
+                .forEach(path -> administer(creation(path, CreateMode.PERSISTENT, Acl.OPEN)));
+        RecordedConnection spy = connect();
+        call(spy, new Request.GetData("/t/a/adopted", true));
+        call(spy, new Request.GetChildren("/t/a/adopted", true, false));
+        set(tenant("a", Tenant.Limits.NONE, "password"));
+        if (!credentials.isEmpty()) {
+            call(spy, digest(credentials));
+        }
+        call(
+                spy,
+                new Request.SetWatches(
+                        0,
+                        List.of("/t/a/data"),
+                        List.of("/t/a/parent/new"),
+                        List.of("/t/a/parent"),
+                        List.of(),
+                        List.of()));
+        long watchesOfB = clients.tenants().getLast().usage().watches();
+
+        administer(new Command.Delete("/t/a/adopted", -1));
+        administer(new Command.SetData("/t/a/data", Bytes.EMPTY, -1));
+        administer(creation("/t/a/parent/new", CreateMode.PERSISTENT, Acl.OPEN));
+
+        assertThat(events(spy)).isEmpty();
+        assertThat(clients.tenants().getLast().usage().watches()).isEqualTo(watchesOfB);
+        for (String path : List.of("/t/a/adopted", "/t/a/data", "/t/a/parent/new")) {
+            assertThat(call(spy, new Request.CheckWatches(path, WatcherType.DATA))
+                            .error())
+                    .isEqualTo(ErrorCode.OK);
+        }
+        for (String path : List.of("/t/a/adopted", "/t/a/parent")) {
+            assertThat(call(spy, new Request.RemoveWatches(path, WatcherType.CHILDREN))
+                            .error())
+                    .isEqualTo(ErrorCode.OK);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void clientThatRestoresWatchesBeforeItsLoginMissesNoEvent(boolean inOneBatch) {
+        set(tenant("a", Tenant.Limits.NONE, "password"));
+        set(tenant("b", Tenant.Limits.NONE, "password"));
+        List.of("/t/a/changed", "/t/a/deleted", "/t/a/same")
+                .forEach(path -> administer(creation(path, CreateMode.PERSISTENT, Acl.OPEN)));
+        var restore = new Request.SetWatches(
+                lastZxid,
+                List.of("/t/a/changed", "/t/a/deleted", "/t/a/same", "/t/b/other"),
+                List.of("/t/a/absent", "/t/a/created"),
+                List.of("/t/a"),
+                List.of(),
+                List.of());
+        administer(new Command.SetData("/t/a/changed", Bytes.EMPTY, -1));
+        administer(new Command.Delete("/t/a/deleted", -1));
+        RecordedConnection client = connect();
+
+        if (!inOneBatch) {
+            call(client, restore);
+        }
+        administer(creation("/t/a/created", CreateMode.PERSISTENT, Acl.OPEN));
+        if (inOneBatch) {
+            send(client, restore, digest("a:password"));
+        } else {
+            send(client, new Request.Sasl(Bytes.utf8("a-user")));
+        }
+
+        assertThat(client.sent)
+                .filteredOn(WatchEvent.class::isInstance)
+                .containsExactly(
+                        new WatchEvent(client.sessionId, EventType.DATA_CHANGED, "/t/a/changed", -1),
+                        new WatchEvent(client.sessionId, EventType.DELETED, "/t/a/deleted", -1),
+                        new WatchEvent(client.sessionId, EventType.CREATED, "/t/a/created", -1),
+                        new WatchEvent(client.sessionId, EventType.CHILDREN_CHANGED, "/t/a", -1));
+        client.sent.clear();
+        List.of("/t/a/changed", "/t/a/same", "/t/a/same")
+                .forEach(path -> administer(new Command.SetData(path, Bytes.EMPTY, -1)));
+        administer(creation("/t/a/absent", CreateMode.PERSISTENT, Acl.OPEN));
+        assertThat(events(client)).containsExactly("/t/a/same", "/t/a/absent");
     }
 
     /** A write waits behind reads with large replies, and its client can measure that wait. */
