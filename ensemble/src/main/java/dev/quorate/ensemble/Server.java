@@ -382,12 +382,13 @@ public final class Server implements AutoCloseable {
                     Consumer<HttpServer.Answer> answer,
                     HttpServer.Streamer streamer) {
                 if (path.equals(Routes.HISTORY)) {
-                    history.post(bearer, body, auditedReplyTo(path, from, answer), type -> {
-                        security.onAdminCommand(path, from, 200);
+                    history.post(bearer, body, auditedReplyTo(path, "", from, answer), type -> {
+                        security.onAdminCommand(path, "", from, 200);
                         return streamer.begin(type);
                     });
                 } else {
-                    commands.post(path, bearer, body, auditedReplyTo(path, from, answer));
+                    String tenant = commands.isAccepted(bearer) ? TenantCommands.tenantNamedBy(path, body) : "";
+                    commands.post(path, bearer, body, auditedReplyTo(path, tenant, from, answer));
                 }
             }
 
@@ -403,9 +404,10 @@ public final class Server implements AutoCloseable {
         };
     }
 
-    private AdminPages.Reply auditedReplyTo(String path, String from, Consumer<HttpServer.Answer> answer) {
+    private AdminPages.Reply auditedReplyTo(
+            String path, String tenant, String from, Consumer<HttpServer.Answer> answer) {
         return replyTo(result -> {
-            security.onAdminCommand(path, from, result.status());
+            security.onAdminCommand(path, tenant, from, result.status());
             answer.accept(result);
         });
     }

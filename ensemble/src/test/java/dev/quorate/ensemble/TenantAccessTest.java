@@ -124,7 +124,8 @@ class TenantAccessTest {
                 .contains("quorate_tenant_request_duration_seconds_count{tenant=\"kafka\",} 3.0");
         await().atMost(InProcessMembers.LIMIT)
                 .untilAsserted(() -> assertThat(Files.readString(audit))
-                        .contains("\"user\":[\"digest:kafka\",\"sasl:kafka\"],\"tenant\":\"kafka\""));
+                        .contains("\"user\":[\"digest:kafka\",\"sasl:kafka\"],\"tenant\":\"kafka\"")
+                        .contains("\"route\":\"/v1/tenants/set\",\"tenant\":\"kafka\""));
     }
 
     @Test
@@ -138,6 +139,7 @@ class TenantAccessTest {
                         "\"limits\": {\"bytes\": \"1Mi\"}", "Field tenant.limits.bytes is",
                         "\"identities\": [\"ip:10.0.0.1\"]", "sasl:USER, x509:SUBJECT",
                         "\"identities\": [\"x509:CN=a, O=b\"]", "as x509:CN=a,O=b",
+                        "\"identities\": [\"digest:u:plainpassword\"]", "needs the hash",
                         "\"passwordHashes\": [\"clear text\"]", "32 lower-case hexadecimal digits")
                 .forEach((field, message) -> assertThat(field).satisfies(unused -> {
                     var response = member.post(Routes.SET_TENANT, tenant.formatted(field));

@@ -85,8 +85,11 @@ public final class TenantCommand extends CliCommand {
         if (name == null && (delete || changes.isGiven())) {
             throw CliException.usage("Name the tenant to change");
         }
-        if (delete ? changes.isGiven() : deleteData) {
-            throw CliException.usage("--delete-data needs --delete, which cannot be combined with another change");
+        if (delete && changes.isGiven()) {
+            throw CliException.usage("--delete cannot be combined with another change");
+        }
+        if (deleteData && !delete) {
+            throw CliException.usage("--delete-data needs --delete");
         }
         Admin admin = target().admin();
         String token = admin.token();

@@ -11,7 +11,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
 
 /** The options of {@code quorate tenant} that create a tenant or change its definition. */
 final class TenantOptions {
@@ -27,7 +29,8 @@ final class TenantOptions {
     @Option(
             names = "--add-password-file",
             paramLabel = "FILE",
-            description = "Add a password for digest and SASL logins. The user is the tenant's name.")
+            description =
+                    "Add a password of 16 or more characters, for digest and SASL logins. The user is the tenant's name.")
     private @Nullable Path passwordFile;
 
     @Option(names = "--revoke-old-passwords", description = "Keep only the password that was added last.")
@@ -51,7 +54,11 @@ final class TenantOptions {
             description = "Limit the znodes of the subtree. 0 removes any limit.")
     private @Nullable Long znodes;
 
-    @Option(names = "--max-bytes", paramLabel = "N", description = "Limit the size of the subtree.")
+    @Option(
+            names = "--max-bytes",
+            paramLabel = "N",
+            converter = ByteCount.class,
+            description = "Limit the size of the subtree, such as 65536 or 64Mi.")
     private @Nullable Long bytes;
 
     @Option(names = "--max-connections", paramLabel = "N", description = "Limit the connections to each member.")
@@ -65,6 +72,21 @@ final class TenantOptions {
             paramLabel = "N",
             description = "Delay the requests above this rate on each member.")
     private @Nullable Long requestsPerSecond;
+
+    /** Reads a number of bytes, with one of Kubernetes' binary suffixes or without. */
+    static final class ByteCount implements ITypeConverter<Long> {
+        @Override
+        public Long convert(String text) {
+            if (text.matches("[0-9]{1,18}")) {
+                return Long.parseLong(text);
+            }
+            if (!text.matches("[0-9]{1,9}[KMG]i")) {
+                throw new TypeConversionException("'" + text + "' is not a size, such as 65536, 64Ki, 64Mi or 1Gi");
+            }
+            int suffix = text.length() - 2;
+            return Long.parseLong(text.substring(0, suffix)) << (10 * ("KMG".indexOf(text.charAt(suffix)) + 1));
+        }
+    }
 
     boolean isGiven() {
         return adopt

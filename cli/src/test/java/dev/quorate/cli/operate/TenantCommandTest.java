@@ -50,7 +50,7 @@ class TenantCommandTest {
                     "--max-znodes",
                     "5",
                     "--add-identity",
-                    "digest:u:HASH");
+                    "digest:u:HASHlBhFg5kXlhEJPlZ2vUd0Yzo=");
             cli.fails(ExitCode.DENIED, "get", "/app/x");
 
             assertThat(cli.ok("tenant", "app", "--add-password-file", next).out())
@@ -80,6 +80,12 @@ class TenantCommandTest {
                 assertThat(top.json().at("/tenants/0/requests").asLong()).isPositive();
             }
             assertThat(cli.ok("top", "--duration", "10ms").out()).containsPattern("TENANT\n.* app\n");
+
+            assertThat(cli.ok("tenant", "app", "--max-bytes", "64Mi").out()).contains("of 64");
+            assertThat(cli.fails(ExitCode.USAGE, "tenant", "app", "--max-bytes", "64MB"))
+                    .contains("such as");
+            assertThat(cli.fails(ExitCode.USAGE, "tenant", "app", "--lock", "--delete"))
+                    .doesNotContain("--delete-data");
 
             cli.ok("tenant", "app", "--lock", "-y");
             assertThat(cli.ok("tenant").out()).containsPattern("app +/app +locked +2 of 5");

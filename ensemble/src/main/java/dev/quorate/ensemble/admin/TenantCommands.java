@@ -3,6 +3,7 @@ package dev.quorate.ensemble.admin;
 import dev.quorate.admin.AdminJson;
 import dev.quorate.admin.DeleteTenantRequest;
 import dev.quorate.admin.MalformedBodyException;
+import dev.quorate.admin.Routes;
 import dev.quorate.admin.SetTenantRequest;
 import dev.quorate.admin.TenantSpec;
 import dev.quorate.admin.TenantsResponse;
@@ -13,7 +14,9 @@ import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.ensemble.tree.model.Tenant;
 import dev.quorate.ensemble.tree.model.Tenants;
+import java.util.Base64;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
@@ -23,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Handles the routes below {@code POST /v1/tenants}. Any member in sync accepts them, because changes are replicated. */
 public final class TenantCommands {
+    /** The sizes of MD5, SHA-1, SHA-2 and SHA-3 hashes. */
+    private static final Set<Integer> HASH_BYTES = Set.of(16, 20, 28, 32, 48, 64);
+
     private enum Refusal {
         LEVEL_TOO_LOW,
         SKIP_ACL
@@ -71,6 +77,21 @@ public final class TenantCommands {
             return view -> submit(view, request.name(), command);
         } catch (MalformedBodyException e) {
             return view -> CommandResult.badArguments(e.getMessage()).completed();
+        }
+    }
+
+    /** Returns the tenant that a request to this route changes. It is empty for other routes and malformed bodies. */
+    public static String tenantNamedBy(String route, String body) {
+        try {
+            return switch (route) {
+                case Routes.SET_TENANT ->
+                    AdminJson.readRequest(body, SetTenantRequest.class).tenant().name();
+                case Routes.DELETE_TENANT ->
+                    AdminJson.readRequest(body, DeleteTenantRequest.class).name();
+                default -> "";
+            };
+        } catch (MalformedBodyException e) {
+            return "";
         }
     }
 
@@ -143,15 +164,28 @@ public final class TenantCommands {
         if (problem != null) {
             throw new MalformedBodyException(problem);
         }
-        tenant.identities().stream()
-                .filter(identity -> identity.scheme().equals(AuthIdentity.X509))
-                .forEach(identity -> requireCanonicalSubject(identity.id()));
+        for (AuthIdentity identity : tenant.identities()) {
+            if (identity.scheme().equals(AuthIdentity.X509)) {
+                requireCanonicalSubject(identity.id());
+            } else if (identity.scheme().equals("digest") && !endsWithHash(identity.id())) {
+                throw new MalformedBodyException(
+                        "A digest identity needs the hash from the application's ACLs, not the password: "
+                                + "digest:USER:base64(sha1(USER:PASSWORD))");
+            }
+        }
         return tenant;
     }
 
     private static AuthIdentity toIdentity(String text) {
         int colon = text.indexOf(':');
         return new AuthIdentity(text.substring(0, Math.max(0, colon)), text.substring(colon + 1));
+    }
+
+    /** A password in place of the hash would match no login, and be stored in clear text. */
+    private static boolean endsWithHash(String digestId) {
+        String hash = digestId.substring(digestId.indexOf(':') + 1);
+        return hash.matches("([A-Za-z0-9+/]{4})*[A-Za-z0-9+/]{2}([A-Za-z0-9+/]{2}|[A-Za-z0-9+/]=|==)")
+                && HASH_BYTES.contains(Base64.getDecoder().decode(hash).length);
     }
 
     /** A subject is compared as text, so another spelling would match no certificate. */

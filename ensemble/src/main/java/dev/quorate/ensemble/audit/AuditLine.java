@@ -85,11 +85,14 @@ final class AuditLine {
         };
     }
 
-    static Fields ofAdminCommand(String route, String from, int httpStatus) {
+    static Fields ofAdminCommand(String route, String tenant, String from, int httpStatus) {
         return json -> {
             json.writeStringField("ip", from);
             json.writeStringField("operation", "admin");
             json.writeStringField("route", route);
+            if (!tenant.isEmpty()) {
+                json.writeStringField("tenant", tenant);
+            }
             json.writeNumberField("status", httpStatus);
             json.writeStringField("result", httpStatus < 300 ? "success" : "failure");
         };

@@ -80,8 +80,11 @@ public final class AuditLog implements AutoCloseable {
         add(AuditLine.ofClient(event), bytes);
     }
 
-    public void onAdminCommand(String route, String from, int httpStatus) {
-        add(AuditLine.ofAdminCommand(route, from, httpStatus), BYTES_PER_EVENT + route.length());
+    /** @param tenant the one that the command changes, or empty */
+    public void onAdminCommand(String route, String tenant, String from, int httpStatus) {
+        add(
+                AuditLine.ofAdminCommand(route, tenant, from, httpStatus),
+                BYTES_PER_EVENT + route.length() + tenant.length());
     }
 
     /** Returns the number of events that were not written. */

@@ -63,9 +63,9 @@ public final class SecurityServices implements AutoCloseable {
     }
 
     /** Records a command of the admin port in the audit log, if there is one. */
-    public void onAdminCommand(String route, String from, int httpStatus) {
+    public void onAdminCommand(String route, String tenant, String from, int httpStatus) {
         if (audit != null) {
-            audit.onAdminCommand(route, from, httpStatus);
+            audit.onAdminCommand(route, tenant, from, httpStatus);
         }
     }
 
