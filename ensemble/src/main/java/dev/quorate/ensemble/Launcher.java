@@ -38,10 +38,17 @@ public final class Launcher {
 
     private static final Pattern HEAP_SIZE = Pattern.compile("-Xmx(\\d+)([kKmMgGtT]?)");
 
+    private static final String USAGE = "This image has no shell and no ZooKeeper scripts: remove the container's"
+            + " command, or replace it by the path of a zoo.cfg. See docs/get-started/docker.md";
+
     private Launcher() {}
 
-    /** @param args the arguments of {@link Main} */
+    /** @param args the path of a zoo.cfg, or {@value Main#CONTAINER} */
     public static void main(String[] args) {
+        if (args.length != 1 || (args[0].startsWith("-") && !args[0].equals(Main.CONTAINER))) {
+            System.err.println(USAGE);
+            System.exit(ExitCode.USAGE.code());
+        }
         var flags = addedFlags(args);
         heapWarning(containerBytes(), nextHeapBytes(flags, Runtime.getRuntime().maxMemory()))
                 .ifPresent(System.err::println);

@@ -63,6 +63,7 @@ class ContainerStartTest {
         MissingFileGuard.startWithFile(data);
         assertThatThrownBy(() -> MissingFileGuard.startWithoutFile(data, 0))
                 .isInstanceOf(UnusableDataDirException.class)
-                .hasMessageContaining("was last used with a configuration file");
+                .hasMessageContaining("was last used with a configuration file")
+                .hasMessageEndingWith("busybox touch " + data.resolve("configured-by-variables"));
     }
 }

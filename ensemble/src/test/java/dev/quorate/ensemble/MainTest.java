@@ -13,6 +13,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the start-up log of the server. It runs as a process, because logging is configured once per JVM. */
 @Tag("integration")
@@ -36,6 +38,18 @@ class MainTest {
         } finally {
             member.destroyForcibly().waitFor();
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"zkServer.sh start-foreground", "--dev"})
+    void imageSaysToRemoveACommandThatItCannotRun(String command, @TempDir Path folder) throws Exception {
+        var builder = new ProcessBuilder(Jvm.running(Launcher.class.getName(), command.split(" ", -1)));
+        // The data directory cannot be created, so no member starts in any case.
+        builder.environment()
+                .put("XDG_DATA_HOME", Files.createFile(folder.resolve("file")).toString());
+        var launcher = builder.redirectErrorStream(true).start();
+        assertThat(launcher.getInputStream()).asString(UTF_8).contains("remove the container's command");
+        assertThat(launcher.waitFor()).isEqualTo(2);
     }
 
     /** Fails if a logger is created while the configuration is read, which is before logging is configured. */

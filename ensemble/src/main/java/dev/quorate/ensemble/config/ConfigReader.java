@@ -257,7 +257,7 @@ final class ConfigReader {
         if (own == null) {
             file.warning("Member " + MemberIds.number(id) + " has no server.N line, so it does not bootstrap an"
                     + " ensemble. It connects to the listed members and joins when a reconfig adds it. If it is meant"
-                    + " to be an initial member, correct myid or QUORATE_ID");
+                    + " to be an initial member, correct " + (inline == null ? "myid or QUORATE_ID" : "its id"));
         }
         if (servers.stream().allMatch(ServerLine::observer)) {
             file.problem("Every server.N is an observer: an ensemble needs at least one participant");

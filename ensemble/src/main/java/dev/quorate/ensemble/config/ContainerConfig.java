@@ -91,7 +91,9 @@ public final class ContainerConfig {
         }
         if (!isPresent(ownFile)) {
             throw new ConfigException("The file " + ownFile + " does not exist: mount it. To start from variables"
-                    + " instead, unset " + CLUSTER_ID + " and see docs/reference/image.md");
+                    + " instead, "
+                    + (environment.containsKey(CLUSTER_ID) ? "unset " + CLUSTER_ID : "set one such as ZOO_MY_ID")
+                    + " and see docs/reference/image.md");
         }
         return Config.load(ownFile, environment, bind, flags);
     }
@@ -106,6 +108,10 @@ public final class ContainerConfig {
         var mounted = mountedFile(variables);
         ConfigFile file;
         if (mounted.isPresent()) {
+            if (Files.isDirectory(mounted.get())) {
+                throw new ConfigException(mounted.get() + " is a directory, which Docker creates if the file does not"
+                        + " exist: correct the host path of the mount");
+            }
             file = new ConfigFile(mounted.get(), scripts.below(flags));
             variables.yieldTo(file, mounted.get());
         } else {
@@ -118,6 +124,7 @@ public final class ContainerConfig {
         var chosen = folders(file, variables, volumes);
         var id = variables.memberId() == null ? storedId(chosen.data()) : variables.memberId();
         var servers = file.servers();
+        file.throwProblems(); // a malformed list is not a missing one
         if (mounted.isEmpty() && servers.isEmpty() && id != null && Integer.parseInt(id) > 1) {
             file.problem("This is member " + id + ", but no members are listed: set ZOO_SERVERS, or mount the"
                     + " configuration file. A standalone server has the id 1");

@@ -31,10 +31,15 @@ final class ImageDemands {
                     Settings.REQUIRE_SASL + "=true",
                     "ZOOKEEPER_SESSION_REQUIRE_CLIENT_SASL_AUTH=true"),
             new Demand(
-                    "ZOO_TLS_CLIENT_ENABLE|ZOOKEEPER_SECURE_CLIENT_PORT",
+                    "ZOO_TLS_CLIENT_ENABLE",
                     config -> config.tls().client() != null,
                     Settings.SECURE_CLIENT_PORT.key(),
-                    "a key store and a trust store"),
+                    "ZOO_TLS_CLIENT_KEYSTORE_FILE and ZOO_TLS_CLIENT_TRUSTSTORE_FILE, and check their passwords"),
+            new Demand(
+                    "ZOOKEEPER_SECURE_CLIENT_PORT",
+                    config -> config.tls().client() != null,
+                    Settings.SECURE_CLIENT_PORT.key(),
+                    "ZOOKEEPER_SSL_KEYSTORE_LOCATION and ZOOKEEPER_SSL_TRUSTSTORE_LOCATION, and check their passwords"),
             new Demand(
                     "ZOO_TLS_QUORUM_ENABLE|ZOOKEEPER_SSL_QUORUM",
                     config -> config.get(Settings.SSL_QUORUM),

@@ -28,6 +28,8 @@ public final class VariableTable {
     private static final String PASSWORDS = "ZOO_SERVER_PASSWORDS";
     private static final String QUORUM_TLS = "ZOO_TLS_QUORUM_ENABLE";
     private static final String LIST_SEPARATOR = "[;,\\s]+";
+    /** Matches an address that contains the syntax of another image's list. */
+    private static final String MIXED_SYNTAX = "(?s).*[=,\\s].*";
 
     /** The image that defines a variable. */
     enum Image {
@@ -91,6 +93,10 @@ public final class VariableTable {
                 .onOff("ZOO_ADMINSERVER_ENABLED", Settings.ADMIN_ENABLED)
                 .key("ZOO_AUTOPURGE_SNAPRETAINCOUNT", Settings.SNAP_RETAIN_COUNT)
                 .key("ZOO_AUTOPURGE_PURGEINTERVAL", Settings.PURGE_INTERVAL)
+                .add(
+                        "ZOO_PORT",
+                        "No effect, as in the current official image. Use `ZOO_PORT_NUMBER`.",
+                        (to, name, value) -> to.warn(name + " has no effect: set the client port with ZOO_PORT_NUMBER"))
                 .unused("The log goes to standard output.", "ZOO_LOG_DIR", "ZOO_LOG4J_PROP")
                 .unused("Use the [metrics](metrics.md).", "JMXPORT");
     }
@@ -188,7 +194,7 @@ public final class VariableTable {
                 .add(
                         "ZOOKEEPER_SERVERS",
                         "The members from 1 upward, as `host:2888:3888`, separated by semicolons.",
-                        (to, name, value) -> numberedServers(to, name, List.of(value.split("\\s*;\\s*"))))
+                        VariableTable::confluentServers)
                 .add(
                         "ZOOKEEPER_*",
                         "The [key](configuration.md#keys) with the same letters and digits: `ZOOKEEPER_CLIENT_PORT`"
@@ -218,7 +224,13 @@ public final class VariableTable {
 
     private static void servers(Translation to, String name, String value) {
         if (value.contains("=")) {
-            forEachPair(to, name, value, (key, text) -> to.set(name + ": " + key, key, text));
+            forEachPair(to, name, value, (key, text) -> {
+                if (text.matches(MIXED_SYNTAX)) {
+                    to.refuse(name + ": write server.N=host:2888:3888;2181 for each member, separated by spaces");
+                } else {
+                    to.set(name + ": " + key, key, text);
+                }
+            });
             return;
         }
         var entries = List.of(value.split(LIST_SEPARATOR));
@@ -233,6 +245,15 @@ public final class VariableTable {
                 int at = entry.lastIndexOf("::");
                 to.set(name, "server." + entry.substring(at + 2), entry.substring(0, at));
             }
+        }
+    }
+
+    private static void confluentServers(Translation to, String name, String value) {
+        var addresses = List.of(value.split("\\s*;\\s*"));
+        if (addresses.stream().anyMatch(address -> address.matches(MIXED_SYNTAX))) {
+            to.refuse(name + ": write host:2888:3888 for each member, separated by semicolons");
+        } else {
+            numberedServers(to, name, addresses);
         }
     }
 

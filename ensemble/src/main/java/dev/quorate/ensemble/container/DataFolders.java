@@ -51,6 +51,10 @@ public record DataFolders(Path data, Path log) {
         return zooKeeperFiles().findAny().isPresent();
     }
 
+    boolean hasZooKeeperLog() {
+        return zooKeeperFiles().anyMatch(file -> file.getName().startsWith("log."));
+    }
+
     /** Returns whether ZooKeeper has written since the member last started, or since the import. */
     boolean hasNewerZooKeeperData() {
         long memberMs = files(ofMember().data, "epoch\\..*")

@@ -4,6 +4,7 @@ import static dev.quorate.ensemble.container.Mounts.shellWord;
 
 import dev.quorate.admin.BuildInfo;
 import dev.quorate.ensemble.tree.model.ServerLine;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -23,6 +24,14 @@ record ImportAdvice(Mounts mounts, DataFolders source, String user) {
         lines.addAll(servers.size() > 1 ? forEnsemble(number, servers) : forStandalone(number));
         lines.add("REGISTRY is that of this image. Then start this container again. ZooKeeper's files stay unchanged.");
         return String.join("\n", lines);
+    }
+
+    /** ZooKeeper's images put the log on an anonymous volume, which a container of this image does not inherit. */
+    static String missingLog(Path logDir) {
+        return "But first find ZooKeeper's transaction log, which has the writes since the last snapshot. It is"
+                + " probably in an anonymous volume of the old container (docker volume ls -f dangling=true): mount it"
+                + " on " + logDir + ", and start this container again for new commands. If the log is lost, add"
+                + " --allow-no-log to the import.";
     }
 
     private List<String> forStandalone(int number) {

@@ -51,7 +51,8 @@ public final class MissingFileGuard {
         if (state != null && state.boot() > 0 && !Files.exists(marker)) {
             throw new UnusableDataDirException(dataDir + " was last used with a configuration file, and this container"
                     + " has none. Mount the file again. If variables replace it, including its security settings,"
-                    + " create the empty file " + marker + ".");
+                    + " create this empty file:\n  " + Mounts.ofThisProcess().dockerRun(List.of(dataDir))
+                    + " busybox touch " + Mounts.shellWord(marker));
         }
         if (listedMembers > 1 && initial.size() == 1) {
             LOG.warn("This data began with a single member. The list of members only bootstraps a new ensemble:"

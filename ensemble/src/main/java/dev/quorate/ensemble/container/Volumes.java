@@ -61,7 +61,11 @@ public final class Volumes {
         var own = chosen.ofMember();
         if (chosen.hasZooKeeperData() && !own.hasMemberData()) {
             var source = logIsMounted ? chosen : chosen.withoutLog();
-            throw new UnusableDataDirException(new ImportAdvice(mounts, source, user()).text(number, servers));
+            var advice = new ImportAdvice(mounts, source, user()).text(number, servers);
+            throw new UnusableDataDirException(
+                    logIsMounted || chosen.both().size() == 1 || chosen.hasZooKeeperLog()
+                            ? advice
+                            : advice + "\n" + ImportAdvice.missingLog(chosen.log()));
         }
         if (chosen.hasNewerZooKeeperData()) {
             throw new UnusableDataDirException("ZooKeeper has written to "

@@ -174,6 +174,48 @@ class ContainerConfigTest {
                 .hasMessageContaining(message);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            ZOO_SERVERS       | server.1=a:1:2;3,server.2=b:1:2;3 | spaces
+            ZOO_SERVERS       | server.1=a:1:2, server.2=b:1:2    | spaces
+            ZOOKEEPER_SERVERS | server.1=a:1:2;server.2=b:1:2     | semicolons
+            ZOOKEEPER_SERVERS | a:1:2,b:1:2                       | semicolons
+            ZOOKEEPER_SERVERS | a:1:2 b:1:2                       | semicolons
+            """)
+    void listInTheFormOfAnotherImageGetsOneMessageWithItsOwnForm(String name, String list, String separator) {
+        assertThatThrownBy(() -> load(name + "=" + list, "ZOO_MY_ID=2", KEY))
+                .hasMessageStartingWith(name)
+                .hasMessageEndingWith("separated by " + separator);
+    }
+
+    @Test
+    void messagesNameTheVariablesToChange() throws Exception {
+        assertThatThrownBy(() -> load("ZOO_TLS_CLIENT_ENABLE=yes"))
+                .hasMessageContaining("ZOO_TLS_CLIENT_TRUSTSTORE_FILE");
+        assertThatThrownBy(() -> load("ZOOKEEPER_SECURE_CLIENT_PORT=2182"))
+                .hasMessageContaining("ZOOKEEPER_SSL_TRUSTSTORE_LOCATION");
+        assertThat(load("ZOO_PORT=2182").warnings()).anyMatch(warning -> warning.endsWith("ZOO_PORT_NUMBER"));
+        assertThat(load("ZOO_MY_ID=4", THREE, KEY).warnings()).anyMatch(warning -> warning.endsWith("its id"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"etc/quorate, set one such as ZOO_MY_ID", "conf/zoo.cfg, host path of the mount"})
+    void failedMountIsExplained(String path, String remedy) throws Exception {
+        Files.createDirectories(root.resolve(path));
+        assertThatThrownBy(this::load).hasMessageContaining(remedy);
+    }
+
+    @Test
+    void snapshotsOfZooKeeperWithoutItsLogGetAdviceToFindTheLog() throws Exception {
+        mount("data");
+        write("data/version-2/snapshot.0", "");
+        assertThatThrownBy(this::load)
+                .hasMessageContainingAll(
+                        "anonymous volume", "mount it on " + root.resolve("datalog"), "--allow-no-log");
+        write("data/version-2/log.1", "");
+        assertThatThrownBy(this::load).hasMessageNotContaining("anonymous volume");
+    }
+
     @Test
     void bitnamiUsersMustLogIn() throws Exception {
         var config = load(
