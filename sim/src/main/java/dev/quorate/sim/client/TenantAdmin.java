@@ -49,11 +49,10 @@ public final class TenantAdmin {
         context.scheduler().after(random.exponential(meanPauseNs), () -> {
             SimMember member = random.pick(members);
             if (isFaultPhase.getAsBoolean() && acceptsChanges(member.process())) {
-                member.submit(nextChange(), outcome -> {
+                member.submit(nextChange(), (zxid, outcome) -> {
                     if (outcome instanceof Outcome.TenantChanged) {
                         context.faultCounts().count(Fault.TENANTS);
-                        knownVersion =
-                                context.invariants().committed().getLast().zxid();
+                        knownVersion = zxid;
                     }
                 });
             }

@@ -83,7 +83,7 @@ public final class MigrationDriver {
             }
             Command step = next(check.state(), isFaultPhase.getAsBoolean());
             if (step != null) {
-                random.pick(members).submit(step, outcome -> {});
+                random.pick(members).submit(step, (zxid, outcome) -> {});
             }
             start();
         });

@@ -15,6 +15,7 @@ import dev.quorate.sim.disk.SimDisk;
 import dev.quorate.sim.kernel.SimRandom;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -141,11 +142,11 @@ public final class SimMember {
 
     /** Requests a feature level. The callback receives the answer, if there is one. */
     public void raiseLevel(int level, Consumer<Outcome> callback) {
-        submit(new Command.RaiseLevel(level), callback);
+        submit(new Command.RaiseLevel(level), (zxid, outcome) -> callback.accept(outcome));
     }
 
     /** Submits a command as the admin API does. The callback receives the answer, if there is one. */
-    public void submit(Command command, Consumer<Outcome> callback) {
+    public void submit(Command command, BiConsumer<Long, Outcome> callback) {
         if (process != null) {
             process.submit(command, callback);
         }

@@ -38,6 +38,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -216,14 +217,14 @@ public final class SimProcess implements NetworkHost {
         post("hand over", 0, null, () -> started().handOver("requested by an administrator"));
     }
 
-    void submit(Command command, Consumer<Outcome> callback) {
+    void submit(Command command, BiConsumer<Long, Outcome> callback) {
         post(
                 "admin command",
                 0,
                 command,
                 () -> started().submit(command, (zxid, outcome) -> {
                     context.trace().event(context.scheduler().nowNs(), id(), "admin reply", zxid, outcome);
-                    callback.accept(outcome);
+                    callback.accept(zxid, outcome);
                 }));
     }
 
