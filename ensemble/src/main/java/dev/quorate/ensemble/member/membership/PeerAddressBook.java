@@ -83,7 +83,7 @@ final class PeerAddressBook {
             LOG.warn(
                     "The ensemble's members are {} (configuration {}). The server lines in the config file, {}, are"
                             + " only used to find them. Change the members with reconfig or the admin API",
-                    text(inForce.members()),
+                    inForce.members().isEmpty() ? "this standalone server alone" : text(inForce.members()),
                     Zxid.text(inForce.version()),
                     text(seeds));
         }
