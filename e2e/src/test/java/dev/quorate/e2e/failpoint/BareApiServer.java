@@ -1,5 +1,6 @@
 package dev.quorate.e2e.failpoint;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.e2e.KubernetesNodes;
@@ -25,6 +26,13 @@ record BareApiServer(Path kubeconfig, KubernetesClient client, Runnable stop) im
     static final boolean IS_REAL = "kubernetes".equals(System.getProperty("quorate.cluster"));
 
     private static final Duration LIMIT = Duration.ofMinutes(5);
+
+    /** For an image that ignores the flags of k3s, and runs each component as a process with a PID file. */
+    private static final String SUSPEND_COMPONENTS = """
+            for name in kube-scheduler kube-controller-manager kubelet kube-proxy netpol provisioner; do
+              if [ -f /run/$name.pid ]; then kill -STOP "$(cat /run/$name.pid)"; fi
+            done
+            """;
 
     static BareApiServer start(Path folder, List<String> definitions) throws IOException {
         Path kubeconfig = folder.resolve("kubeconfig");
@@ -56,8 +64,16 @@ record BareApiServer(Path kubeconfig, KubernetesClient client, Runnable stop) im
                 "--disable-cloud-controller",
                 "--disable-helm-controller",
                 "--disable=traefik,servicelb,coredns,local-storage,metrics-server");
-        server.setWaitStrategy(Wait.forLogMessage(".*Wrote kubeconfig.*", 1).withStartupTimeout(LIMIT));
+        server.setWaitStrategy(Wait.forLogMessage(".*(Wrote kubeconfig|Node controller sync successful).*", 1)
+                .withStartupTimeout(LIMIT));
         server.start();
+        try {
+            assertThat(server.execInContainer("sh", "-c", SUSPEND_COMPONENTS).getExitCode())
+                    .isZero();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException(e);
+        }
         Files.writeString(kubeconfig, server.getKubeConfigYaml());
         return server::stop;
     }
