@@ -95,6 +95,18 @@ class TenantAccessTest {
     }
 
     @Test
+    void numberOfWatchedPathsConfirmsNoGuessedName() throws Exception {
+        RunningMember member = start();
+        String address = member.config().clientAddress();
+        set(member, "password");
+        for (int i = 0; i < 2; i++) {
+            digest(address, "kafka:password").exists("/apps/kafka/secret", true);
+        }
+
+        assertThat(member.get("/commands/watch_summary")).containsPattern("\"num_paths\"\\s*:\\s*2\\b");
+    }
+
+    @Test
     void diagnosticsShowTheTenantButNoneOfItsPaths() throws Exception {
         Path audit = folder.resolve("audit.log");
         RunningMember member = start(

@@ -128,8 +128,14 @@ public final class Diagnostics {
                 .toList();
     }
 
+    /** With tenants each watch counts as a path, or a client could test whether another one watches a guessed path. */
     TreeListings.WatchSummary watchSummary() {
-        return loop.await(() -> member.tree().watchSummary());
+        return loop.await(() -> {
+            TreeListings.WatchSummary all = member.tree().watchSummary();
+            return member.tenants().isEmpty()
+                    ? all
+                    : new TreeListings.WatchSummary(all.sessions(), all.watches(), all.watches());
+        });
     }
 
     List<DigestLog.Digest> digests() {
