@@ -257,7 +257,7 @@ class TenantClientsTest extends TenantRig {
         assertThat(call(client, new Request.GetData("/keeper/api_version", false))
                         .error())
                 .isEqualTo(ErrorCode.NO_NODE);
-        // The member lets whoever administers the root replace the first ACL of /zookeeper.
+        // A client with ADMIN on the root may replace the first ACL of /zookeeper.
         assertThat(call(client, write(new Command.SetAcl("/zookeeper", Acl.OPEN, -1)))
                         .error())
                 .isEqualTo(ErrorCode.NO_AUTH);
