@@ -33,8 +33,8 @@ import java.util.stream.Stream;
 
 /**
  * An HTTP proxy between an operator and the API server that injects three kinds of fault. It can cut the operator off
- * after a number of calls; the last call reaches the server, but its response is lost. It can serve stale lists, as a
- * real API server may. It can also fail each write or read once.
+ * after a number of calls; the last call reaches the server, but its response is lost. It can serve stale lists, which
+ * leave the operator's caches behind. It can also fail each write or read once.
  */
 final class FaultInjectingProxy implements AutoCloseable {
     /** Which calls fail on their first attempt, and how. */
@@ -364,12 +364,17 @@ final class FaultInjectingProxy implements AutoCloseable {
         return String.valueOf(exchange.getRequestURI().getQuery()).contains("watch=true");
     }
 
-    /** True for the first list of a kind that allows a stale answer. */
+    /**
+     * True for the first list of each cache, which is the only one that is both paged and selected by a label. An API
+     * server answers it with current data, but the cache can be as far behind when its watch lags.
+     */
     private boolean isStale(HttpExchange exchange) {
+        String query = String.valueOf(exchange.getRequestURI().getQuery());
         return rules.staleLists()
                 && exchange.getRequestMethod().equals("GET")
                 && !isWatch(exchange)
-                && String.valueOf(exchange.getRequestURI().getQuery()).contains("resourceVersion=0")
+                && query.contains("limit=")
+                && query.contains("labelSelector=")
                 && KINDS.containsKey(plural(exchange))
                 && listed.add(plural(exchange));
     }
