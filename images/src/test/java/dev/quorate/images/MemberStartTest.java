@@ -79,7 +79,7 @@ class MemberStartTest {
         assumeTrue(Files.exists(ROOT.resolve("opt/quorate/member.aot")), "skipped: the image is reproducible");
         timeUntilServing(folder, "-Xlog:aot+codecache+init=debug -XX:+AOTPrintTrainingInfo");
         assertThat(Files.readString(folder.resolve("log")))
-                .contains("dev.quorate.ensemble.zab.Peer")
+                .contains("dev/quorate/ensemble/zab/Peer")
                 .doesNotContainPattern("Loaded \\d+ AOT code entries");
     }
 
