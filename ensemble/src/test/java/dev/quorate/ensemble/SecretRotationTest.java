@@ -62,6 +62,7 @@ class SecretRotationTest {
             write("2.key.alt", NEW_KEY);
             second = start(servers, 2, lines);
             await().atMost(LIMIT).until(() -> log.contains("the peer keys differ"));
+            assertThat(log.contains("quorate.peerKeyFile or QUORATE_PEER_KEY")).isTrue();
             assertThat(second.observe().isServing()).isFalse();
         }
     }

@@ -54,6 +54,18 @@ class ServerLinesInFileTest {
     }
 
     @Test
+    void standaloneServerWarnsThatFurtherLinesAddNoMembers() throws Exception {
+        servers.writeMyId("one", 1);
+        servers.stop(servers.start("one", servers.serverLine(1)).awaitServing());
+        try (var log = new CapturedLog()) {
+            servers.start("one", servers.serverLine(1), servers.serverLine(2), servers.serverLine(3))
+                    .awaitServing();
+            await().atMost(Duration.ofSeconds(60))
+                    .until(() -> log.contains("The ensemble's members are this standalone server alone"));
+        }
+    }
+
+    @Test
     void serverZeroLeadsRestartsAndIsRemovedUnderItsOwnNumber() throws Exception {
         String[] lines = {servers.serverLine(0), servers.serverLine(1)};
         servers.writeMyId("zero", 0);
@@ -85,6 +97,6 @@ class ServerLinesInFileTest {
     void dataOfServerZeroIsRefusedForAnotherMember() throws Exception {
         servers.stop(servers.start("data", servers.serverLine(0)).awaitServing());
         assertThatThrownBy(() -> servers.start("data", servers.serverLine(1)))
-                .hasMessageContaining("belongs to member 0, but this is member 1");
+                .hasMessageContainingAll("belongs to member 0, but this is member 1", "ZOO_MY_ID");
     }
 }

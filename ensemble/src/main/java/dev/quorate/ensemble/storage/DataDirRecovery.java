@@ -140,7 +140,7 @@ final class DataDirRecovery {
             throw new UnusableDataDirException(
                     settings.dataDir() + " belongs to member " + MemberIds.number(owner.memberId())
                             + ", but this is member " + MemberIds.number(settings.memberId())
-                            + ". Correct the member id (myid, QUORATE_ID) or dataDir.");
+                            + ". Correct the member id (myid, QUORATE_ID, ZOO_MY_ID) or dataDir.");
         }
         String clusterId = settings.clusterId();
         if (!clusterId.isEmpty()

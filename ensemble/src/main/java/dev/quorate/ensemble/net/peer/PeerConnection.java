@@ -423,7 +423,9 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         byte[] sentEvidence = ByteBufUtil.getBytes(body);
         var proof = admission.proof();
         if (proof != null && !proof.accepts(given, dialedId == ACCEPTED, sentEvidence, peerHelloBytes, ownHelloBytes)) {
-            refuse(Refusal.WRONG_KEY, "the peer keys differ. Give all members the same quorate.peerKeyFile");
+            refuse(
+                    Refusal.WRONG_KEY,
+                    "the peer keys differ. Give all members the same quorate.peerKeyFile or QUORATE_PEER_KEY");
         } else if (sentEvidence.length > 0) {
             var against = text(body);
             loop.execute(() -> admission.rollbackDetector().onEvidence(peer().id(), against));
