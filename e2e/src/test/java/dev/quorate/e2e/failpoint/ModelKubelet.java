@@ -2,8 +2,6 @@ package dev.quorate.e2e.failpoint;
 
 import com.sun.net.httpserver.HttpServer;
 import dev.quorate.operator.desired.DesiredState;
-import io.fabric8.kubernetes.api.model.BindingBuilder;
-import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -36,7 +34,6 @@ import java.util.function.Function;
  */
 final class ModelKubelet implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ModelKubelet.class.getName());
-    private static final String NODE = "model";
     private static final int PERIOD_MS = 60;
     private static final int SINGLE_MEMBERS_PERIOD_MS = 500;
     private static final int ADDRESSES_PER_NETWORK = 250;
@@ -69,21 +66,7 @@ final class ModelKubelet implements AutoCloseable {
         this.singleMembers = singleMembers;
         this.client = client;
         this.network = network;
-        var node = client.resource(new NodeBuilder()
-                        .withNewMetadata()
-                        .withName(NODE)
-                        .endMetadata()
-                        .build())
-                .create();
-        client.resource(new NodeBuilder(node)
-                        .withNewStatus()
-                        .addNewCondition()
-                        .withType("Ready")
-                        .withStatus("True")
-                        .endCondition()
-                        .endStatus()
-                        .build())
-                .updateStatus();
+        StandInNode.create(client);
         var unused = timer.scheduleWithFixedDelay(
                 this::sync, 0, singleMembers ? SINGLE_MEMBERS_PERIOD_MS : PERIOD_MS, TimeUnit.MILLISECONDS);
     }
@@ -126,7 +109,7 @@ final class ModelKubelet implements AutoCloseable {
         try {
             List<Pod> pods = client.pods().list().getItems().stream()
                     .filter(pod -> pod.getSpec().getNodeName() == null
-                            || pod.getSpec().getNodeName().equals(NODE))
+                            || pod.getSpec().getNodeName().equals(StandInNode.NAME))
                     .toList();
             if (singleMembers) {
                 pods.forEach(this::run);
@@ -161,7 +144,6 @@ final class ModelKubelet implements AutoCloseable {
     }
 
     private void run(Pod pod) {
-        var name = pod.getMetadata().getName();
         if (pod.getMetadata().getDeletionTimestamp() != null) {
             var server = servers.remove(pod.getMetadata().getUid());
             if (server != null) {
@@ -169,18 +151,7 @@ final class ModelKubelet implements AutoCloseable {
             }
             client.resource(pod).withGracePeriod(0).delete();
         } else if (pod.getSpec().getNodeName() == null) {
-            client.raw(
-                    "/api/v1/namespaces/" + pod.getMetadata().getNamespace() + "/pods/" + name + "/binding",
-                    "POST",
-                    new BindingBuilder()
-                            .withNewMetadata()
-                            .withName(name)
-                            .endMetadata()
-                            .withNewTarget()
-                            .withKind("Node")
-                            .withName(NODE)
-                            .endTarget()
-                            .build());
+            StandInNode.bind(client, pod);
         } else if (!isReportedReady(pod) && isAdmitted(pod)) {
             var server = servers.computeIfAbsent(
                     pod.getMetadata().getUid(), uid -> singleMembers ? serveAlone(pod) : serve(pod));

@@ -8,11 +8,9 @@ import dev.quorate.crds.StorageSpec;
 import dev.quorate.e2e.Rollout;
 import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.meta.Labels;
-import io.fabric8.kubernetes.api.model.BindingBuilder;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ContainerStatusBuilder;
 import io.fabric8.kubernetes.api.model.DeleteOptionsBuilder;
-import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
@@ -42,7 +40,6 @@ final class StandInFleet implements AutoCloseable {
     static final int MEMBERS = 3;
 
     private static final System.Logger LOG = System.getLogger(StandInFleet.class.getName());
-    private static final String NODE = "stand-in";
     private static final int PERIOD_MS = 100;
     private static final int ADDRESSES_PER_NETWORK = 250;
 
@@ -64,21 +61,7 @@ final class StandInFleet implements AutoCloseable {
     StandInFleet(KubernetesClient client, String network) {
         this.client = client;
         this.network = network;
-        var node = client.resource(new NodeBuilder()
-                        .withNewMetadata()
-                        .withName(NODE)
-                        .endMetadata()
-                        .build())
-                .create();
-        client.resource(new NodeBuilder(node)
-                        .withNewStatus()
-                        .addNewCondition()
-                        .withType("Ready")
-                        .withStatus("True")
-                        .endCondition()
-                        .endStatus()
-                        .build())
-                .updateStatus();
+        StandInNode.create(client);
         pods = client.pods().inNamespace("default").inform();
         configMaps = client.configMaps().inNamespace("default").inform();
         var unused = timer.scheduleWithFixedDelay(this::sync, 0, PERIOD_MS, TimeUnit.MILLISECONDS);
@@ -167,18 +150,7 @@ final class StandInFleet implements AutoCloseable {
                             .endPreconditions()
                             .build());
         } else if (pod.getSpec().getNodeName() == null) {
-            client.raw(
-                    "/api/v1/namespaces/default/pods/" + name + "/binding",
-                    "POST",
-                    new BindingBuilder()
-                            .withNewMetadata()
-                            .withName(name)
-                            .endMetadata()
-                            .withNewTarget()
-                            .withKind("Node")
-                            .withName(NODE)
-                            .endTarget()
-                            .build());
+            StandInNode.bind(client, pod);
         } else if (pod.getStatus().getPodIP() == null
                 && configMaps.getStore().getByKey("default/" + DesiredState.admission(pod)) != null) {
             Running member = running.computeIfAbsent(pod.getMetadata().getUid(), uid -> start(pod));

@@ -1,5 +1,6 @@
 package dev.quorate.e2e.process;
 
+import static dev.quorate.e2e.process.BulkRequests.connect;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -112,12 +113,6 @@ class BackupProcessesTest {
         byte[] data = new byte[DATA_BYTES];
         new Random(index).nextBytes(data);
         return data;
-    }
-
-    private static ZooKeeper connect(MemberProcess member) throws IOException {
-        var client = new ZooKeeper(member.clientAddress(), 40_000, event -> {});
-        await().atMost(LIMIT).until(() -> client.getState().isConnected());
-        return client;
     }
 
     private static void fill(ZooKeeper client, int from, int to) throws KeeperException, InterruptedException {

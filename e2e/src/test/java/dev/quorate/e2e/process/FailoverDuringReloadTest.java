@@ -1,22 +1,18 @@
 package dev.quorate.e2e.process;
 
+import static dev.quorate.e2e.process.BulkRequests.connect;
+import static dev.quorate.e2e.process.BulkRequests.sendAll;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.IntConsumer;
-import java.util.function.ObjIntConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.zookeeper.CreateMode;
@@ -113,43 +109,21 @@ class FailoverDuringReloadTest {
         var large = new byte[100_000];
         assertThat(sendAll(
                         3_000,
-                        (done, i) -> client.setData(
+                        IN_FLIGHT,
+                        (i, done) -> client.setData(
                                 "/missing", large, -1, (code, path, context, stat) -> done.accept(code), null)))
                 .containsExactly(Code.NONODE);
         var data = new byte[100];
         assertThat(sendAll(
                         ZNODES,
-                        (done, i) -> client.create(
+                        IN_FLIGHT,
+                        (i, done) -> client.create(
                                 "/n" + i,
                                 data,
                                 Ids.OPEN_ACL_UNSAFE,
                                 CreateMode.PERSISTENT,
                                 (code, path, context, name) -> done.accept(code),
                                 null)))
-                .containsExactly(Code.OK);
-    }
-
-    /** Sends requests without waiting for each reply, and returns their distinct results. */
-    private static Set<Code> sendAll(int count, ObjIntConsumer<IntConsumer> sender) throws InterruptedException {
-        Set<Code> results = ConcurrentHashMap.newKeySet();
-        var window = new Semaphore(IN_FLIGHT);
-        for (int i = 0; i < count; i++) {
-            assertThat(window.tryAcquire(LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
-            sender.accept(
-                    code -> {
-                        results.add(Code.get(code));
-                        window.release();
-                    },
-                    i);
-        }
-        assertThat(window.tryAcquire(IN_FLIGHT, LIMIT.toSeconds(), TimeUnit.SECONDS))
-                .isTrue();
-        return results;
-    }
-
-    private static ZooKeeper connect(MemberProcess member) throws IOException {
-        var client = new ZooKeeper(member.clientAddress(), 40_000, event -> {});
-        await().atMost(LIMIT).until(() -> client.getState().isConnected());
-        return client;
+                .containsOnlyKeys(Code.OK);
     }
 }

@@ -1,5 +1,7 @@
 package dev.quorate.e2e.process;
 
+import static dev.quorate.e2e.process.BulkRequests.connect;
+import static dev.quorate.e2e.process.BulkRequests.sendAll;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -12,10 +14,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
-import java.util.function.IntConsumer;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.KeeperException.Code;
@@ -81,6 +79,7 @@ class FullHeapTest {
 
             var results = sendAll(
                     requests,
+                    IN_FLIGHT,
                     (i, done) -> client.multi(
                             creates(i, znodesPerRequest, data),
                             (code, path, context, parts) -> done.accept(code),
@@ -137,40 +136,16 @@ class FullHeapTest {
         var large = new byte[100_000];
         assertThat(sendAll(
                         3_000,
+                        IN_FLIGHT,
                         (i, done) -> client.setData(
                                 "/missing", large, -1, (code, path, context, stat) -> done.accept(code), null)))
                 .containsOnlyKeys(Code.NONODE);
         assertThat(sendAll(
                         znodes + 200,
+                        IN_FLIGHT,
                         (i, done) -> client.setData(
                                 "/small", null, -1, (code, path, context, stat) -> done.accept(code), null)))
                 .containsOnlyKeys(Code.OK);
-    }
-
-    private interface Sender {
-        void send(int index, IntConsumer onResultCode);
-    }
-
-    /** Sends requests without waiting for each reply, and counts their results. */
-    private static Map<Code, Integer> sendAll(int count, Sender sender) throws InterruptedException {
-        var results = new ConcurrentHashMap<Code, Integer>();
-        var window = new Semaphore(IN_FLIGHT);
-        for (int i = 0; i < count; i++) {
-            assertThat(window.tryAcquire(LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
-            sender.send(i, code -> {
-                results.merge(Code.get(code), 1, Integer::sum);
-                window.release();
-            });
-        }
-        assertThat(window.tryAcquire(IN_FLIGHT, LIMIT.toSeconds(), TimeUnit.SECONDS))
-                .isTrue();
-        return results;
-    }
-
-    private static ZooKeeper connect(MemberProcess member) throws IOException {
-        var client = new ZooKeeper(member.clientAddress(), 40_000, event -> {});
-        await().atMost(LIMIT).until(() -> client.getState().isConnected());
-        return client;
     }
 
     /** Fails at once if a member has exited. */

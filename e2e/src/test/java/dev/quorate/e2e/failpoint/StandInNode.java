@@ -1,0 +1,47 @@
+package dev.quorate.e2e.failpoint;
+
+import io.fabric8.kubernetes.api.model.BindingBuilder;
+import io.fabric8.kubernetes.api.model.NodeBuilder;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.client.KubernetesClient;
+
+/** A Ready Node that no kubelet runs. The test binds Pods to it. */
+final class StandInNode {
+    static final String NAME = "stand-in";
+
+    private StandInNode() {}
+
+    static void create(KubernetesClient client) {
+        var node = client.resource(new NodeBuilder()
+                        .withNewMetadata()
+                        .withName(NAME)
+                        .endMetadata()
+                        .build())
+                .create();
+        client.resource(new NodeBuilder(node)
+                        .withNewStatus()
+                        .addNewCondition()
+                        .withType("Ready")
+                        .withStatus("True")
+                        .endCondition()
+                        .endStatus()
+                        .build())
+                .updateStatus();
+    }
+
+    static void bind(KubernetesClient client, Pod pod) {
+        String name = pod.getMetadata().getName();
+        client.raw(
+                "/api/v1/namespaces/" + pod.getMetadata().getNamespace() + "/pods/" + name + "/binding",
+                "POST",
+                new BindingBuilder()
+                        .withNewMetadata()
+                        .withName(name)
+                        .endMetadata()
+                        .withNewTarget()
+                        .withKind("Node")
+                        .withName(NAME)
+                        .endTarget()
+                        .build());
+    }
+}
