@@ -90,8 +90,12 @@ public final class CliReference {
         String examples = Arrays.stream(command.usageMessage().footer())
                 .map(line -> line.strip().replace("%%", "%") + "\n")
                 .collect(Collectors.joining());
+        String text = Stream.of(
+                        command.usageMessage().header(), command.usageMessage().description())
+                .flatMap(Arrays::stream)
+                .collect(Collectors.joining("\n"));
         return "\n### " + command.qualifiedName() + "\n\n"
-                + String.join("\n", command.usageMessage().description()).replace("%n", "\n") + "\n"
+                + text.replace("%n", "\n") + "\n"
                 + (examples.isEmpty() ? "" : "\n```sh\n" + examples + "```\n")
                 + (arguments.isEmpty() ? "" : table(arguments));
     }
