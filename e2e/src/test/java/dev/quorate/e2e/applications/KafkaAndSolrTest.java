@@ -27,7 +27,6 @@ import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs Apache Kafka and Apache Solr as two tenants of one ensemble, while a third tenant floods it. */
@@ -46,8 +45,7 @@ class KafkaAndSolrTest {
     }
 
     @Test
-    void applicationsWorkWhileAThirdTenantFloodsAndFillsItsQuota(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder)
-            throws Exception {
+    void applicationsWorkWhileAThirdTenantFloodsAndFillsItsQuota(@TempDir Path folder) throws Exception {
         var options = new EnsembleProcesses.Options(ServerKind.QUORATE, folder.resolve("ensemble"), 3)
                 .with(Map.of(
                         "quorate.adminTokenFile",

@@ -40,7 +40,6 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -56,8 +55,7 @@ class FaultsUnderLoadTest {
     private static final int CLIENTS = 8;
     private static final Duration HEALED_WITHIN = Duration.ofSeconds(90);
 
-    /** The members' files are kept when the test fails. */
-    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    @TempDir
     Path folder;
 
     private final long seed = Long.getLong("quorate.chaos.seed", 1);

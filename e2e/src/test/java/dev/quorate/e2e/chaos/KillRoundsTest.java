@@ -19,7 +19,6 @@ import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -34,8 +33,7 @@ class KillRoundsTest {
     private static final int WRITERS = 8;
     private static final long LIMIT_SECONDS = EnsembleWithWriters.LIMIT.toSeconds();
 
-    /** The members' files are kept when the test fails. */
-    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    @TempDir
     Path folder;
 
     private EnsembleWithWriters ensemble;

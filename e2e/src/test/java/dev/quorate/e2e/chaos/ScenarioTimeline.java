@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.sim.history.Call;
 import dev.quorate.sim.history.Op;
 import java.time.Duration;
+import java.time.LocalTime;
+import java.time.ZoneId;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -20,11 +23,18 @@ final class ScenarioTimeline {
         this.clockNs = clockNs;
     }
 
-    private record Window(String what, Duration longestGap, long fromNs, long toNs) {
+    private record Window(String what, Duration longestGap, LocalTime from, long fromNs, long toNs) {
         boolean has(long ns) {
             return ns - fromNs >= 0 && ns - toNs <= 0;
         }
+
+        /** The time of day, as the logs show it. */
+        LocalTime timeOf(long ns) {
+            return from.plusNanos(ns - fromNs).truncatedTo(ChronoUnit.MILLIS);
+        }
     }
+
+    private record Gap(LocalTime from, Duration length) {}
 
     /**
      * Runs a scenario and records its time window.
@@ -32,6 +42,7 @@ final class ScenarioTimeline {
      * @param longestGap the longest allowed time without a write by any client
      */
     void add(String what, Duration longestGap, LoadedEnsemble.Action action) {
+        LocalTime from = LocalTime.now(ZoneId.systemDefault());
         long fromNs = clockNs.getAsLong();
         try {
             action.run();
@@ -40,22 +51,24 @@ final class ScenarioTimeline {
         } catch (Exception failed) {
             throw new IllegalStateException(what, failed);
         }
-        windows.add(new Window(what, longestGap, fromNs, clockNs.getAsLong()));
+        windows.add(new Window(what, longestGap, from, fromNs, clockNs.getAsLong()));
     }
 
     /** A Markdown table with one row for each scenario. */
     String table(List<Op> ops) {
-        var table =
-                new StringBuilder("| scenario | seconds | writes | p50 ms | longest gap ms |\n|---|---|---|---|---|\n");
+        var table = new StringBuilder(
+                "| scenario | seconds | writes | p50 ms | longest gap ms | gap from |\n|---|---|---|---|---|---|\n");
         for (Window window : windows) {
             List<Op> within = within(window, ops);
-            table.append("| %s | %.1f | %d | %.1f | %d |%n"
+            Gap gap = longestGap(window, ops);
+            table.append("| %s | %.1f | %d | %.1f | %d | %s |%n"
                     .formatted(
                             window.what,
                             (window.toNs - window.fromNs) / 1e9,
                             within.size(),
                             median(within).toNanos() / 1e6,
-                            longestGap(window, ops).toMillis()));
+                            gap.length.toMillis(),
+                            gap.from));
         }
         return table.toString();
     }
@@ -63,8 +76,9 @@ final class ScenarioTimeline {
     /** Fails if a write gap exceeds its scenario's limit, or the median write exceeds a tenth of that limit. */
     void checkGaps(List<Op> ops) {
         for (Window window : windows) {
-            assertThat(longestGap(window, ops))
-                    .as("longest gap: " + window.what)
+            Gap gap = longestGap(window, ops);
+            assertThat(gap.length)
+                    .as("longest gap: %s, from %s", window.what, gap.from)
                     .isLessThan(window.longestGap);
             assertThat(median(within(window, ops)))
                     .as("median write: " + window.what)
@@ -89,17 +103,19 @@ final class ScenarioTimeline {
      * The longest time without a write. It includes the time before the first one, since a scenario can stop all writes
      * at once.
      */
-    private static Duration longestGap(Window window, List<Op> ops) {
+    private static Gap longestGap(Window window, List<Op> ops) {
         long lastNs = window.fromNs;
-        long longestNs = 0;
+        var longest = new Gap(window.timeOf(lastNs), Duration.ZERO);
         for (long doneNs : within(window, ops).stream()
                 .mapToLong(ScenarioTimeline::doneNs)
                 .sorted()
                 .toArray()) {
-            longestNs = Math.max(longestNs, doneNs - lastNs);
+            if (doneNs - lastNs > longest.length.toNanos()) {
+                longest = new Gap(window.timeOf(lastNs), Duration.ofNanos(doneNs - lastNs));
+            }
             lastNs = doneNs;
         }
-        return Duration.ofNanos(longestNs);
+        return longest;
     }
 
     private static long doneNs(Op op) {

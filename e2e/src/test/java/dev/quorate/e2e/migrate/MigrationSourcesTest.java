@@ -32,7 +32,6 @@ import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Stat;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -50,7 +49,7 @@ class MigrationSourcesTest {
     private static final List<ACL> OPEN = ZooDefs.Ids.OPEN_ACL_UNSAFE;
     private static final int SESSION_TIMEOUT_MS = 40_000;
 
-    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    @TempDir
     Path folder;
 
     private record Seen(String data, List<ACL> acl, Stat stat) {}
@@ -182,6 +181,7 @@ class MigrationSourcesTest {
     }
 
     @Test
+    @Tag("timed")
     void millionZnodes() throws Exception {
         var servers = EnsembleProcesses.prepare(HostMigration.zooKeeperOptions(folder, 3));
         try (var hosts = new HostMigration(folder, servers);

@@ -16,7 +16,6 @@ import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -29,7 +28,7 @@ class SameHostsMigrationTest {
     private static final String STOP = "--stop-command=echo \"ACTION: stop ZooKeeper server $ZK_ID\"";
     private static final String START = "--start-command=echo \"ACTION: start ZooKeeper server $ZK_ID\"";
 
-    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    @TempDir
     Path folder;
 
     @Test
