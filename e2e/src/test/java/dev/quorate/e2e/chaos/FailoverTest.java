@@ -28,6 +28,7 @@ class FailoverTest {
     private static final int SHORT_ROUNDS = 3;
     private static final int WRITERS = 6;
     private static final String TOKEN = "a token that all members know";
+
     @TempDir
     Path folder;
 

@@ -112,7 +112,7 @@ class FailoverDuringReloadTest {
                         IN_FLIGHT,
                         (i, done) -> client.setData(
                                 "/missing", large, -1, (code, path, context, stat) -> done.accept(code), null)))
-                .containsExactly(Code.NONODE);
+                .containsOnlyKeys(Code.NONODE);
         var data = new byte[100];
         assertThat(sendAll(
                         ZNODES,
