@@ -230,8 +230,8 @@ public final class Server implements AutoCloseable {
     }
 
     /**
-     * Shuts down gracefully: reports not ready, hands leadership over, drains the clients, closes the ports, finishes
-     * pending disk writes and unlocks the data directory.
+     * Shuts down gracefully: reports not ready, hands leadership over, drains the clients, closes the connections,
+     * finishes pending disk writes and unlocks the data directory.
      */
     @Override
     public void close() {
@@ -253,10 +253,11 @@ public final class Server implements AutoCloseable {
             clients.close();
             transport.close();
             tls.close();
+            // Clients get no reply from now on, and must be free to move while the rest waits for the disk.
+            network.close();
             watermarkThread.close();
             security.close();
             storage.close();
-            network.close();
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }

@@ -1,18 +1,45 @@
 package dev.quorate.ensemble;
 
 import static dev.quorate.testkit.InProcessMembers.LIMIT;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.ensemble.member.Loop;
 import dev.quorate.ensemble.storage.io.NioDisk;
 import dev.quorate.testkit.FreePorts;
+import dev.quorate.testkit.RawClient;
 import java.lang.ref.WeakReference;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A member restarts within its process to quarantine or restore its data. The old tree must not stay in memory. */
+/** Tests what a server releases when it closes. */
 class ClosedServerTest {
+    /** A client on a silent connection moves to another member only after two thirds of its session timeout. */
+    @Test
+    void clientsAreDisconnectedBeforeTheServerWaitsForItsDisk(@TempDir Path folder) throws Exception {
+        try (var ensemble = new TestEnsemble(folder, 1, "quorate.drainMs=0");
+                var idle = new RawClient(ensemble.socketAddress(1));
+                var writer = new RawClient(ensemble.socketAddress(1))) {
+            idle.handshake();
+            ensemble.disk(1).setStalled(true);
+            writer.send(RawClient.connectRequest());
+            await().atMost(LIMIT)
+                    .until(() -> ensemble.observe(1).status().disk().queuedBytes() > 0);
+
+            var closing = CompletableFuture.runAsync(() -> ensemble.stop(1));
+            try {
+                assertThat(idle.receive()).isNull();
+                assertThat(closing).isNotDone();
+            } finally {
+                ensemble.disk(1).setStalled(false);
+                assertThat(closing).succeedsWithin(LIMIT);
+            }
+        }
+    }
+
+    /** A member restarts within its process to quarantine or restore its data. The old tree must not stay in memory. */
     @Test
     void closedServerIsGarbage(@TempDir Path folder) throws Exception {
         try (var ensemble = new TestEnsemble(folder)) {
