@@ -4,6 +4,7 @@ import dev.quorate.admin.AdminClient;
 import dev.quorate.admin.MemberStatus;
 import dev.quorate.cli.Cli;
 import dev.quorate.ensemble.config.Config;
+import dev.quorate.ensemble.zab.Zxid;
 import dev.quorate.testkit.InProcessMembers;
 import java.io.IOException;
 import java.net.URI;
@@ -54,7 +55,8 @@ public final class InProcessEnsemble extends InProcessMembers<AtomicReference<Se
 
     @Override
     public boolean isInSync(int id) {
-        return status(id).isServing();
+        MemberStatus status = status(id);
+        return status.isServing() && status.appliedZxid() != Zxid.NONE;
     }
 
     @Override

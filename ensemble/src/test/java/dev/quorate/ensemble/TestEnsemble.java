@@ -5,6 +5,7 @@ import dev.quorate.ensemble.config.Config;
 import dev.quorate.ensemble.storage.io.Disk;
 import dev.quorate.ensemble.storage.io.NioDisk;
 import dev.quorate.ensemble.zab.PeerView;
+import dev.quorate.ensemble.zab.Zxid;
 import dev.quorate.testkit.InProcessMembers;
 import java.nio.file.Path;
 import java.util.Map;
@@ -72,7 +73,8 @@ public final class TestEnsemble extends InProcessMembers<RunningMember> {
 
     @Override
     public boolean isInSync(int id) {
-        return peer(id).inSync();
+        var status = observe(id).status();
+        return status.peer().inSync() && status.tree().appliedZxid() != Zxid.NONE;
     }
 
     @Override

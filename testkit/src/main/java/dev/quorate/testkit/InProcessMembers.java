@@ -52,7 +52,10 @@ public abstract class InProcessMembers<M> implements AutoCloseable {
 
     protected abstract void shutDown(M member);
 
-    /** Returns whether the member is in sync with a leader. */
+    /**
+     * Returns whether the member is in sync with a leader and has applied a transaction. A new ensemble is in sync
+     * before it commits its first one, so a test that stopped a member then could leave the others with an empty tree.
+     */
     public abstract boolean isInSync(int id);
 
     protected abstract boolean isLeader(int id);
