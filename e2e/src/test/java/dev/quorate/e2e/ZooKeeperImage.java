@@ -25,8 +25,8 @@ final class ZooKeeperImage {
     static final String BUILT = "quorate/test-zookeeper:1";
     static final String NAME = System.getProperty(PROPERTY, BUILT);
 
-    private static final String LIBRARIES =
-            ".*/(e2e|sim)/target/.*|.*/(sim|curator|assertj|awaitility|hamcrest|guava|failureaccess)-[^/]*\\.jar";
+    private static final String LIBRARIES = ".*/(e2e|sim|testkit)/target/.*"
+            + "|.*/(sim|testkit|curator|assertj|awaitility|hamcrest|guava|failureaccess)-[^/]*\\.jar";
     private static boolean loaded;
 
     private ZooKeeperImage() {}
