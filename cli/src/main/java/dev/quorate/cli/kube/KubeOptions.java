@@ -3,7 +3,6 @@ package dev.quorate.cli.kube;
 import dev.quorate.cli.terminal.CliException;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -46,7 +45,7 @@ final class KubeOptions {
         config.setConnectionTimeout(timeoutMs);
         config.setRequestTimeout(timeoutMs);
         config.setRequestRetryBackoffLimit(1);
-        return new KubernetesClientBuilder().withConfig(config).build();
+        return KubernetesClients.create(config);
     }
 
     private Config load() {

@@ -5,6 +5,7 @@ import java.nio.channels.UnresolvedAddressException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.util.Objects;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /** An expected failure. The tool prints the message, without a stack trace, and exits with the code. */
@@ -45,6 +46,8 @@ public final class CliException extends RuntimeException {
                 description = cause.getMessage();
             } else if (cause instanceof ConnectException) {
                 description = "connection refused";
+            } else if (cause instanceof TimeoutException) {
+                description = "timed out";
             }
         }
         return description;

@@ -3,14 +3,15 @@ package dev.quorate.cli.migrate.kube;
 import dev.quorate.cli.command.CliCommand;
 import dev.quorate.cli.command.Connects;
 import dev.quorate.cli.command.Examples;
+import dev.quorate.cli.kube.KubernetesClients;
 import dev.quorate.cli.kube.KubernetesErrors;
 import dev.quorate.cli.migrate.live.LiveMigration;
 import dev.quorate.cli.migrate.live.MigrationOptions;
 import dev.quorate.cli.migrate.live.Source;
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
+import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.io.IOException;
 import java.time.Duration;
@@ -53,7 +54,7 @@ public final class BridgeCommand extends CliCommand {
             throw CliException.usage("This command runs only in the Job that 'kubectl quorate migrate' creates");
         }
         MigrationState state = null;
-        try (KubernetesClient client = new KubernetesClientBuilder().build()) {
+        try (KubernetesClient client = KubernetesClients.create(Config.autoConfigure(null))) {
             var names = new MigrationNames(client.getNamespace(), ensemble);
             state = MigrationState.read(client, names);
             if (state == null) {

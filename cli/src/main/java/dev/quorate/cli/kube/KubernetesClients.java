@@ -1,0 +1,52 @@
+package dev.quorate.cli.kube;
+
+import io.fabric8.kubernetes.client.Config;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientBuilder;
+import io.fabric8.kubernetes.client.http.AsyncBody;
+import io.fabric8.kubernetes.client.http.HttpRequest;
+import io.fabric8.kubernetes.client.http.HttpResponse;
+import io.fabric8.kubernetes.client.http.Interceptor;
+import io.fabric8.kubernetes.client.http.StandardHttpRequest;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** Creates Kubernetes clients whose calls always end. The library's timeout covers only a response's headers. */
+public final class KubernetesClients {
+    /** By default, the API server itself ends a request after this time. */
+    private static final Duration BODY_TIMEOUT = Duration.ofSeconds(60);
+
+    private KubernetesClients() {}
+
+    public static KubernetesClient create(Config config) {
+        return create(config, BODY_TIMEOUT);
+    }
+
+    static KubernetesClient create(Config config, Duration bodyTimeout) {
+        return new KubernetesClientBuilder()
+                .withConfig(config)
+                .withHttpClientBuilderConsumer(
+                        http -> http.addOrReplaceInterceptor("body", new BodyTimeout(bodyTimeout)))
+                .build();
+    }
+
+    private record BodyTimeout(Duration timeout) implements Interceptor {
+        @Override
+        public void after(
+                HttpRequest request, HttpResponse<?> response, AsyncBody.Consumer<List<ByteBuffer>> consumer) {
+            // A watch has no timeout, and its body has no end.
+            if (request instanceof StandardHttpRequest call
+                    && call.getTimeout() != null
+                    && response.body() instanceof AsyncBody body) {
+                var unused = body.done()
+                        .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+                        .exceptionally(failure -> {
+                            body.cancel();
+                            return null;
+                        });
+            }
+        }
+    }
+}
