@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Creates Kubernetes clients whose calls always end. The library's timeout covers only a response's headers. */
+/** Creates Kubernetes clients that limit the wait for a response's body. The library's timeout ends at the headers. */
 public final class KubernetesClients {
     /** By default, the API server itself ends a request after this time. */
     private static final Duration BODY_TIMEOUT = Duration.ofSeconds(60);
