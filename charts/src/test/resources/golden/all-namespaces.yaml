@@ -8,8 +8,8 @@ metadata:
     app.kubernetes.io/managed-by: "Helm"
     app.kubernetes.io/name: "quorate-operator"
     app.kubernetes.io/part-of: "quorate"
-    app.kubernetes.io/version: "0.3.0"
-    helm.sh/chart: "quorate-operator-0.3.0"
+    app.kubernetes.io/version: "0.4.0"
+    helm.sh/chart: "quorate-operator-0.4.0"
   name: "quorate-system-quorate-quorate-operator"
 rules:
 - apiGroups:
@@ -201,8 +201,8 @@ metadata:
     app.kubernetes.io/managed-by: "Helm"
     app.kubernetes.io/name: "quorate-operator"
     app.kubernetes.io/part-of: "quorate"
-    app.kubernetes.io/version: "0.3.0"
-    helm.sh/chart: "quorate-operator-0.3.0"
+    app.kubernetes.io/version: "0.4.0"
+    helm.sh/chart: "quorate-operator-0.4.0"
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
   name: "quorate-system-quorate-quorate-operator-edit"
@@ -230,8 +230,8 @@ metadata:
     app.kubernetes.io/managed-by: "Helm"
     app.kubernetes.io/name: "quorate-operator"
     app.kubernetes.io/part-of: "quorate"
-    app.kubernetes.io/version: "0.3.0"
-    helm.sh/chart: "quorate-operator-0.3.0"
+    app.kubernetes.io/version: "0.4.0"
+    helm.sh/chart: "quorate-operator-0.4.0"
     rbac.authorization.k8s.io/aggregate-to-view: "true"
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
@@ -263,8 +263,8 @@ metadata:
     app.kubernetes.io/managed-by: "Helm"
     app.kubernetes.io/name: "quorate-operator"
     app.kubernetes.io/part-of: "quorate"
-    app.kubernetes.io/version: "0.3.0"
-    helm.sh/chart: "quorate-operator-0.3.0"
+    app.kubernetes.io/version: "0.4.0"
+    helm.sh/chart: "quorate-operator-0.4.0"
   name: "quorate-system-quorate-quorate-operator"
 roleRef:
   apiGroup: "rbac.authorization.k8s.io"
@@ -284,8 +284,8 @@ metadata:
     app.kubernetes.io/managed-by: "Helm"
     app.kubernetes.io/name: "quorate-operator"
     app.kubernetes.io/part-of: "quorate"
-    app.kubernetes.io/version: "0.3.0"
-    helm.sh/chart: "quorate-operator-0.3.0"
+    app.kubernetes.io/version: "0.4.0"
+    helm.sh/chart: "quorate-operator-0.4.0"
   name: "quorate-quorate-operator"
   namespace: "quorate-system"
 spec:
@@ -303,8 +303,8 @@ spec:
         app.kubernetes.io/managed-by: "Helm"
         app.kubernetes.io/name: "quorate-operator"
         app.kubernetes.io/part-of: "quorate"
-        app.kubernetes.io/version: "0.3.0"
-        helm.sh/chart: "quorate-operator-0.3.0"
+        app.kubernetes.io/version: "0.4.0"
+        helm.sh/chart: "quorate-operator-0.4.0"
     spec:
       serviceAccountName: "quorate-quorate-operator"
       automountServiceAccountToken: true
@@ -318,7 +318,7 @@ spec:
           type: "RuntimeDefault"
       containers:
       - name: "operator"
-        image: "quorate/operator:0.3.0"
+        image: "quorate/operator:0.4.0"
         imagePullPolicy: "Never"
         env:
         - name: "QUORATE_NAMESPACES"
@@ -332,9 +332,9 @@ spec:
         - name: "QUORATE_SETTLED_POLL_MS"
           value: "5000"
         - name: "QUORATE_SERVER_IMAGE"
-          value: "quorate/ensemble:0.3.0"
+          value: "quorate/ensemble:0.4.0"
         - name: "QUORATE_TOOLS_IMAGE"
-          value: "quorate/tools:0.3.0"
+          value: "quorate/tools:0.4.0"
         - name: "QUORATE_RESTRICTIONS"
           value: "{\"backupDestinations\":[],\"forbiddenFields\":[],\"ownSecrets\"\
             :[],\"ownServiceAccounts\":[\"quorate-quorate-operator\",\"quorate-quorate-operator-ensemble\"\
@@ -406,8 +406,8 @@ metadata:
     app.kubernetes.io/managed-by: "Helm"
     app.kubernetes.io/name: "quorate-operator"
     app.kubernetes.io/part-of: "quorate"
-    app.kubernetes.io/version: "0.3.0"
-    helm.sh/chart: "quorate-operator-0.3.0"
+    app.kubernetes.io/version: "0.4.0"
+    helm.sh/chart: "quorate-operator-0.4.0"
   name: "quorate-quorate-operator-members"
   namespace: "quorate-system"
 spec:
@@ -434,8 +434,8 @@ metadata:
     app.kubernetes.io/managed-by: "Helm"
     app.kubernetes.io/name: "quorate-operator"
     app.kubernetes.io/part-of: "quorate"
-    app.kubernetes.io/version: "0.3.0"
-    helm.sh/chart: "quorate-operator-0.3.0"
+    app.kubernetes.io/version: "0.4.0"
+    helm.sh/chart: "quorate-operator-0.4.0"
   name: "quorate-quorate-operator-lease"
   namespace: "quorate-system"
 rules:
@@ -465,8 +465,8 @@ metadata:
     app.kubernetes.io/managed-by: "Helm"
     app.kubernetes.io/name: "quorate-operator"
     app.kubernetes.io/part-of: "quorate"
-    app.kubernetes.io/version: "0.3.0"
-    helm.sh/chart: "quorate-operator-0.3.0"
+    app.kubernetes.io/version: "0.4.0"
+    helm.sh/chart: "quorate-operator-0.4.0"
   name: "quorate-quorate-operator-rollouts"
   namespace: "quorate-system"
 rules:
@@ -504,8 +504,8 @@ metadata:
     app.kubernetes.io/managed-by: "Helm"
     app.kubernetes.io/name: "quorate-operator"
     app.kubernetes.io/part-of: "quorate"
-    app.kubernetes.io/version: "0.3.0"
-    helm.sh/chart: "quorate-operator-0.3.0"
+    app.kubernetes.io/version: "0.4.0"
+    helm.sh/chart: "quorate-operator-0.4.0"
   name: "quorate-quorate-operator-lease"
   namespace: "quorate-system"
 roleRef:
@@ -526,8 +526,8 @@ metadata:
     app.kubernetes.io/managed-by: "Helm"
     app.kubernetes.io/name: "quorate-operator"
     app.kubernetes.io/part-of: "quorate"
-    app.kubernetes.io/version: "0.3.0"
-    helm.sh/chart: "quorate-operator-0.3.0"
+    app.kubernetes.io/version: "0.4.0"
+    helm.sh/chart: "quorate-operator-0.4.0"
   name: "quorate-quorate-operator-rollouts"
   namespace: "quorate-system"
 roleRef:
@@ -548,8 +548,8 @@ metadata:
     app.kubernetes.io/managed-by: "Helm"
     app.kubernetes.io/name: "quorate-operator"
     app.kubernetes.io/part-of: "quorate"
-    app.kubernetes.io/version: "0.3.0"
-    helm.sh/chart: "quorate-operator-0.3.0"
+    app.kubernetes.io/version: "0.4.0"
+    helm.sh/chart: "quorate-operator-0.4.0"
   name: "quorate-quorate-operator"
   namespace: "quorate-system"
 automountServiceAccountToken: false
