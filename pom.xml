@@ -37,13 +37,13 @@
     <quorate.commit.folder>${maven.multiModuleProjectDirectory}/target/commit</quorate.commit.folder>
     <maven.compiler.release>25</maven.compiler.release>
     <!-- Runtime libraries -->
-    <netty.version>4.2.18.Final</netty.version>
+    <netty.version>4.2.21.Final</netty.version>
     <simpleclient.version>0.16.0</simpleclient.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.6.6</logback.version>
-    <jackson.version>2.20.0</jackson.version>
-    <fabric8.version>7.6.1</fabric8.version>
-    <certmanager-model.version>7.5.2</certmanager-model.version>
+    <logback.version>1.6.8</logback.version>
+    <jackson.version>2.22.4</jackson.version>
+    <fabric8.version>7.9.0</fabric8.version>
+    <certmanager-model.version>7.9.0</certmanager-model.version>
     <josdk.version>5.3.2</josdk.version>
     <picocli.version>4.7.7</picocli.version>
     <awssdk.version>2.59.7</awssdk.version>
@@ -64,7 +64,7 @@
     <curator.version>5.9.0</curator.version>
     <cel.version>0.14.0</cel.version>
     <testcontainers.version>2.0.5</testcontainers.version>
-    <bouncycastle.version>1.86</bouncycastle.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <helm.version>0.0.21</helm.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <!-- -Pimages builds the images. BASE is any base image with glibc, preferably without a shell:

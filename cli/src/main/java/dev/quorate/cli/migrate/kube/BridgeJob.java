@@ -7,7 +7,7 @@ import io.fabric8.kubernetes.api.model.Affinity;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.HasMetadata;
-import io.fabric8.kubernetes.api.model.KeyToPath;
+import io.fabric8.kubernetes.api.model.KeyToPathBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Quantity;
@@ -194,7 +194,10 @@ record BridgeJob(MigrationNames names, MigrationPlan plan) {
                 .withSecretName(secret)
                 .withDefaultMode(0440)
                 .withItems(Arrays.stream(keys)
-                        .map(key -> new KeyToPath(key, null, key))
+                        .map(key -> new KeyToPathBuilder()
+                                .withKey(key)
+                                .withPath(key)
+                                .build())
                         .toList())
                 .endSecret()
                 .build());

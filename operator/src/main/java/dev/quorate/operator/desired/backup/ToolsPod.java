@@ -127,7 +127,10 @@ final class ToolsPod {
                         .withNewSecret()
                         .withSecretName(secret)
                         .withDefaultMode(0440)
-                        .addNewItem(key, null, key)
+                        .addNewItem()
+                        .withKey(key)
+                        .withPath(key)
+                        .endItem()
                         .endSecret()
                         .build(),
                 "/etc/quorate/" + volume);
