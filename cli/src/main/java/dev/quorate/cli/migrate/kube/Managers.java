@@ -28,10 +28,9 @@ final class Managers {
         String release = marks.get("meta.helm.sh/release-name");
         if (release != null) {
             found.add("The Helm release " + release + " holds the StatefulSet. 'helm upgrade' and 'helm rollback' would"
-                    + " create it again, and 'helm uninstall' would delete the Services. Remove ZooKeeper from the"
-                    + " release, or make Helm forget the release: kubectl delete secret -n "
-                    + marks.getOrDefault("meta.helm.sh/release-namespace", metadata.getNamespace())
-                    + " -l owner=helm,name=" + release);
+                    + " create it again, and 'helm uninstall' would delete the Services. After the migration, upgrade"
+                    + " the release with the value that turns ZooKeeper off, such as zookeeper.enabled=false. If the"
+                    + " release holds nothing but ZooKeeper, leave it as it is.");
         }
         String application =
                 marks.getOrDefault("argocd.argoproj.io/tracking-id", marks.get("argocd.argoproj.io/instance"));

@@ -206,7 +206,11 @@ class PlanningTest {
     @Test
     void toolsThatWouldBringZooKeeperBackAreNamed() {
         StatefulSet helm = survey(manifests("bitnami")).statefulSet();
-        assertThat(Managers.describe(helm, true)).singleElement().asString().contains("-n ns -l owner=helm,name=store");
+        assertThat(Managers.describe(helm, true))
+                .singleElement()
+                .asString()
+                .contains("Helm release store", "zookeeper.enabled=false")
+                .doesNotContain("delete secret");
         StatefulSet managed = new StatefulSetBuilder(
                         survey(manifests("pravega")).statefulSet())
                 .editMetadata()
