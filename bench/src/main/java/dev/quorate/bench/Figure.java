@@ -11,7 +11,10 @@ enum Figure {
     P50("ms"),
     P99("ms"),
     P999("ms"),
-    MAX("ms");
+    MAX("ms"),
+    STALE("%"),
+    STALE_ON_LEADER("%"),
+    STALE_IN_WORST_PAIR("%");
 
     private final String unit;
 
@@ -31,11 +34,22 @@ enum Figure {
             case P99 -> sample.latencies().p99Ms();
             case P999 -> sample.latencies().p999Ms();
             case MAX -> sample.latencies().maxMs();
+            case STALE -> sample.staleReads().allPercent();
+            case STALE_ON_LEADER -> sample.staleReads().leaderPercent();
+            case STALE_IN_WORST_PAIR -> sample.staleReads().worstPairPercent();
         };
     }
 
-    /** Returns how many times better {@code ours} is than {@code theirs}. */
+    /** A share of stale reads has no ratio, because it is often 0. */
+    boolean hasRatio() {
+        return this != STALE && this != STALE_ON_LEADER && this != STALE_IN_WORST_PAIR;
+    }
+
+    /** Returns how many times better {@code ours} is than {@code theirs}, or NaN. */
     double ratio(double ours, double theirs) {
+        if (!hasRatio()) {
+            return Double.NaN;
+        }
         return this == RATE || this == ZNODES ? ours / theirs : theirs / ours;
     }
 }

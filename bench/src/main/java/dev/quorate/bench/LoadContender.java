@@ -2,11 +2,13 @@ package dev.quorate.bench;
 
 import dev.quorate.bench.client.Flood;
 import dev.quorate.bench.client.Generator;
+import dev.quorate.bench.client.HotReads;
 import dev.quorate.bench.client.LibraryLoad;
 import dev.quorate.bench.client.Load;
 import dev.quorate.bench.client.Load.Mix;
 import dev.quorate.bench.client.LockContention;
 import dev.quorate.bench.client.SessionStorm;
+import dev.quorate.bench.client.StaleReads;
 import dev.quorate.bench.client.Target;
 import dev.quorate.bench.client.Target.Protocol;
 import dev.quorate.bench.client.WatchFanOut;
@@ -76,6 +78,9 @@ final class LoadContender implements Contender {
             case Workload.Requests requests ->
                 Sample.of(Generator.run(requests.load(), select(requests.through(), timed)));
             case Workload.Flooded flooded -> Sample.of(Flood.run(flooded.load(), timed));
+            case Workload.HotZnode hot -> Sample.of(HotReads.run(hot.writesPerSecond(), Workload.SMALL, timed));
+            case Workload.ReadAfterWrite reads ->
+                Sample.of(StaleReads.run(Workload.SMALL, members.leader().client(), timed));
             case Workload.LibraryRequests requests -> Sample.of(LibraryLoad.run(requests.load(), timed));
             case Workload.Watchers watchers -> Sample.of(WatchFanOut.run(watchers.count(), Workload.SMALL, timed));
             case Workload.Lock lock -> Sample.of(LockContention.run(lock.contenders(), timed));

@@ -51,6 +51,7 @@ record Row(String name, String title, Stage stage, Workload workload, Figure fig
         Workload writeFlood = new Workload.Flooded(Load.flood(Mix.WRITES, SMALL, 1_000));
         Workload listFlood = new Workload.Flooded(Load.flood(Mix.LISTS, SMALL, 100));
         Workload storm = new Workload.Storm(10_000);
+        Workload readAfterWrite = new Workload.ReadAfterWrite();
         String tree = String.format(Locale.ROOT, "%,d znodes", znodes);
         String largeTree = String.format(Locale.ROOT, "%,d znodes", (long) znodes * LARGE_TREE_FACTOR);
         return List.of(
@@ -70,11 +71,24 @@ record Row(String name, String title, Stage stage, Workload workload, Figure fig
                 zones("zones-follower-write", "one write in flight to a follower, p50", followerWrite, Figure.P50),
                 zones("zones-leader-write", "one write in flight to the leader, p50", leaderWrite, Figure.P50),
                 zones("zones-lock", "Curator lock, 50 contenders", lock, Figure.RATE),
+                zones("stale-reads", "stale reads, all pairs of members", readAfterWrite, Figure.STALE),
+                zones("stale-leader", "stale reads on the leader", readAfterWrite, Figure.STALE_ON_LEADER),
+                zones("stale-worst-pair", "stale reads, worst pair", readAfterWrite, Figure.STALE_IN_WORST_PAIR),
                 plain("sessions-connect", "10,000 sessions connect", storm, Figure.TIME),
                 plain("sessions", "10,000 sessions connect and expire: longest write", storm, Figure.MAX),
                 plain("writes", "writes, 100 B", writes, Figure.RATE),
                 plain("writes-1k", "writes, 1 KiB", requests(Load.pipelined(Mix.WRITES, LARGE)), Figure.RATE),
                 plain("reads", "reads", requests(Load.pipelined(Mix.READS, SMALL)), Figure.RATE),
+                plain(
+                        "hot-reads",
+                        "reads of a znode with 100 writes a second",
+                        new Workload.HotZnode(100),
+                        Figure.RATE),
+                plain(
+                        "hot-reads-1k",
+                        "reads of a znode with 1,000 writes a second",
+                        new Workload.HotZnode(1_000),
+                        Figure.RATE),
                 plain("mixed", "70 % reads, 30 % writes", mixed, Figure.RATE),
                 new Row("tls", "TLS: 70 % reads, 30 % writes", Stage.TLS, mixed, Figure.RATE),
                 plain("creates", "creates", creates, Figure.RATE),

@@ -1,9 +1,11 @@
 package dev.quorate.bench;
 
+import static dev.quorate.bench.client.StaleReads.NOT_MEASURED;
 import static java.lang.Double.NaN;
 
 import dev.quorate.bench.client.Flood;
 import dev.quorate.bench.client.Measurement;
+import dev.quorate.bench.client.StaleReads;
 
 /**
  * The result of one run of a workload. Values that the workload does not measure are NaN.
@@ -20,21 +22,26 @@ record Sample(
         double memberCpuMicros,
         double generatorShare,
         double disconnects,
-        double idleMillicores) {
+        double idleMillicores,
+        StaleReads staleReads) {
     static Sample of(double value) {
         return of(value, Latencies.NONE);
     }
 
     static Sample of(double value, Latencies latencies) {
-        return new Sample(value, latencies, NaN, NaN, NaN, NaN);
+        return new Sample(value, latencies, NaN, NaN, NaN, NaN, NOT_MEASURED);
     }
 
     static Sample ofGap(double gapMs, double disconnects) {
-        return new Sample(gapMs, Latencies.NONE, NaN, NaN, disconnects, NaN);
+        return new Sample(gapMs, Latencies.NONE, NaN, NaN, disconnects, NaN, NOT_MEASURED);
     }
 
     static Sample ofIdle(double residentMiB, double millicores) {
-        return new Sample(residentMiB, Latencies.NONE, NaN, NaN, NaN, millicores);
+        return new Sample(residentMiB, Latencies.NONE, NaN, NaN, NaN, millicores, NOT_MEASURED);
+    }
+
+    static Sample of(StaleReads staleReads) {
+        return new Sample(NaN, Latencies.NONE, NaN, NaN, NaN, NaN, staleReads);
     }
 
     /** Combines the flood's rate with the latencies of the client beside it. */
@@ -51,6 +58,7 @@ record Sample(
                 measurement.memberCpuMicros(),
                 measurement.generatorShare(),
                 NaN,
-                NaN);
+                NaN,
+                NOT_MEASURED);
     }
 }

@@ -120,7 +120,7 @@ final class Tables {
     private String spread(Row row, Side side) {
         double[] figures = results.values(row, side, row.figure()::of);
         DoubleSummaryStatistics range = Arrays.stream(figures).summaryStatistics();
-        return figures.length < 2
+        return figures.length < 2 || median(figures) == 0
                 ? ""
                 : String.format(Locale.ROOT, "%.0f", PERCENT * (range.getMax() - range.getMin()) / median(figures));
     }

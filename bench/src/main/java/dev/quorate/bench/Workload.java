@@ -36,6 +36,12 @@ sealed interface Workload {
     /** A load that saturates the members, and one other client whose latency is measured. */
     record Flooded(Load load) implements Workload {}
 
+    /** Reads of one znode that other clients write at a fixed rate. */
+    record HotZnode(int writesPerSecond) implements Workload {}
+
+    /** Reads through one session of what another session has just written. */
+    record ReadAfterWrite() implements Workload {}
+
     /** Requests through ZooKeeper's Java client. */
     record LibraryRequests(Load load) implements Workload {}
 

@@ -4,6 +4,7 @@ import static java.lang.Double.NaN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import dev.quorate.bench.client.StaleReads;
 import dev.quorate.bench.server.Product;
 import dev.quorate.bench.server.Side;
 import java.io.IOException;
@@ -86,6 +87,16 @@ class ReportTest {
     }
 
     @Test
+    void staleReadsHaveNoRatioAndZeroHasNoSpread() {
+        for (int run = 0; run < 2; run++) {
+            results.add(row("stale-leader"), OURS, Sample.of(new StaleReads(1, 0, 3)));
+            results.add(row("stale-leader"), THEIRS, Sample.of(new StaleReads(10, 20, 30)));
+        }
+        assertThat(new Tables(results).summary()).endsWith("stale reads on the leader | % | 0.000 | 20.0 |\n");
+        assertThat(new Tables(results).details()).contains("| stale-leader | Quorate |  |");
+    }
+
+    @Test
     void failedCellDiffersFromOneWithoutMeaning() {
         results.add(row("one-write"), OURS, Sample.of(NaN, new Latencies(0.5, 1, 2, 3)));
         results.add(row("one-write"), ETCD, Sample.of(NaN, new Latencies(0.25, 1, 2, 3)));
@@ -97,7 +108,7 @@ class ReportTest {
 
     @Test
     void rowsThatShareAMeasurementShowEachFigureOnce() {
-        var sample = new Sample(5_000, new Latencies(1, 2, 3, 4), 30, 0.125, NaN, NaN);
+        var sample = new Sample(5_000, new Latencies(1, 2, 3, 4), 30, 0.125, NaN, NaN, StaleReads.NOT_MEASURED);
         results.add(row("creates"), OURS, sample);
         results.add(row("snapshot-tail"), OURS, sample);
         var tables = new Tables(results);
@@ -125,8 +136,14 @@ class ReportTest {
     @Test
     void detailsGoIntoADataFileBesideThePage(@TempDir Path folder) throws IOException {
         Path file = Files.writeString(folder.resolve("page.md"), ResultsPage.BEGIN + "\n" + ResultsPage.END);
-        results.add(row("lock"), OURS, new Sample(450, new Latencies(1, 2, NaN, 4), 1_500, 0.3, NaN, NaN));
-        results.add(row("lock"), OURS, new Sample(550, new Latencies(1, 2, NaN, 4), 1_700, 0.3, NaN, NaN));
+        results.add(
+                row("lock"),
+                OURS,
+                new Sample(450, new Latencies(1, 2, NaN, 4), 1_500, 0.3, NaN, NaN, StaleReads.NOT_MEASURED));
+        results.add(
+                row("lock"),
+                OURS,
+                new Sample(550, new Latencies(1, 2, NaN, 4), 1_700, 0.3, NaN, NaN, StaleReads.NOT_MEASURED));
         new ResultsPage(file).write(results, "Measured here.\n");
         assertThat(folder.resolve("page.csv")).hasContent("""
                 row,side,spread %,p50 ms,p99 ms,p99.9 ms,max ms,CPU µs,generator's CPU %,disconnects

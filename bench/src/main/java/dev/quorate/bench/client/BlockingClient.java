@@ -25,6 +25,8 @@ public final class BlockingClient implements AutoCloseable {
     private static final int WRITES_PER_MULTI = 100;
     /** The distance of {@code numChildren} from the end of a stat. Only {@code pzxid} follows it. */
     private static final int CHILD_COUNT_FROM_END = Integer.BYTES + Long.BYTES;
+    /** A stat has 68 bytes, and only {@code czxid} precedes {@code mzxid}. */
+    private static final int MZXID_FROM_END = 68 - Long.BYTES;
 
     private final SocketChannel channel;
     private final RawClient connection;
@@ -98,14 +100,18 @@ public final class BlockingClient implements AutoCloseable {
         return ByteBuffer.wrap(stat).getInt(stat.length - CHILD_COUNT_FROM_END);
     }
 
-    /** Sets a znode's data. */
-    public void setData(String path, byte[] data) throws IOException {
-        callAll(List.of(RequestBytes.setData(path, data)));
+    /** Sets a znode's data, and returns its new {@code mzxid}. */
+    public long setData(String path, byte[] data) throws IOException {
+        return mzxid(callAll(List.of(RequestBytes.setData(path, data))));
     }
 
-    /** Reads a znode. */
-    public void getData(String path) throws IOException {
-        callAll(List.of(RequestBytes.getData(path)));
+    /** Reads a znode, and returns its {@code mzxid}. */
+    public long getData(String path) throws IOException {
+        return mzxid(callAll(List.of(RequestBytes.getData(path))));
+    }
+
+    private static long mzxid(byte[] endsWithStat) {
+        return ByteBuffer.wrap(endsWithStat).getLong(endsWithStat.length - MZXID_FROM_END);
     }
 
     /** Returns when this member has caught up with the leader. */

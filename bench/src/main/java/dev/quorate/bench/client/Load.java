@@ -19,6 +19,8 @@ public record Load(
         WRITES(0, 1),
         /** {@code getData} only. */
         READS(1, 1),
+        /** {@code getData} of a single znode. */
+        HOT_READS(1, 1),
         /** {@code getChildren} of a znode with 10,000 children. */
         LISTS(1, 1),
         /** Seven reads and three {@code setData} out of ten. */

@@ -37,11 +37,22 @@ public final class PacedWriters implements AutoCloseable {
     /** Returns when all clients are connected. Each sends at least one write. */
     public static PacedWriters start(List<InetSocketAddress> members, int dataBytes, int writesPerSecond)
             throws IOException {
+        return start(members, dataBytes, writesPerSecond, CLIENTS);
+    }
+
+    /** Starts clients that all write the znode of {@link Load.Mix#HOT_READS}. */
+    static PacedWriters startOnHotZnode(List<InetSocketAddress> members, int dataBytes, int writesPerSecond)
+            throws IOException {
+        return start(members, dataBytes, writesPerSecond, 1);
+    }
+
+    private static PacedWriters start(List<InetSocketAddress> members, int dataBytes, int writesPerSecond, int znodes)
+            throws IOException {
         var writers = new PacedWriters(writesPerSecond);
         try {
             for (int i = 0; i < CLIENTS; i++) {
                 BlockingClient client = BlockingClient.open(members.get(i % members.size()));
-                String path = Znodes.path(dataBytes, i);
+                String path = Znodes.path(dataBytes, i % znodes);
                 writers.threads.add(
                         Thread.ofPlatform().start(() -> writers.write(client, path, Znodes.data(dataBytes))));
             }

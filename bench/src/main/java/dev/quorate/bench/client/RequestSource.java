@@ -75,7 +75,7 @@ final class RequestSource {
             RequestBytes.putXid(out, at, xid);
             if (mix == Load.Mix.CREATES) {
                 putNumber(out, at + pathEnd, xid);
-            } else if (mix != Load.Mix.LISTS) {
+            } else if (mix != Load.Mix.LISTS && mix != Load.Mix.HOT_READS) {
                 out.putInt(at + pathEnd - Integer.BYTES, DIGITS[anyZnode(xid ^ (connection << 22))]);
             }
             at += request.length;

@@ -118,6 +118,32 @@ class LoadTest {
     }
 
     @Test
+    void hotZnodeIsTheOnlyOneWritten() throws IOException, InterruptedException {
+        DataNode hot = server.getZKDatabase().getNode(Znodes.path(100, 0));
+        DataNode other = server.getZKDatabase().getNode(Znodes.path(100, 1));
+        int hotBefore = hot.stat.getVersion();
+        int otherBefore = other.stat.getVersion();
+        assertPlausible(HotReads.run(100, 100, target));
+        assertThat(hot.stat.getVersion()).isGreaterThanOrEqualTo(hotBefore + 6);
+        assertThat(other.stat.getVersion()).isEqualTo(otherBefore);
+    }
+
+    @Test
+    void writesAndReadsReturnTheZnodesMzxid() throws IOException {
+        String path = Znodes.path(100, 7);
+        try (var client = BlockingClient.open(target.member(0))) {
+            assertThat(client.setData(path, Znodes.data(100)))
+                    .isEqualTo(server.getZKDatabase().getNode(path).stat.getMzxid())
+                    .isEqualTo(client.getData(path));
+        }
+    }
+
+    @Test
+    void singleServerHasNoStaleReads() throws IOException {
+        assertThat(StaleReads.run(100, target.member(0), target).allPercent()).isZero();
+    }
+
+    @Test
     void latencyWorkloadKeepsOneRequestInFlight() throws IOException {
         Measurement measured = Generator.run(Load.oneInFlight(Mix.WRITES, 100), target);
         assertPlausible(measured);
@@ -135,7 +161,7 @@ class LoadTest {
     void mixesHaveTheirShareOfReads() {
         assertThat(Mix.values())
                 .extracting(mix -> IntStream.range(0, 300).filter(mix::isRead).count())
-                .containsExactly(0L, 0L, 300L, 300L, 210L, 200L);
+                .containsExactly(0L, 0L, 300L, 300L, 300L, 210L, 200L);
     }
 
     private static long treeDigest() {
