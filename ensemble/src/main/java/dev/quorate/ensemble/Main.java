@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.Security;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -23,20 +24,28 @@ public final class Main {
     static final String CONTAINER = "--container";
 
     private static final String DEV = "--dev";
-    private static final String USAGE =
-            "usage: quorate-server FILE, where FILE is a zoo.cfg (see docs/reference/configuration.md)\n"
-                    + "       quorate-server --dev, for one member on 127.0.0.1:2181";
+    private static final String THROWAWAY = "--throwaway";
+    private static final String USAGE = """
+            usage: quorate-server FILE, where FILE is a zoo.cfg (see docs/reference/configuration.md)
+                   quorate-server --dev, for one member on 127.0.0.1:2181
+                   quorate-server --throwaway, for one member on a free port that keeps no data""";
 
     /** Acknowledged writes are already durable, so exiting after this limit loses none of them. */
     private static final Duration CLOSE_LIMIT = Duration.ofSeconds(10);
 
     private Main() {}
 
-    /** @param args the path of a zoo.cfg, {@value #DEV} or {@value #CONTAINER} */
+    /** @param args the path of a zoo.cfg, {@value #DEV}, {@value #THROWAWAY} or {@value #CONTAINER} */
     public static void main(String[] args) {
         prepareProcess();
-        if (args.length != 1 || (args[0].startsWith("-") && !args[0].equals(DEV) && !args[0].equals(CONTAINER))) {
+        if (args.length != 1
+                || (args[0].startsWith("-")
+                        && !Set.of(DEV, THROWAWAY, CONTAINER).contains(args[0]))) {
             exit(ExitCode.USAGE, USAGE);
+            return;
+        }
+        if (args[0].equals(THROWAWAY)) {
+            runThrowaway();
             return;
         }
         runOrExit(() -> {
@@ -44,14 +53,22 @@ public final class Main {
             // Recovery can take long, so handle SIGTERM before it begins. The data on disk is always crash-safe.
             var running = new AtomicReference<@Nullable Server>();
             Runtime.getRuntime().addShutdownHook(new Thread(() -> shutDown(running), "shutdown"));
-            start(config, running);
+            var server = start(config, running);
             if (args[0].equals(DEV)) {
                 log().info(
                                 "Development mode: connect clients to {}. The data stays in {} until you delete it",
-                                config.clientAddress(),
+                                server.clientAddress(config),
                                 config.get(Settings.DATA_DIR));
             }
         });
+    }
+
+    /** A signal exits at once, because there is no data to save and no member to hand over to. */
+    private static void runThrowaway() {
+        Runtime.getRuntime()
+                .addShutdownHook(new Thread(() -> Runtime.getRuntime().halt(ExitCode.CLEAN.code()), "shutdown"));
+        runOrExit(() -> Throwaway.run(Main::fatal));
+        exit(ExitCode.CLEAN, "Exiting, because the process that started this throwaway member has exited");
     }
 
     private static Config configure(String argument) throws ConfigException, IOException {
@@ -94,7 +111,7 @@ public final class Main {
         }
     }
 
-    private static void start(Config config, AtomicReference<@Nullable Server> running)
+    private static Server start(Config config, AtomicReference<@Nullable Server> running)
             throws IOException, Server.BindFailedException {
         var server = Server.start(config, Main::fatal);
         running.set(server);
@@ -103,6 +120,7 @@ public final class Main {
                 start(config, running);
             }
         }));
+        return server;
     }
 
     /**

@@ -57,6 +57,7 @@ import dev.quorate.ensemble.storage.meta.PeerWatermarkFile;
 import dev.quorate.ensemble.system.SystemClock;
 import dev.quorate.ensemble.system.SystemRandom;
 import dev.quorate.ensemble.tree.FeatureLevels;
+import dev.quorate.ensemble.tree.model.ServerLine;
 import dev.quorate.ensemble.zab.ForcedRecoveryResult;
 import dev.quorate.ensemble.zab.MemberIds;
 import dev.quorate.ensemble.zab.PeerView;
@@ -294,6 +295,11 @@ public final class Server implements AutoCloseable {
     private void onSettingsChanged(SettingValues values) {
         clients.setConnectionsPerAddress(values.get(Settings.MAX_CLIENT_CNXNS));
         Logging.changeLevel(values.get(Settings.LOG_LEVEL));
+    }
+
+    /** Unlike {@link Config#clientAddress}, this has the port that the kernel chose for port 0. */
+    String clientAddress(Config config) {
+        return ServerLine.address(config.ports().advertisedHost(), clientPort());
     }
 
     private int clientPort() {

@@ -21,10 +21,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MainTest {
     @Test
     void developmentModeListensOnLoopbackAndNamesItsData(@TempDir Path folder) throws Exception {
-        int port = FreePorts.next();
         var command = new ProcessBuilder(Jvm.running(Main.class.getName(), "--dev")).redirectErrorStream(true);
         command.environment().put("XDG_DATA_HOME", folder.toString());
-        command.environment().put("JVMFLAGS", "-Dzookeeper.admin.serverPort=0 -Dzookeeper.clientPort=" + port);
+        command.environment().put("JVMFLAGS", "-Dzookeeper.admin.serverPort=0 -Dzookeeper.clientPort=0");
         var member = command.start();
         CompletableFuture.delayedExecutor(2, TimeUnit.MINUTES).execute(member::destroyForcibly);
         try (var log = member.inputReader(UTF_8)) {
@@ -33,7 +32,8 @@ class MainTest {
                             .findFirst())
                     .get()
                     .asString()
-                    .contains("127.0.0.1:" + port, folder.resolve("quorate/dev").toString());
+                    .containsPattern("127\\.0\\.0\\.1:[1-9]")
+                    .contains(folder.resolve("quorate/dev").toString());
             assertThat(folder.resolve("quorate/dev/epoch.0")).exists();
         } finally {
             member.destroyForcibly().waitFor();

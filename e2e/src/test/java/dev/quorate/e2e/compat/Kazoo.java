@@ -9,9 +9,9 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 
-/** A Python virtual environment with kazoo, which is created once and reused. */
+/** A Python virtual environment with kazoo and pytest, which is created once and reused. */
 final class Kazoo {
-    private static final String PACKAGES = "kazoo==2.11.0 pure-sasl==0.6.2";
+    private static final String PACKAGES = "kazoo==2.11.0 pure-sasl==0.6.2 pytest==8.4.2";
     private static final Path FOLDER = Path.of("target", "kazoo").toAbsolutePath();
 
     private Kazoo() {}
@@ -21,7 +21,7 @@ final class Kazoo {
         // The other test JVM may be installing it too.
         try (var file = FileChannel.open(FOLDER.resolveSibling("kazoo.lock"), CREATE, WRITE);
                 var lock = file.lock()) {
-            String script = "\"$0/bin/python\" -c 'import kazoo, puresasl' || (python3 -m venv \"$0\""
+            String script = "\"$0/bin/python\" -c 'import kazoo, puresasl, pytest' || (python3 -m venv \"$0\""
                     + " && \"$0/bin/python\" -m pip install --quiet " + PACKAGES + ")";
             var install = new ProcessBuilder("sh", "-c", script, FOLDER.toString())
                     .redirectErrorStream(true)

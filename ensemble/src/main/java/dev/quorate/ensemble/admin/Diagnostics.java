@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
@@ -197,6 +198,8 @@ public final class Diagnostics {
         };
         try {
             Files.walkFileTree(directory.toRealPath(), total);
+        } catch (NoSuchFileException throwawayMember) {
+            return 0;
         } catch (IOException unreadable) {
             throw new UncheckedIOException(unreadable);
         }

@@ -11,6 +11,7 @@ import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.tree.model.ServerLine;
 import dev.quorate.ensemble.zab.MemberIds;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -175,6 +176,34 @@ public record Config(
         }
         if (!lines.has(Settings.CLIENT_PORT)) {
             lines.set(Settings.CLIENT_PORT.key(), "2181");
+        }
+        return new ConfigReader(lines, environment, "127.0.0.1").read();
+    }
+
+    /**
+     * Returns the configuration of {@code --throwaway}. It has no fixed port unless a flag sets one, so that several
+     * members can run at once.
+     */
+    public static Config forThrowaway(Path temporaryDir, Map<String, String> environment, Properties flags)
+            throws ConfigException {
+        var scripts = new ScriptFlags(environment);
+        var lines = new ConfigFile(Map.of(), null, scripts.below(flags));
+        scripts.check(lines);
+        if (lines.has(Settings.DATA_DIR) || lines.has(Settings.DATA_LOG_DIR)) {
+            lines.problem("--throwaway keeps no data: remove dataDir and dataLogDir, or use --dev");
+        }
+        if (!Files.isDirectory(temporaryDir) || !Files.isWritable(temporaryDir)) {
+            lines.problem(temporaryDir + " is not a writable directory: choose another with TMPDIR");
+        }
+        // This directory is never created.
+        lines.set(
+                Settings.DATA_DIR.key(),
+                temporaryDir.resolve("quorate-throwaway").toString());
+        if (!lines.has(Settings.CLIENT_PORT)) {
+            lines.set(Settings.CLIENT_PORT.key(), "0");
+        }
+        if (!lines.has(Settings.ADMIN_PORT)) {
+            lines.set(Settings.ADMIN_ENABLED.key(), "false");
         }
         return new ConfigReader(lines, environment, "127.0.0.1").read();
     }
