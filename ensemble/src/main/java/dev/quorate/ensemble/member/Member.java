@@ -90,6 +90,7 @@ public final class Member implements Loop.Handler {
                 forwarder,
                 syncs,
                 replica,
+                driver,
                 health.pressure(),
                 health.slowDisk().times());
         var requests = new PendingRequests(forwarder, syncs, clients, replica);

@@ -64,6 +64,7 @@ final class PendingRequests {
         } else if (!local && outcome instanceof Outcome.SessionAttached attached) {
             clients.onSessionLeft(attached.sessionId());
         }
+        clients.releaseReads(zxid);
         releaseSyncs(zxid);
     }
 

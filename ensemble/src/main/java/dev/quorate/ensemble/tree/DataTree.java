@@ -37,6 +37,7 @@ public final class DataTree {
     private final QuotaRules quotas;
     private final TxnApplier applier;
     private final ReadProcessor reads;
+    private final UpcomingChanges upcoming;
     private @Nullable RuntimeException fault;
 
     /** Creates a tree that has only the system znodes and awaits the bootstrap transaction. */
@@ -53,6 +54,7 @@ public final class DataTree {
         quotas = new QuotaRules(state);
         applier = new TxnApplier(state, watches, quotas);
         reads = new ReadProcessor(state, watches);
+        upcoming = new UpcomingChanges(state);
     }
 
     /**
@@ -136,6 +138,11 @@ public final class DataTree {
     public Response read(Request.Read request, Caller caller, ReadLimits limits) {
         state.refusal = null;
         return reads.answer(request, caller, limits);
+    }
+
+    /** Returns what the transactions that are logged and not applied yet may change. */
+    public UpcomingChanges upcoming() {
+        return upcoming;
     }
 
     /** Returns the approximate size that the reply would have now. */

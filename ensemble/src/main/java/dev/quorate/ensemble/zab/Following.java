@@ -76,6 +76,12 @@ final class Following implements Role {
         return upToDate && context.log().hasTree() && context.history().committedZxid() >= servesFromZxid;
     }
 
+    /** A quorum rarely has what is neither on the leader's disk nor on this one. */
+    @Override
+    public long maybeCommittedZxid() {
+        return isInSync() ? Math.max(leaderAckZxid, context.history().durableZxid()) : Zxid.NONE;
+    }
+
     @Override
     public Next start() {
         context.send(leader, new Message.LearnerInfo(context.epochs().accepted()));

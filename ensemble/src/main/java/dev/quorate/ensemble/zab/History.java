@@ -272,6 +272,11 @@ final class History {
         return tail.slice(tail.indexAfter(zxid), tail.indexAfter(committedZxid));
     }
 
+    /** Returns the log entries in ({@code afterZxid}, {@code toZxid}] that are in memory. */
+    List<Entry> tailBetween(long afterZxid, long toZxid) {
+        return tail.slice(tail.indexAfter(afterZxid), tail.indexAfter(toZxid));
+    }
+
     /** Drops everything after {@code zxid}, which becomes the durable end. */
     void truncate(long zxid) {
         check(zxid >= committedZxid, "committed entries are to be dropped", zxid);

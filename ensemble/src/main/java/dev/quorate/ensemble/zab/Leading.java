@@ -47,6 +47,11 @@ final class Leading implements Role {
     }
 
     @Override
+    public long maybeCommittedZxid() {
+        return phase instanceof Broadcast broadcast ? broadcast.leaderAckZxid() : Zxid.NONE;
+    }
+
+    @Override
     public List<PeerView.LearnerView> learners() {
         return learners.views(phase.epoch());
     }
@@ -475,8 +480,7 @@ final class Leading implements Role {
     /** A follower may already have shown its clients everything that this leader has acknowledged to it. */
     @Override
     public Next onSyncRequested(long token) {
-        long zxid = phase instanceof Broadcast broadcast ? broadcast.leaderAckZxid() : Zxid.NONE;
-        if (rounds.await(token, zxid) && isActivated()) {
+        if (rounds.await(token, maybeCommittedZxid()) && isActivated()) {
             beginRound();
         }
         return Next.STAY;

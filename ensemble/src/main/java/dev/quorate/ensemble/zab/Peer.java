@@ -160,6 +160,20 @@ public final class Peer {
     }
 
     /**
+     * Returns the highest zxid of this member's log that another member may have committed. On an activated leader, no
+     * member has committed beyond both this and the leader's own commit. On a learner in sync it is an estimate. In any
+     * other role it is {@link Zxid#NONE}.
+     */
+    public long maybeCommittedZxid() {
+        return role.maybeCommittedZxid();
+    }
+
+    /** Returns the log entries in ({@code afterZxid}, {@code toZxid}], which must not be committed yet. */
+    public List<Entry> uncommittedEntries(long afterZxid, long toZxid) {
+        return context.history().tailBetween(afterZxid, toZxid);
+    }
+
+    /**
      * Decides whether this member may force a recovery from its own data. Changes no state.
      *
      * @param lost ids of the members that are declared permanently lost

@@ -120,6 +120,11 @@ interface Role {
         return Long.MIN_VALUE / 2;
     }
 
+    /** See {@link Peer#maybeCommittedZxid}. */
+    default long maybeCommittedZxid() {
+        return Zxid.NONE;
+    }
+
     default Next onNewEpochWanted(long floorEpoch) {
         return Next.STAY;
     }

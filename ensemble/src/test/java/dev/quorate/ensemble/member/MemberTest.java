@@ -19,11 +19,15 @@ import dev.quorate.ensemble.storage.io.NioDisk;
 import dev.quorate.ensemble.storage.io.StorageSettings;
 import dev.quorate.ensemble.tree.DataTree;
 import dev.quorate.ensemble.tree.FeatureLevels;
+import dev.quorate.ensemble.tree.model.Acl;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.Command;
+import dev.quorate.ensemble.tree.model.CreateMode;
+import dev.quorate.ensemble.tree.model.ErrorCode;
 import dev.quorate.ensemble.tree.model.Origin;
 import dev.quorate.ensemble.tree.model.Request;
+import dev.quorate.ensemble.tree.model.Response;
 import dev.quorate.ensemble.tree.model.Txn;
 import dev.quorate.ensemble.wire.MalformedPacketException;
 import dev.quorate.ensemble.wire.SnapshotCodec;
@@ -70,6 +74,7 @@ class MemberTest {
     private final Latencies latencies = new Latencies();
     private final RecordingLogger logger = new RecordingLogger();
     private int snapCount = 100_000;
+    private int featureLevel = 1;
     private FileStorage storage;
     private Member member;
 
@@ -147,7 +152,7 @@ class MemberTest {
     }
 
     /** Returns the bootstrap transaction for these voters. */
-    private static Payload bootstrap(Integer... voters) {
+    private Payload bootstrap(Integer... voters) {
         List<ConfigMember> members = Stream.of(voters)
                 .map(id -> new ConfigMember(id, 100 + id, true, address(id)))
                 .toList();
@@ -155,7 +160,7 @@ class MemberTest {
                 new Origin(0, 0, 0),
                 0,
                 Caller.ENSEMBLE,
-                new Command.Bootstrap(1, "test", new Bytes(new byte[32]), members)));
+                new Command.Bootstrap(featureLevel, "test", new Bytes(new byte[32]), members)));
     }
 
     private static Message initialMembers(Integer... voters) {
@@ -465,6 +470,72 @@ class MemberTest {
                         new Message.Commit(2, EXPIRY),
                         new MemberMessage.TouchAck(1, false),
                         new MemberMessage.TouchAck(2, false));
+    }
+
+    private static Payload createByMember2(String path) {
+        var create = new Command.Create(path, null, Acl.OPEN, CreateMode.PERSISTENT);
+        return TxnCodec.encode(new Txn(new Origin(2, 102, 1), 1, Caller.ENSEMBLE, create));
+    }
+
+    private void exists(RecordedConnection client, String path) {
+        member.clients().onRequests(client, List.of(new ClientRequest(1, new Request.Exists(path, false))));
+        settle();
+    }
+
+    /** Returns a client of the leader. Member 2 has forwarded the creation of /a, and has not acknowledged it. */
+    private RecordedConnection connectAndLetMember2Write() {
+        featureLevel = 3;
+        lead();
+        RecordedConnection client = connect();
+        receive(2, 1, new Message.Ack(2, member.status().peer().lastLoggedZxid()));
+        receive(2, 1, new MemberMessage.Forward(1, List.of(createByMember2("/a"))));
+        settle();
+        return client;
+    }
+
+    @Test
+    void readOnTheLeaderSeesAWriteThatAFollowerMayHaveAnswered() {
+        RecordedConnection client = connectAndLetMember2Write();
+        long zxid = member.status().peer().lastLoggedZxid();
+        assertThat(sentTo(2)).contains(new Message.LeaderAck(2, zxid));
+
+        exists(client, "/zookeeper");
+        assertThat(client.replies()).as("an unrelated read").hasSize(1);
+        exists(client, "/a");
+        advanceWithHeartbeats(900);
+        assertThat(client.replies()).hasSize(1);
+
+        receive(2, 1, new Message.Ack(2, zxid));
+        assertThat(client.replies().get(1).response()).isInstanceOf(Response.StatOnly.class);
+    }
+
+    @Test
+    void readOnTheLeaderIsAnsweredWhenTheFollowersDisksStall() {
+        RecordedConnection client = connectAndLetMember2Write();
+        exists(client, "/a");
+
+        advanceWithHeartbeats(1_000);
+
+        assertThat(client.replies().getFirst().response()).isEqualTo(new Response.Failed(ErrorCode.NO_NODE));
+    }
+
+    @Test
+    void readOnAFollowerWaitsOnlyOnceTheWriteIsOnADisk() {
+        featureLevel = 3;
+        follow(initialMembers(2, 3, ID), bootstrap(2, 3, ID));
+        RecordedConnection client = connect();
+        receive(2, 1, propose(1, SECOND, lastForwarded()), new Message.Commit(1, SECOND));
+        log.stalled = true;
+        receive(2, 1, propose(1, SECOND + 1, createByMember2("/a")));
+
+        exists(client, "/a");
+        assertThat(client.replies()).hasSize(1);
+        receive(2, 1, new Message.LeaderAck(1, SECOND + 1));
+        exists(client, "/a");
+        assertThat(client.replies()).hasSize(1);
+
+        receive(2, 1, new Message.Commit(1, SECOND + 1));
+        assertThat(client.replies().get(1).response()).isInstanceOf(Response.StatOnly.class);
     }
 
     @Test

@@ -7,6 +7,7 @@ import dev.quorate.ensemble.member.port.ClientListener;
 import dev.quorate.ensemble.member.port.Clock;
 import dev.quorate.ensemble.member.port.MemberSettings;
 import dev.quorate.ensemble.member.replica.Forwarder;
+import dev.quorate.ensemble.member.replica.LogTail;
 import dev.quorate.ensemble.member.replica.Replica;
 import dev.quorate.ensemble.metrics.SessionMetrics;
 import dev.quorate.ensemble.tree.model.Migration;
@@ -60,6 +61,7 @@ public final class ClientTable implements ClientListener {
     private final ServingState serving;
     private final ReadOnlyMode readOnly;
     private final ReadScheduler reads;
+    private final FreshReads freshReads;
     private final WriteScheduler writes;
     private final Throttle throttle;
     private final SessionLiveness liveness;
@@ -73,6 +75,7 @@ public final class ClientTable implements ClientListener {
             Forwarder forwarder,
             SyncRequests syncs,
             Replica replica,
+            LogTail tail,
             DiskPressure diskPressure,
             AppendTimes appends) {
         this(
@@ -81,6 +84,7 @@ public final class ClientTable implements ClientListener {
                 forwarder,
                 syncs,
                 replica,
+                tail,
                 diskPressure,
                 appends,
                 LoggerFactory.getLogger(ClientTable.class));
@@ -92,6 +96,7 @@ public final class ClientTable implements ClientListener {
             Forwarder forwarder,
             SyncRequests syncs,
             Replica replica,
+            LogTail tail,
             DiskPressure diskPressure,
             AppendTimes appends,
             Logger log) {
@@ -108,6 +113,7 @@ public final class ClientTable implements ClientListener {
         this.serving = new ServingState(settings.noQuorumLimitMs(), clock.monotonicMs());
         this.readOnly = new ReadOnlyMode(settings, replica);
         this.reads = new ReadScheduler(replica, settings.reads(), new KeeperZnodes(settings::zone), clock);
+        this.freshReads = new FreshReads(settings, replica, tail);
         this.writes = new WriteScheduler(forwarder, clock);
         this.throttle = new Throttle(clock);
         this.liveness = new SessionLiveness(clock, replica);
@@ -120,6 +126,7 @@ public final class ClientTable implements ClientListener {
                 syncs,
                 replica,
                 reads,
+                freshReads,
                 writes,
                 throttle,
                 diskPressure,
@@ -228,7 +235,7 @@ public final class ClientTable implements ClientListener {
     /** Disconnects a session that was closed or has moved, unless it still awaits the reply to its own CloseSession. */
     public void onSessionLeft(long sessionId) {
         Client client = bySession.get(sessionId);
-        if (client != null && !client.pipeline().isClosingSession()) {
+        if (client != null && !client.pipeline().awaitsOwnClose()) {
             if (replica.tree().session(sessionId) == null) {
                 refusals.onSessionEnded(client);
             } else {
@@ -253,6 +260,11 @@ public final class ClientTable implements ClientListener {
     public void onApplied(Entry entry, Txn txn) {
         boolean own = txn.origin().equals(forwarder.origin());
         writes.onApplied(txn.caller().sessionId(), entry.payload().size(), own, entry.timeMs());
+    }
+
+    /** Answers the reads that waited for this transaction. Call this before the next one is applied. */
+    public void releaseReads(long appliedZxid) {
+        freshReads.onApplied(appliedZxid);
     }
 
     /** Gives waiting clients their turns. Call this once in each batch, before its writes are sent. */
@@ -317,6 +329,8 @@ public final class ClientTable implements ClientListener {
         if (serving.update(inSync, clock.monotonicMs())) {
             List.copyOf(byConnection.values())
                     .forEach(client -> client.pipeline().drain());
+        } else if (!inSync) {
+            freshReads.onStoppedServing();
         }
     }
 
@@ -338,6 +352,7 @@ public final class ClientTable implements ClientListener {
         long nowMs = slow.readClock();
         throttle.tick(nowMs);
         writes.tick(nowMs);
+        freshReads.tick(nowMs);
         liveness.retryDeferredPings();
         serving.tick(nowMs);
         if (readOnly.isActive()) {

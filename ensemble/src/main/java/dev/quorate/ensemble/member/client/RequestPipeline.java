@@ -17,6 +17,7 @@ import dev.quorate.ensemble.tree.model.Refusal;
 import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.ensemble.tree.model.Response;
 import dev.quorate.ensemble.tree.model.TxnFlags;
+import dev.quorate.ensemble.zab.Zxid;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * submitted to the leader.
  *
  * <p>A read must see all earlier writes of its session and none of the later ones. A read that follows a write is
- * therefore answered right after that write is applied, before the next transaction.
+ * therefore answered after that write is applied, and before the session's next write is. It may also wait for the writes
+ * of other sessions: see {@link FreshReads}.
  *
  * <p>Requests <em>start</em> in order, and are <em>held</em> until then. Any request is held while it exceeds the
  * client's {@link RateLimit}. A write is also held, instead of submitted, while one of these is true:
@@ -34,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>A <em>barrier</em> precedes it. Syncs and reconfigs are barriers, because they are answered at a later zxid,
  *       and the reads behind them would see the write.
- *   <li>The oldest request is a read that cannot be answered yet.
+ *   <li>The oldest request is a read that waits for a quorum, for its turn, or for the client to consume replies.
  *   <li>The reads ahead of it have large replies, which the client may have to consume first.
  *   <li>The client's identities make its writes in flight too large.
  *   <li>Another connection is taking over the session.
@@ -74,6 +76,7 @@ final class RequestPipeline {
             SyncRequests syncs,
             Replica replica,
             ReadScheduler reads,
+            FreshReads freshReads,
             WriteScheduler writes,
             Throttle throttle,
             DiskPressure diskPressure,
@@ -83,8 +86,9 @@ final class RequestPipeline {
             SlowRequests slow,
             Consumer<Client> closer) {}
 
-    /** A queued request. It receives the outcome of a write, or the release of a sync. */
-    private final class Pending extends TimedRequest implements OutcomeCallback, SyncRequests.Sync {
+    /** A queued request. It receives the outcome of a write, or the release of a sync or a read. */
+    private final class Pending extends TimedRequest
+            implements OutcomeCallback, SyncRequests.Sync, FreshReads.WaitingRead {
         private final int xid;
         private final long arrivedNs = arrivalNs;
         /** The client's identities when the request arrived. */
@@ -102,7 +106,12 @@ final class RequestPipeline {
         private @Nullable QuotaViolation quotaViolation;
         private @Nullable Refusal refusal;
         private boolean syncReleased;
-        /** The estimated reply size of a read that started behind a write in flight; otherwise 0. */
+        /** The zxid that a read must see, or {@link Zxid#NONE}. */
+        private long awaitedZxid;
+        /** When the member chose {@link #awaitedZxid}. */
+        private long awaitedSinceMs;
+
+        /** The estimated reply size of a read that a later write may be submitted behind; otherwise 0. */
         private long replyBytes;
 
         Pending(int xid, Request request) {
@@ -127,6 +136,13 @@ final class RequestPipeline {
         }
 
         @Override
+        public void onWaitEnded() {
+            awaitedZxid = Zxid.NONE;
+            awaitsFreshState = false;
+            drain(true);
+        }
+
+        @Override
         public Client client() {
             return client;
         }
@@ -147,6 +163,12 @@ final class RequestPipeline {
     private int writesInFlight;
     /** The sum of {@link Pending#replyBytes} over the queue. */
     private long queuedReplyBytes;
+    /** The number of started reads that {@link #queuedReplyBytes} does not include. */
+    private int unreservedReads;
+
+    /** True while the oldest request is a read that waits in {@link FreshReads}. */
+    private boolean awaitsFreshState;
+
     /** The number of barriers that have started. */
     private int barriers;
     /** The number of connections that are trying to resume this session. */
@@ -188,7 +210,11 @@ final class RequestPipeline {
                 pending.submittedMs = services.slow().nowMs();
                 services.syncs().add(pending);
             }
-            case Request.Read read -> enqueue(xid, request);
+            case Request.Read read -> {
+                Pending pending = enqueue(xid, request);
+                pending.awaitedZxid = services.freshReads().zxidToAwait(read);
+                pending.awaitedSinceMs = services.slow().nowMs();
+            }
             case Request.Unknown unknown -> enqueue(xid, request);
             case Request.Malformed malformed -> enqueue(xid, request);
             case Request.Ping ping -> throw new IllegalArgumentException("Pings are not queued");
@@ -251,6 +277,11 @@ final class RequestPipeline {
     boolean isClosingSession() {
         Pending last = queue.peekLast();
         return last != null && last.request instanceof Request.CloseSession;
+    }
+
+    /** Whether a CloseSession is unanswered, and no read waits ahead of it that would outlive the session. */
+    boolean awaitsOwnClose() {
+        return isClosingSession() && !(queue.element().request instanceof Request.Read);
     }
 
     /** Whether all requests are answered. */
@@ -361,15 +392,25 @@ final class RequestPipeline {
             }
             next.heldCommand = null;
             submit(next, command);
-        } else if (writesInFlight > 0 && next.request instanceof Request.Read read) {
-            next.replyBytes = services.replica().tree().estimateReplyBytes(read, next.caller);
-            queuedReplyBytes += next.replyBytes;
+        } else if (next.request instanceof Request.Read read) {
+            unreservedReads++;
+            if (writesInFlight > 0 || awaitsFreshState) {
+                reserveReply(next, read);
+            }
         }
         if (next.isBarrier()) {
             barriers++;
         }
         held.remove();
         return true;
+    }
+
+    private void reserveReply(Pending pending, Request.Read read) {
+        if (pending.replyBytes == 0) {
+            pending.replyBytes = Math.max(1, services.replica().tree().estimateReplyBytes(read, pending.caller));
+            queuedReplyBytes += pending.replyBytes;
+            unreservedReads--;
+        }
     }
 
     private boolean passesRateLimit(Pending next) {
@@ -387,7 +428,7 @@ final class RequestPipeline {
     private boolean mustHoldWrite() {
         return takeovers > 0
                 || barriers > 0
-                || queue.element().request instanceof Request.Read
+                || (queue.element().request instanceof Request.Read && (!awaitsFreshState || unreservedReads > 0))
                 || queuedReplyBytes > MAX_REPLY_BYTES_BEFORE_WRITE
                 || exceedsIdentityBudget();
     }
@@ -421,6 +462,9 @@ final class RequestPipeline {
 
     private void onAnswered(Pending pending) {
         queuedReplyBytes -= pending.replyBytes;
+        if (pending.replyBytes == 0 && pending.request instanceof Request.Read) {
+            unreservedReads--;
+        }
         if (pending.submitted) {
             writesInFlight--;
         }
@@ -483,7 +527,7 @@ final class RequestPipeline {
     private boolean tryAnswerRead(Pending pending, Request.Read read) {
         // With a later write in flight, the read must run now so that it does not see that write.
         boolean mayWait = writesInFlight == 0;
-        if (mayWait && mustWaitForOutput(pending, read)) {
+        if (awaitsFreshState || (mayWait && mustWaitForOutput(pending, read)) || beginsFreshWait(pending, read)) {
             return false;
         }
         // A login may have overtaken the request, and the current identities decide which missed events fire.
@@ -505,6 +549,18 @@ final class RequestPipeline {
             close();
         }
         return true;
+    }
+
+    private boolean beginsFreshWait(Pending pending, Request.Read read) {
+        long nowMs = services.slow().nowMs();
+        awaitsFreshState = pending.awaitedZxid != Zxid.NONE
+                && services.serving().isServing()
+                && services.freshReads().await(pending, pending.awaitedZxid, pending.awaitedSinceMs, nowMs);
+        if (awaitsFreshState) {
+            pending.submittedMs = Math.min(pending.submittedMs, nowMs);
+            reserveReply(pending, read);
+        }
+        return awaitsFreshState;
     }
 
     private boolean mustWaitForOutput(Pending pending, Request.Read read) {

@@ -11,7 +11,7 @@ abstract class TimedRequest {
 
     final Request request;
     final long arrivedMs;
-    /** When a write or a sync was sent to the leader, or a read began to wait for a quorum. */
+    /** When a write or a sync was sent to the leader, or a read began to wait for a quorum or a commit. */
     long submittedMs = NEVER;
     /** When the write was applied on this member, or the sync was released. */
     long completedMs = NEVER;

@@ -3,10 +3,12 @@ package dev.quorate.ensemble.member.replica;
 import dev.quorate.ensemble.member.port.Clock;
 import dev.quorate.ensemble.zab.Configuration;
 import dev.quorate.ensemble.zab.Effect;
+import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.Event;
 import dev.quorate.ensemble.zab.Peer;
 import dev.quorate.ensemble.zab.PeerView;
 import dev.quorate.ensemble.zab.PeerView.RoleName;
+import dev.quorate.ensemble.zab.Zxid;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.Consumer;
@@ -16,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Feeds events to the protocol state machine, {@link Peer}, one at a time. All effects of an event are executed before
  * the next event is processed, so an event that an effect causes waits in a queue.
  */
-public final class PeerDriver {
+public final class PeerDriver implements LogTail {
     private final PeerView viewBeforeStart;
     private final Clock clock;
     private final Consumer<Effect> executor;
@@ -69,6 +71,21 @@ public final class PeerDriver {
 
     public PeerView view() {
         return peer == null ? viewBeforeStart : peer.view();
+    }
+
+    @Override
+    public long maybeCommittedZxid() {
+        return peer == null ? Zxid.NONE : peer.maybeCommittedZxid();
+    }
+
+    @Override
+    public List<Entry> entries(long afterZxid, long toZxid) {
+        return peer().uncommittedEntries(afterZxid, toZxid);
+    }
+
+    @Override
+    public boolean isLeader() {
+        return view().role() == RoleName.LEADING;
     }
 
     /** Records that a link is alive, for input that is not an event of the protocol. */

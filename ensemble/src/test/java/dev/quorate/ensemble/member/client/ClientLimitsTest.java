@@ -66,7 +66,7 @@ class ClientLimitsTest extends ClientRig {
     @Test
     void writeBehindAReconfigWaitsForIt() {
         ClientTable reconfigurable =
-                new ClientTable(settings(true), clock, forwarder, syncs, replica, diskPressure, appends);
+                new ClientTable(settings(true), clock, forwarder, syncs, replica, tail, diskPressure, appends);
         reconfigurable.setServing(true);
         RecordedConnection connection = new RecordedConnection();
         reconfigurable.onConnect(connection, 0, TIMEOUT_MS, 0, new byte[16]);

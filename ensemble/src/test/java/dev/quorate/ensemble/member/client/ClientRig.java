@@ -48,8 +48,9 @@ abstract class ClientRig {
     final DiskPressure diskPressure = new DiskPressure(1, 7);
     final AppendTimes appends = new AppendTimes();
     final RecordingLogger log = new RecordingLogger();
+    final ManualLogTail tail = new ManualLogTail();
     final ClientTable clients =
-            new ClientTable(settings(false), clock, forwarder, syncs, replica, diskPressure, appends, log);
+            new ClientTable(settings(false), clock, forwarder, syncs, replica, tail, diskPressure, appends, log);
     final ArrayDeque<Payload> submitted = new ArrayDeque<>();
     long lastZxid = Zxid.of(1, 0);
     long leaderClockOffsetMs;
@@ -115,6 +116,7 @@ abstract class ClientRig {
             if (outcome instanceof Outcome.SessionClosed closed) {
                 clients.onSessionLeft(closed.sessionId());
             }
+            clients.releaseReads(applied.zxid());
         });
     }
 

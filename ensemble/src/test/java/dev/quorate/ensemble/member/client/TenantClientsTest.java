@@ -320,7 +320,8 @@ class TenantClientsTest extends TenantRig {
     @Test
     void memberThatSkipsAclsServesNoClientWhileThereAreTenants() {
         skipsAcl = true;
-        var table = new ClientTable(settings(false), clock, forwarder, syncs, replica, diskPressure, appends, log);
+        var table =
+                new ClientTable(settings(false), clock, forwarder, syncs, replica, tail, diskPressure, appends, log);
         table.setServing(true);
         var before = new RecordedConnection();
         table.onConnect(before, 0, TIMEOUT_MS, 0, new byte[16]);
