@@ -2,6 +2,7 @@ package dev.quorate.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.testkit.NeedsLinux;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests when {@code bin/kubectl-quorate} writes and uses its class archive. A script stands in for the JVM. */
 @Tag("integration")
+@NeedsLinux
 class PluginScriptTest {
     private static final String WRITES = "-XX:ArchiveClassesAtExit";
     private static final String USES = "-XX:SharedArchiveFile";

@@ -11,6 +11,7 @@ import dev.quorate.ensemble.InProcessEnsemble;
 import dev.quorate.ensemble.offline.OfflineTree;
 import dev.quorate.ensemble.tree.model.FeatureLevel;
 import dev.quorate.testkit.FreePorts;
+import dev.quorate.testkit.NeedsLinux;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,8 +25,6 @@ import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Id;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -328,7 +327,7 @@ class ImportTest {
     }
 
     @Test
-    @EnabledOnOs(OS.LINUX)
+    @NeedsLinux
     void idleServerIsRefusedButChecked() throws Exception {
         Path data = folder.resolve("zk/data");
         String address = "127.0.0.1:" + FreePorts.next();

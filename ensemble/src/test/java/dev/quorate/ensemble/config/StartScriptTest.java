@@ -2,6 +2,7 @@ package dev.quorate.ensemble.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.testkit.NeedsLinux;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs bin/quorate-server with a {@code java} that prints its arguments and its environment. */
 @Tag("integration")
+@NeedsLinux
 class StartScriptTest {
     @TempDir
     Path folder;

@@ -3,6 +3,7 @@ package dev.quorate.ensemble.net;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.ensemble.net.peer.TestPeer;
+import dev.quorate.testkit.NeedsLinux;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
@@ -48,6 +49,7 @@ class ListeningPortTest {
     }
 
     @Test
+    @NeedsLinux
     void movesFromOneAddressToTheWildcardOnTheSamePort() {
         loop.execute(() -> port.moveTo(new InetSocketAddress(number)));
         await().ignoreExceptions().until(() -> isReachable("127.0.0.2", number));

@@ -11,6 +11,7 @@ import dev.quorate.operator.act.StubApiServer.Reply;
 import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.plan.step.Step;
 import dev.quorate.operator.plan.step.Step.Contact;
+import dev.quorate.testkit.NeedsLinux;
 import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetBuilder;
 import java.io.IOException;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Test;
  * Tests the steps that lower the PodDisruptionBudget and change the Pods' voter labels. Each step is skipped if the
  * live state shows that the budget would no longer protect all voters.
  */
+@NeedsLinux
 class BudgetStepsTest {
     private static final String LEADER = "127.82.0.1";
     private static final Step LOWER = new Step.LowerBudget(

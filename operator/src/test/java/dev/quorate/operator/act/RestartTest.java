@@ -8,6 +8,7 @@ import com.sun.net.httpserver.HttpServer;
 import dev.quorate.crds.EnsembleNames;
 import dev.quorate.operator.act.StubApiServer.Reply;
 import dev.quorate.operator.plan.step.Step;
+import dev.quorate.testkit.NeedsLinux;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
  * Tests the last check before the operator restarts a member whose Pod is not Ready. The restart is skipped if the
  * member is in sync by then, unless it is still joining.
  */
+@NeedsLinux
 class RestartTest {
     private static final String MEMBER = "127.83.0.1";
 

@@ -11,6 +11,7 @@ import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.MemberReport.Role;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.TestPod;
+import dev.quorate.testkit.NeedsLinux;
 import io.javaoperatorsdk.operator.processing.event.ResourceID;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Test;
  * Tests how the operator polls the status of stub members. A healthy ensemble has only its leader polled often, and a
  * leader change or failure must be noticed long before the regular period, here one hour, has passed.
  */
+@NeedsLinux
 class MemberPollerTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final ResourceID ENSEMBLE = new ResourceID("zk", "ns");

@@ -11,6 +11,7 @@ import dev.quorate.cli.terminal.Terminal;
 import dev.quorate.cli.terminal.Terminal.Device;
 import dev.quorate.ensemble.InProcessEnsemble;
 import dev.quorate.testkit.FreePorts;
+import dev.quorate.testkit.NeedsLinux;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.net.InetAddress;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests what a live migration does on Quorate's side of plain hosts. The members are real, and ZooKeeper is down. */
 @Tag("integration")
+@NeedsLinux
 class ClientAddressesTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     /** No member is on this host. */

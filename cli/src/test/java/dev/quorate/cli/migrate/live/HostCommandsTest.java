@@ -8,6 +8,7 @@ import dev.quorate.cli.connect.Admin;
 import dev.quorate.cli.terminal.Terminal;
 import dev.quorate.cli.terminal.Terminal.Device;
 import dev.quorate.testkit.FreePorts;
+import dev.quorate.testkit.NeedsLinux;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests how a live migration runs the administrator's shell commands, above all those that misbehave. */
 @Tag("integration")
+@NeedsLinux
 class HostCommandsTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final Duration SHORT = Duration.ofSeconds(1);

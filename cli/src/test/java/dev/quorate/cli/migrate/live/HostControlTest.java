@@ -9,6 +9,7 @@ import dev.quorate.cli.terminal.Terminal;
 import dev.quorate.cli.terminal.Terminal.Device;
 import dev.quorate.ensemble.zab.Zxid;
 import dev.quorate.testkit.FreePorts;
+import dev.quorate.testkit.NeedsLinux;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.Test;
  * Tests when a live migration counts a ZooKeeper server outside Kubernetes as stopped. Three sockets act as election
  * ports.
  */
+@NeedsLinux
 class HostControlTest {
     private static final InetAddress OLD_HOST = InetAddress.ofLiteral("127.0.0.1");
     private static final InetAddress MEMBER_HOST = InetAddress.ofLiteral("127.0.0.2");
