@@ -9,6 +9,8 @@ import dev.quorate.crds.Condition;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleSpec;
 import dev.quorate.localcluster.Cluster;
+import dev.quorate.testkit.Durations;
+import dev.quorate.testkit.Durations.Limit;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.Watcher;
@@ -17,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -43,8 +46,7 @@ class RolesAndSettingsTest {
     private static final boolean FULL = Boolean.getBoolean("quorate.full");
     private static final Duration LIMIT = Duration.ofMinutes(3);
 
-    /** The label usually follows within a second; this limit allows for a busy machine. */
-    private static final Duration LABEL_WITHIN = Duration.ofSeconds(10);
+    private static final Duration LABEL_WITHIN = Duration.ofSeconds(1);
 
     /** Kept small, because the kubelet backs off longer after each container exit. */
     private static final int KILLS = FULL ? 4 : 1;
@@ -81,22 +83,24 @@ class RolesAndSettingsTest {
                 .withLabel("quorate.dev/ensemble", NAME)
                 .watch(labels)) {
             var delays = new ArrayList<Duration>();
+            var apiCalls = new ArrayList<Duration>();
             for (int kill = 0; kill < KILLS; kill++) {
                 awaitSettled();
                 await().atMost(LIMIT)
                         .until(() -> labeled("leader").size() == 1
                                 && labeled("follower").size() == 2);
                 String old = labeled("leader").getFirst();
+                apiCalls.add(Durations.time(() -> labeled("leader")));
                 cluster.killProcess(old);
                 var delay = labelDelay(old);
                 System.out.printf("leader label set %d ms after the member reported that it leads%n", delay.toMillis());
                 delays.add(delay);
             }
-            if (FULL) {
-                delays.sort(null);
-                assertThat(delays.getLast()).isLessThan(LABEL_WITHIN);
-                assertThat(delays.get((KILLS - 1) / 2)).as("median delay").isLessThan(Duration.ofSeconds(1));
-            }
+            Durations.compare("delay of the leader label", delays, Limit.of(LABEL_WITHIN, 10, apiCalls));
+            Durations.compare(
+                    "longest delay of the leader label",
+                    List.of(Collections.max(delays)),
+                    Limit.of(LABEL_WITHIN.multipliedBy(10), 10, apiCalls));
             awaitSettled();
         }
         assertThat(labels.violations).isEmpty();

@@ -81,7 +81,7 @@ class FullDiskTest {
     /** The leader's connections stay open, so without a hand-over the followers would wait for the peer timeout. */
     @Test
     void leaderWithFailedDiskHandsOverBeforeItExits() throws Exception {
-        try (var ensemble = new TestEnsemble(folder, 3, "quorate.peerTimeoutMs=20000");
+        try (var ensemble = new TestEnsemble(folder, 3, "quorate.peerTimeoutMs=600000"); // outlasts the test
                 var clients = new TestClients()) {
             int leader = ensemble.leader();
             int first = ensemble.follower(0);
@@ -89,7 +89,7 @@ class FullDiskTest {
             var client = clients.connect(ensemble.clientAddress(first));
             ensemble.disk(leader).failFsyncs();
             client.setData("/", new byte[8], -1, (code, path, context, stat) -> {}, null);
-            await().atMost(Duration.ofSeconds(Boolean.getBoolean("quorate.full") ? 5 : 60))
+            await().atMost(Duration.ofSeconds(60))
                     .until(() -> ensemble.peer(first).role() == RoleName.LEADING
                             || ensemble.peer(second).role() == RoleName.LEADING);
             create(client, "/after-hand-over");

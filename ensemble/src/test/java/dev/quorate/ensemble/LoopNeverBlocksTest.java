@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quorate.ensemble.member.port.Storage;
 import dev.quorate.ensemble.zab.PeerView;
+import dev.quorate.testkit.Durations;
+import dev.quorate.testkit.Durations.Limit;
 import dev.quorate.testkit.RawClient;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -40,7 +42,6 @@ class LoopNeverBlocksTest {
     private static final int VALUE_BYTES = 200_000;
     private static final long CATCH_UP_BYTES = (FULL ? 200L : 50L) << 20;
     private static final int GET_DATA = 4;
-    private static final long SLOW_MS = 1_000;
     private static final long MEGABYTE = 1 << 20;
     /**
      * Less than what four clients have in flight, but more than half of it, because all reading stops at twice the
@@ -98,7 +99,11 @@ class LoopNeverBlocksTest {
             long loadedBytes = clients.loadedBytes();
             TimeUnit.MILLISECONDS.sleep(STALL_MS);
             assertThat(clients.loadedBytes()).as("writes wait").isLessThan(loadedBytes + 4 * MEGABYTE);
-            assertThat(clients.probes()).as("reads are answered").isGreaterThan(probes + (FULL ? STALL_MS / 20 : 0));
+            assertThat(clients.probes()).as("reads are answered").isGreaterThan(probes);
+            Durations.compare(
+                    "time per read during the stall",
+                    List.of(Duration.ofMillis(STALL_MS).dividedBy(clients.probes() - probes)),
+                    Limit.of(Duration.ofMillis(20), 1, clients.latencies()));
             ensemble.disk(1).setStalled(false);
             await().atMost(LIMIT).until(() -> clients.loadedBytes() > loadedBytes + 4 * MEGABYTE);
             assertUndisturbed(ensemble, ensemble.peer(1));
@@ -204,16 +209,16 @@ class LoopNeverBlocksTest {
 
     private void assertUndisturbed(TestEnsemble ensemble, PeerView before) {
         var now = ensemble.peer(before.leader());
-        System.out.println(clients.probes() + " probes, p99.9 " + clients.slowestMs(1) + " ms, p99 "
-                + clients.slowestMs(10) + " ms, " + clients.loadedBytes() / MEGABYTE + " MiB written");
         assertThat(now.epoch()).as("the leader's epoch").isEqualTo(before.epoch());
         assertThat(now.inSync()).isTrue();
         assertThat(now.elections()).isEqualTo(before.elections());
         assertThat(clients.losses()).as("lost connections and failed requests").isZero();
         assertThat(clients.probes()).isPositive();
-        if (FULL) {
-            assertThat(clients.slowestMs(10)).isLessThan(SLOW_MS);
-        }
+        List<Duration> all = clients.latencies();
+        // Their median is the 99th percentile.
+        Durations.compare(
+                "slowest 2% of the probes",
+                all.subList(0, 1 + all.size() / 50), Limit.of(Duration.ofSeconds(1), 10, all));
     }
 
     private static long queuedBytes(TestEnsemble ensemble, int id) {

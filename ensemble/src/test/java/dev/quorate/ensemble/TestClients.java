@@ -1,9 +1,10 @@
 package dev.quorate.ensemble;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
@@ -121,15 +122,12 @@ public final class TestClients implements AutoCloseable {
         return latenciesNs.size();
     }
 
-    /** Returns the latency that {@code ofThousand} in 1000 probes exceeded. */
-    long slowestMs(int ofThousand) {
-        long[] sorted;
-        synchronized (latenciesNs) {
-            sorted = latenciesNs.stream().mapToLong(Long::longValue).toArray();
-        }
-        Arrays.sort(sorted);
-        int at = sorted.length - 1 - sorted.length * ofThousand / 1000;
-        return sorted.length == 0 ? Long.MAX_VALUE : TimeUnit.NANOSECONDS.toMillis(sorted[Math.max(0, at)]);
+    /** Returns the latencies of the probes, slowest first. */
+    List<Duration> latencies() {
+        return List.copyOf(latenciesNs).stream()
+                .sorted(Comparator.reverseOrder())
+                .map(Duration::ofNanos)
+                .toList();
     }
 
     @Override

@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 import dev.quorate.admin.AdminClient;
 import dev.quorate.admin.RequestRefusedException;
 import dev.quorate.e2e.process.MemberProcess;
+import dev.quorate.testkit.Durations;
+import dev.quorate.testkit.Durations.Limit;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -102,27 +104,25 @@ class FailoverTest {
             ensemble.checkConnections(stays, before, "round " + round);
         }
         System.out.printf("%s: longest gaps of writes, ms: %s, before: %s%n", end, gapsMs, calmMs);
-        if (FULL) {
-            assertThat(median(gapsMs))
-                    .as("median of the gaps %s; before: %s", gapsMs, calmMs)
-                    .isLessThan(end.limitMs + CALM_GAPS * median(calmMs));
-        }
+        Durations.compare(
+                "gap after " + end,
+                millis(gapsMs),
+                Limit.of(Duration.ofMillis(end.limitMs), CALM_GAPS, millis(calmMs)));
         if (end == Trigger.SIGTERM) {
             // The gap alone does not distinguish a hand-over from a kill. On a busy machine some hand-overs time out.
             assertThat(followedSuccessor)
                     .as("leaders that followed their successor before they exited")
                     .filteredOn(followed -> followed)
                     .hasSizeGreaterThan(gapsMs.size() / 2);
-        }
-        if (FULL && end == Trigger.SIGTERM) {
-            assertThat(median(shutdownsMs))
-                    .as("from SIGTERM to exit: %s ms", shutdownsMs)
-                    .isLessThan(2_000);
+            Durations.compare(
+                    "from SIGTERM to exit",
+                    millis(shutdownsMs),
+                    Limit.of(Duration.ofSeconds(2), CALM_GAPS, millis(calmMs)));
         }
     }
 
-    private static long median(List<Long> values) {
-        return values.stream().sorted().toList().get(values.size() / 2);
+    private static List<Duration> millis(List<Long> values) {
+        return values.stream().map(Duration::ofMillis).toList();
     }
 
     private void depose(MemberProcess leader, Trigger end) throws Exception {

@@ -14,6 +14,7 @@ import dev.quorate.sim.history.FiredWatch;
 import dev.quorate.sim.history.HistoryChecker;
 import dev.quorate.sim.history.HistoryViolation;
 import dev.quorate.sim.history.Op;
+import dev.quorate.testkit.Durations.Comparison;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.PodResource;
@@ -49,6 +50,9 @@ final class LoadedEnsemble implements AutoCloseable {
     private static final Duration PLANNED_GAP = Duration.ofSeconds(1);
 
     private static final Duration OUTAGE = Duration.ofSeconds(90);
+    /** Writes by each client before the first scenario, which measure how busy the machine is. */
+    private static final int BASELINE_WRITES = 5;
+
     private static final int CLIENT_PORT = 2181;
     private static final int LOOKUP_INTERVAL_MS = 200;
 
@@ -93,7 +97,9 @@ final class LoadedEnsemble implements AutoCloseable {
             clients.getLast().start();
         }
         unchecked = true;
-        awaitWrites();
+        for (int i = 0; i < BASELINE_WRITES; i++) {
+            awaitWrites();
+        }
     }
 
     /** Makes the clients use TLS, or plain text with null. They keep their sessions. */
@@ -106,7 +112,7 @@ final class LoadedEnsemble implements AutoCloseable {
         void run() throws Exception;
     }
 
-    /** Runs a planned change and waits until every client writes again. {@link #finish} checks the write gaps. */
+    /** Runs a planned change and waits until every client writes again. {@link #finish} reports the write gaps. */
     void scenario(String what, Action action) {
         keepingSessions(what, PLANNED_GAP, action);
     }
@@ -153,8 +159,7 @@ final class LoadedEnsemble implements AutoCloseable {
     }
 
     /**
-     * Stops the clients, checks their history, and prints a summary. Only the full tier checks the write gaps, because
-     * it has the machine to itself. Later calls do nothing.
+     * Stops the clients, checks their history, and reports the write gaps. Later calls do nothing.
      */
     void finish() throws InterruptedException {
         if (!unchecked) {
@@ -188,9 +193,7 @@ final class LoadedEnsemble implements AutoCloseable {
                 expired());
         check(ops, fired);
         assertThat(fired).isNotEmpty();
-        if (Boolean.getBoolean("quorate.full")) {
-            scenarios.checkGaps(ops);
-        }
+        scenarios.durations(ops).forEach(Comparison::report);
     }
 
     /** Checks the history, and saves it to a file if it is invalid. */

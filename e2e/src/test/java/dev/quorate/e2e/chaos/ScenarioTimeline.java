@@ -1,20 +1,30 @@
 package dev.quorate.e2e.chaos;
 
-import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.sim.history.Call;
 import dev.quorate.sim.history.Op;
+import dev.quorate.testkit.Durations;
+import dev.quorate.testkit.Durations.Comparison;
+import dev.quorate.testkit.Durations.Limit;
 import java.time.Duration;
 import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.LongSupplier;
 
-/** Records when each scenario ran, and checks the write gaps and latencies that clients saw during it. */
+/** Records when each scenario ran, and measures the write gaps and latencies that clients saw during it. */
 final class ScenarioTimeline {
+    /** A change takes about ten times as many sequential messages and fsyncs as a write. */
+    private static final int CALM_WRITES = 10;
+
+    /** A median would hide a long pause in one scenario, so none may exceed this multiple of its limit. */
+    private static final int OUTLIER = 3;
+
     private final List<Window> windows = new ArrayList<>();
     private final LongSupplier clockNs;
 
@@ -39,7 +49,7 @@ final class ScenarioTimeline {
     /**
      * Runs a scenario and records its time window.
      *
-     * @param longestGap the longest allowed time without a write by any client
+     * @param longestGap the limit for the time without a write by any client
      */
     void add(String what, Duration longestGap, LoadedEnsemble.Action action) {
         LocalTime from = LocalTime.now(ZoneId.systemDefault());
@@ -66,37 +76,54 @@ final class ScenarioTimeline {
                             window.what,
                             (window.toNs - window.fromNs) / 1e9,
                             within.size(),
-                            median(within).toNanos() / 1e6,
+                            within.isEmpty()
+                                    ? 0
+                                    : Durations.median(latencies(within)).toNanos() / 1e6,
                             gap.length.toMillis(),
                             gap.from));
         }
         return table.toString();
     }
 
-    /** Fails if a write gap exceeds its scenario's limit, or the median write exceeds a tenth of that limit. */
-    void checkGaps(List<Op> ops) {
+    /**
+     * Compares the scenarios that have the same limit with it: the median of their longest gaps, each gap, and each
+     * scenario's median write, which gets a tenth of the limit. The writes outside all scenarios are the baseline.
+     */
+    List<Comparison> durations(List<Op> ops) {
+        List<Duration> calm = latencies(writes(ops).stream()
+                .filter(op -> windows.stream().noneMatch(window -> window.has(doneNs(op))))
+                .toList());
+        List<Comparison> comparisons = new ArrayList<>();
+        Map<Duration, List<Duration>> gapsByLimit = new TreeMap<>();
         for (Window window : windows) {
-            Gap gap = longestGap(window, ops);
-            assertThat(gap.length)
-                    .as("longest gap: %s, from %s", window.what, gap.from)
-                    .isLessThan(window.longestGap);
-            assertThat(median(within(window, ops)))
-                    .as("median write: " + window.what)
-                    .isLessThan(window.longestGap.dividedBy(10));
+            List<Op> within = within(window, ops);
+            if (within.isEmpty()) {
+                continue; // The clients had not started. Every later scenario waits for a write.
+            }
+            Duration gap = longestGap(window, ops).length;
+            gapsByLimit
+                    .computeIfAbsent(window.longestGap, limit -> new ArrayList<>())
+                    .add(gap);
+            comparisons.add(new Comparison(
+                    "longest gap: " + window.what,
+                    List.of(gap),
+                    Limit.of(window.longestGap.multipliedBy(OUTLIER), CALM_WRITES, calm)));
+            comparisons.add(new Comparison(
+                    "write: " + window.what, latencies(within), Limit.of(window.longestGap.dividedBy(10), 1, calm)));
         }
+        gapsByLimit.forEach((limit, gaps) ->
+                comparisons.add(new Comparison("longest gaps", gaps, Limit.of(limit, CALM_WRITES, calm))));
+        return comparisons;
     }
 
     private static List<Op> within(Window window, List<Op> ops) {
         return writes(ops).stream().filter(op -> window.has(doneNs(op))).toList();
     }
 
-    private static Duration median(List<Op> writes) {
-        return Duration.ofNanos(writes.stream()
-                .mapToLong(op -> doneNs(op) - op.invokedNs())
-                .sorted()
-                .skip(writes.size() / 2)
-                .findFirst()
-                .orElse(0));
+    private static List<Duration> latencies(List<Op> writes) {
+        return writes.stream()
+                .map(op -> Duration.ofNanos(doneNs(op) - op.invokedNs()))
+                .toList();
     }
 
     /**

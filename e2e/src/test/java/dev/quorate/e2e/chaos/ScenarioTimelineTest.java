@@ -1,53 +1,93 @@
 package dev.quorate.e2e.chaos;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
-import static org.assertj.core.api.Assertions.assertThatCode;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.sim.history.Call;
 import dev.quorate.sim.history.Op;
 import dev.quorate.sim.history.Result;
+import dev.quorate.testkit.Durations.Comparison;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tests that {@link ScenarioTimeline} fails a scenario whose writes pause too long or are too slow. */
+/** Tests that {@link ScenarioTimeline} reports scenarios whose writes pause too long or are too slow. */
 @Tag("smoke")
 class ScenarioTimelineTest {
+    private final AtomicLong nowNs = new AtomicLong();
+    private final ScenarioTimeline scenarios = new ScenarioTimeline(nowNs::get);
+    private final List<Op> ops = new ArrayList<>();
+
     @Test
-    void steadyWritesPass() {
-        assertThatCode(() -> check(99, 999, 1998)).doesNotThrowAnyException();
+    void oneGapJustAboveTheLimitMissesNothing() {
+        calmWrite(2);
+        restart("first", 5, 999, 999);
+        restart("second", 5, 100, 1100);
+        restart("third", 99, 100);
+        assertThat(missed()).isEmpty();
     }
 
     @Test
-    void gapBetweenWritesFails() {
-        assertThatThrownBy(() -> check(5, 100, 1200)).hasMessageContaining("longest gap: a restart");
+    void usualGapAboveTheLimitIsMissed() {
+        calmWrite(2);
+        restart("first", 5, 100, 1100);
+        restart("the gap comes before the first write", 5, 1100, 100);
+        restart("third", 5, 100);
+        assertThat(missed()).containsExactly("longest gaps");
     }
 
     @Test
-    void gapBeforeTheFirstWriteFails() {
-        assertThatThrownBy(() -> check(5, 1100, 1200)).hasMessageContaining("longest gap: a restart");
+    void oneGapOfSeveralSecondsIsMissed() {
+        calmWrite(2);
+        restart("first", 5, 100);
+        restart("second", 5, 100, 3100);
+        restart("third", 5, 100);
+        assertThat(missed()).containsExactly("longest gap: second");
     }
 
     @Test
-    void slowWritesFailWithoutAGap() {
-        assertThatThrownBy(() -> check(150, 200, 400, 600)).hasMessageContaining("median write: a restart");
+    void slowWritesAreMissedWithoutAGap() {
+        calmWrite(2);
+        restart("first", 150, 200, 200, 200);
+        assertThat(missed()).containsExactly("write: first");
     }
 
-    /** Checks a scenario that starts at 0 and allows a gap of one second. Each write takes {@code tookMs}. */
-    private static void check(long tookMs, long... doneMs) {
-        var nowNs = new AtomicLong();
-        var scenarios = new ScenarioTimeline(nowNs::get);
-        scenarios.add("a restart", Duration.ofSeconds(1), () -> nowNs.set(MILLISECONDS.toNanos(2000)));
-        scenarios.checkGaps(LongStream.of(doneMs)
-                .mapToObj(ms -> new Op(
-                        1,
-                        ms,
-                        MILLISECONDS.toNanos(ms - tookMs),
-                        new Call.Delete("/a", -1),
-                        new Op.Done(MILLISECONDS.toNanos(ms), ms, 0, Result.NONE)))
-                .toList());
+    @Test
+    void busyMachineRaisesTheLimits() {
+        calmWrite(60);
+        restart("first", 150, 200, 1500);
+        assertThat(missed()).isEmpty();
+    }
+
+    private void calmWrite(long tookMs) {
+        write(tookMs, tookMs);
+        nowNs.incrementAndGet();
+    }
+
+    /** A scenario with a limit of one second. A write that took {@code tookMs} ends each gap. */
+    private void restart(String what, long tookMs, long... gapsMs) {
+        scenarios.add(what, Duration.ofSeconds(1), () -> LongStream.of(gapsMs).forEach(gapMs -> write(tookMs, gapMs)));
+        nowNs.incrementAndGet();
+    }
+
+    private void write(long tookMs, long afterMs) {
+        long doneNs = nowNs.addAndGet(MILLISECONDS.toNanos(afterMs));
+        ops.add(new Op(
+                1,
+                ops.size(),
+                doneNs - MILLISECONDS.toNanos(tookMs),
+                new Call.Delete("/a", -1),
+                new Op.Done(doneNs, ops.size(), 0, Result.NONE)));
+    }
+
+    private List<String> missed() {
+        return scenarios.durations(ops).stream()
+                .filter(Comparison::isMissed)
+                .map(Comparison::what)
+                .toList();
     }
 }

@@ -9,12 +9,13 @@ import dev.quorate.crds.EnsembleRollout;
 import dev.quorate.crds.EnsembleRolloutSpec;
 import dev.quorate.crds.EnsembleTenant;
 import dev.quorate.e2e.Rollout;
+import dev.quorate.testkit.Durations;
+import dev.quorate.testkit.Durations.Limit;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -58,17 +59,21 @@ class LargeFleetTest {
 
             Cost few = grow(rollout, operator, 0, FEW);
             Cost many = grow(rollout, operator, FEW, MANY);
-            Duration reaction = slowestReaction(api.client(), members);
+            compareReactions(api.client(), members);
             long peakBytes = operator.peakResidentBytes();
 
-            System.out.printf(
-                    "%s%n%s%npeak resident memory: %d MiB; slowest reaction to a lost Pod: %d ms%n",
-                    few, many, peakBytes >> 20, reaction.toMillis());
+            System.out.printf("%s%n%s%npeak resident memory: %d MiB%n", few, many, peakBytes >> 20);
             assertThat(peakBytes).isLessThan(MeasuredOperator.MEMORY_LIMIT_BYTES);
             assertThat(many.liveHeapBytes()).isLessThan(few.liveHeapBytes() * MANY / FEW);
-            assertThat(many.cpuToSettle()).isLessThan(few.cpuToSettle().multipliedBy(MANY / FEW));
-            assertThat(many.cpuWhileIdle()).isLessThan(few.cpuWhileIdle().multipliedBy(MANY / FEW));
-            assertThat(reaction).isLessThan(REACTION);
+            double growth = (double) MANY / FEW;
+            Durations.compare(
+                    "CPU time to settle",
+                    List.of(many.cpuToSettle()),
+                    new Limit(Duration.ZERO, growth, few.cpuToSettle()));
+            Durations.compare(
+                    "CPU time while idle",
+                    List.of(many.cpuWhileIdle()),
+                    new Limit(Duration.ZERO, growth, few.cpuWhileIdle()));
         }
     }
 
@@ -100,20 +105,25 @@ class LargeFleetTest {
         return new Cost(to, cpuToSettle, operator.cpuTime().minus(cpuToSettle), operator.liveHeapBytes());
     }
 
-    /** In a tenth of the ensembles, one, two or all three members hang. */
-    private static Duration slowestReaction(KubernetesClient client, StandInFleet members) {
+    /** Loses Pods before and after one, two or all three members hang in a tenth of the ensembles. */
+    private static void compareReactions(KubernetesClient client, StandInFleet members) {
+        Limit limit = Limit.of(REACTION, 1, timesToRecreate(client, MANY - LOST_PODS, LOST_PODS));
         IntStream.range(0, FEW).forEach(i -> members.hang("e" + i, 1 + i % StandInFleet.MEMBERS));
-        Duration slowest =
-                timeToRecreate(client, "e" + (MANY - 1) + "-3"); // While the hanging members still count as serving.
+        // Only the first loss falls into this time.
+        Durations.compare(
+                "reaction while the hanging members count as serving", timesToRecreate(client, FEW, 1), limit);
         await().atMost(LIMIT)
                 .until(() -> IntStream.range(0, FEW)
                         .noneMatch(i -> isSettled(client.resources(Ensemble.class)
                                 .withName("e" + i)
                                 .require())));
-        for (int i = 2; i <= LOST_PODS; i++) {
-            slowest = Collections.max(List.of(slowest, timeToRecreate(client, "e" + (MANY - i) + "-3")));
-        }
-        return slowest;
+        Durations.compare("reaction to a lost Pod", timesToRecreate(client, FEW + 1, LOST_PODS), limit);
+    }
+
+    private static List<Duration> timesToRecreate(KubernetesClient client, int firstEnsemble, int count) {
+        return IntStream.range(firstEnsemble, firstEnsemble + count)
+                .mapToObj(i -> timeToRecreate(client, "e" + i + "-3"))
+                .toList();
     }
 
     private static Duration timeToRecreate(KubernetesClient client, String name) {

@@ -5,6 +5,8 @@ import static dev.quorate.e2e.process.BulkRequests.sendAll;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.testkit.Durations;
+import dev.quorate.testkit.Durations.Limit;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -64,12 +66,17 @@ class FailoverDuringReloadTest {
                         .pollInterval(Duration.ofMillis(5))
                         .until(() -> Files.readString(loading.log()).contains("Dropping the tree"));
                 killed.set(true);
-                leader.kill();
-                client.setData("/n1", null, -1);
-                assertThat(Files.readString(loading.log()))
-                        .as("a write after the kill is committed during the load")
-                        .doesNotContainPattern(RELOADED);
-
+                Duration untilWrite = Durations.time(() -> {
+                    leader.kill();
+                    client.setData("/n1", null, -1);
+                });
+                Duration untilLoaded = untilWrite.plus(Durations.time(() -> await().atMost(LIMIT)
+                        .pollInterval(Duration.ofMillis(5))
+                        .until(() -> RELOADED.matcher(Files.readString(loading.log()))
+                                .find())));
+                // A write that waits for the load takes as long as the rest of the load.
+                Durations.compare(
+                        "first write after the kill", List.of(untilWrite), new Limit(Duration.ZERO, 0.9, untilLoaded));
                 await().atMost(LIMIT)
                         .untilAsserted(() ->
                                 assertThat(loading.assertStatus().inSync()).isTrue());
@@ -77,8 +84,10 @@ class FailoverDuringReloadTest {
                 long gapMs = writer.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
                 Matcher reloaded = RELOADED.matcher(Files.readString(loading.log()));
                 assertThat(reloaded.find()).isTrue();
-                System.out.println("Longest gap between writes: " + gapMs + " ms. " + reloaded.group());
-                assertThat(gapMs).isLessThan(Long.parseLong(reloaded.group(1)));
+                Durations.compare(
+                        "longest gap",
+                        List.of(Duration.ofMillis(gapMs)),
+                        new Limit(Duration.ZERO, 1, Duration.ofMillis(Long.parseLong(reloaded.group(1)))));
                 await().atMost(LIMIT)
                         .untilAsserted(() -> assertThat(loading.assertStatus().digest())
                                 .isEqualTo(survivor.assertStatus().digest()));

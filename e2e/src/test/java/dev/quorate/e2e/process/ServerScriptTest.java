@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.quorate.testkit.Durations;
+import dev.quorate.testkit.Durations.Limit;
 import dev.quorate.testkit.FreePorts;
 import dev.quorate.testkit.RawClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,12 +23,25 @@ class ServerScriptTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final Path BUILD = ROOT.resolve("ensemble/target");
 
+    private static final int ROUNDS = Boolean.getBoolean("quorate.full") ? 5 : 1;
+    private static final Duration LIMIT = Duration.ofSeconds(60);
+
+    private final List<Duration> starts = new ArrayList<>();
+    private final List<Duration> exits = new ArrayList<>();
+
     @TempDir
     Path folder;
 
     @Test
-    void memberServesAndExitsCleanlyWithinTwoSeconds() throws Exception {
+    void memberServesAndExitsCleanly() throws Exception {
         assumeTrue(Files.isDirectory(BUILD.resolve("lib")), "skipped: the server is not packaged");
+        for (int round = 0; round < ROUNDS; round++) {
+            startAndStop();
+        }
+        Durations.compare("from SIGTERM to exit", exits, Limit.of(Duration.ofSeconds(1), 1, starts));
+    }
+
+    private void startAndStop() throws Exception {
         var builtAt = Files.getLastModifiedTime(BUILD);
         var address = FreePorts.nextAddress();
         Path file =
@@ -40,14 +56,12 @@ class ServerScriptTest {
                 .redirectOutput(folder.resolve("log").toFile())
                 .start();
         try {
-            await().atMost(Duration.ofSeconds(60))
+            starts.add(Durations.time(() -> await().atMost(LIMIT)
                     .ignoreExceptions()
-                    .until(() -> RawClient.ask(address, "srvr").contains("Mode: standalone"));
+                    .until(() -> RawClient.ask(address, "srvr").contains("Mode: standalone"))));
             server.destroy();
-            int limitSeconds = Boolean.getBoolean("quorate.full") ? 2 : 60;
-            assertThat(server.waitFor(limitSeconds, TimeUnit.SECONDS))
-                    .as("exited within %d s", limitSeconds)
-                    .isTrue();
+            exits.add(Durations.time(
+                    () -> assertThat(server.waitFor(LIMIT)).as("exited").isTrue()));
             assertThat(server.exitValue()).isZero();
             assertThat(Files.getLastModifiedTime(BUILD))
                     .as("wrote no file beside the jar, such as a class archive, which delays the exit")

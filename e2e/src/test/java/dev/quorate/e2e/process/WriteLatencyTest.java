@@ -2,6 +2,8 @@ package dev.quorate.e2e.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.testkit.Durations;
+import dev.quorate.testkit.Durations.Limit;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,32 +29,30 @@ class WriteLatencyTest {
         try (var network = new PeerNetwork(DELAY);
                 var ensemble = EnsembleProcesses.start(options, network)) {
             MemberProcess leader = ensemble.awaitLeader(LIMIT);
-            Duration throughLeader = medianWrite(leader);
-            assertThat(throughLeader).as("a round trip").isGreaterThan(DELAY.multipliedBy(2));
+            List<Duration> throughLeader = timeWrites(leader);
+            assertThat(Durations.median(throughLeader))
+                    .as("the network delays a round trip")
+                    .isGreaterThan(DELAY.multipliedBy(2));
             for (MemberProcess member : ensemble.members()) {
                 if (member.id() != leader.id()) {
-                    Duration throughFollower = medianWrite(member);
-                    System.out.printf(
-                            "through the leader: %s, through a follower: %s%n", throughLeader, throughFollower);
-                    assertThat(throughFollower)
-                            .isLessThanOrEqualTo(throughLeader.multipliedBy(12).dividedBy(10));
+                    Durations.compare(
+                            "write through follower " + member.id(),
+                            timeWrites(member),
+                            Limit.of(Duration.ZERO, 1.2, throughLeader));
                 }
             }
         }
     }
 
-    private static Duration medianWrite(MemberProcess member) throws Exception {
+    private static List<Duration> timeWrites(MemberProcess member) throws Exception {
         try (var client = new ZooKeeper(member.clientAddress(), 30_000, event -> {})) {
             String path =
                     client.create("/" + member.id(), new byte[0], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             List<Duration> durations = new ArrayList<>();
             for (int i = 0; i < WRITES; i++) {
-                long startNs = System.nanoTime();
-                client.setData(path, new byte[100], -1);
-                durations.add(Duration.ofNanos(System.nanoTime() - startNs));
+                durations.add(Durations.time(() -> client.setData(path, new byte[100], -1)));
             }
-            durations.sort(null);
-            return durations.get(WRITES / 2);
+            return durations;
         }
     }
 }

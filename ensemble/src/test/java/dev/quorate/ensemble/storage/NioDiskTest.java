@@ -15,9 +15,13 @@ import dev.quorate.ensemble.zab.Hole;
 import dev.quorate.ensemble.zab.Payload;
 import dev.quorate.ensemble.zab.RecoveredState;
 import dev.quorate.ensemble.zab.Zxid;
+import dev.quorate.testkit.Durations;
+import dev.quorate.testkit.Durations.Limit;
+import dev.quorate.testkit.NeedsLinux;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -39,6 +43,7 @@ class NioDiskTest {
     private final BlockingQueue<Runnable> loop = new LinkedBlockingQueue<>();
 
     @Test
+    @NeedsLinux
     void largeFileIsUnlinkedAtOnceAndItsSpaceIsReleased() throws IOException {
         Path file = Objects.requireNonNull(dir).resolve("large");
         Disk disk = new NioDisk();
@@ -155,11 +160,17 @@ class NioDiskTest {
     }
 
     @Test
-    void manyEntriesSurviveARestart() throws Exception {
+    void manyEntriesSurviveARestart(@TempDir Path elsewhere) throws Exception {
+        Path plain = elsewhere.resolve("plain");
         int entries = 100_000;
         byte[] value = new byte[150];
         Counter counter = new Counter();
         FileStorage storage = open(counter);
+        List<Duration> plainWrites = new ArrayList<>();
+        for (int i = 0; i < 3; i++) {
+            plainWrites.add(Durations.time(() -> Files.write(plain, new byte[entries * value.length])));
+        }
+        Limit limit = Limit.of(Duration.ofSeconds(10), 10, plainWrites);
         long from = System.nanoTime();
         for (int i = 1; i <= entries; i += 20) {
             List<Entry> some = new ArrayList<>();
@@ -171,7 +182,7 @@ class NioDiskTest {
         while (counter.appended < Zxid.of(1, entries)) {
             runLoopOnce(counter);
         }
-        long appendMs = (System.nanoTime() - from) / 1_000_000;
+        Durations.compare("append", List.of(Duration.ofNanos(System.nanoTime() - from)), limit);
         assertThat(counter.batches).as("group fsync").isLessThan(2_000);
         storage.close();
 
@@ -182,16 +193,10 @@ class NioDiskTest {
         while (!again.done) {
             runLoopOnce(again);
         }
-        long loadMs = (System.nanoTime() - from) / 1_000_000;
+        Durations.compare("recover and load", List.of(Duration.ofNanos(System.nanoTime() - from)), limit);
         assertThat(again.loaded).isEqualTo(entries);
         assertThat(reopened.identity().boot()).isEqualTo(2);
         reopened.close();
-        System.out.println(
-                entries + " entries appended in " + appendMs + " ms, recovered and loaded in " + loadMs + " ms");
-        if (Boolean.getBoolean("quorate.full")) {
-            assertThat(appendMs).isLessThan(10_000);
-            assertThat(loadMs).isLessThan(10_000);
-        }
     }
 
     @Test

@@ -12,10 +12,13 @@ import dev.quorate.ensemble.tree.model.ErrorCode;
 import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.ensemble.tree.model.Response;
+import dev.quorate.testkit.Durations;
+import dev.quorate.testkit.Durations.Limit;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -200,6 +203,14 @@ class AccessRulesTest {
         assertThat(AccessControl.isAllowed(list, Acl.WRITE, many)).isFalse();
     }
 
+    private static List<Duration> timeChecks(AclTable acls, int number, List<AuthIdentity> caller) {
+        return Stream.generate(() -> Durations.time(() -> assertThat(
+                                IntStream.range(0, 20_000).allMatch(i -> acls.allows(number, Acl.READ, caller)))
+                        .isTrue()))
+                .limit(5)
+                .toList();
+    }
+
     /** Each entry is a network, which makes a scan of the whole ACL slow. */
     @Test
     void resultOfALongAclIsCachedPerCaller() {
@@ -210,15 +221,11 @@ class AccessRulesTest {
         int number = acls.intern(entries);
         List<AuthIdentity> within = List.of(new AuthIdentity("ip", "10.0.249.7"));
         List<AuthIdentity> outside = List.of(new AuthIdentity("ip", "10.1.0.7"));
-        boolean allowed = true;
-        long startNs = System.nanoTime();
-        for (int i = 0; i < 1_000_000; i++) {
-            allowed &= acls.allows(number, Acl.READ, within);
-        }
-        assertThat(allowed).isTrue();
-        if (Boolean.getBoolean("quorate.full")) {
-            assertThat(Duration.ofNanos(System.nanoTime() - startNs)).isLessThan(Duration.ofSeconds(5));
-        }
+        int single = acls.intern(List.of(entries.get(249)));
+        Durations.compare(
+                "checks of a long ACL",
+                timeChecks(acls, number, within),
+                Limit.of(Duration.ofMillis(10), 10, timeChecks(acls, single, within)));
         assertThat(acls.allows(number, Acl.WRITE, within)).isFalse();
         assertThat(acls.allows(number, Acl.READ, outside)).isFalse();
         assertThat(acls.allows(number, Acl.READ, within)).isTrue();

@@ -1,7 +1,6 @@
 package dev.quorate.ensemble.member.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assertions.assertTimeout;
 
 import dev.quorate.ensemble.member.port.ClientListener;
 import dev.quorate.ensemble.tree.model.Acl;
@@ -12,8 +11,12 @@ import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.CreateMode;
 import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.ensemble.tree.model.WatchEvent;
+import dev.quorate.testkit.Durations;
+import dev.quorate.testkit.Durations.Limit;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -45,6 +48,8 @@ class ClientLimitsTest extends ClientRig {
     @Tag("full")
     void estimatingALargeReplyIsCheap() {
         RecordedConnection connection = connect();
+        Caller caller = new Caller(connection.sessionId, List.of());
+        List<Duration> withoutEphemerals = timeEstimates(caller);
         for (int i = 0; i < 2000; i++) {
             send(
                     connection,
@@ -53,13 +58,22 @@ class ClientLimitsTest extends ClientRig {
                             Request.ReplyShape.PLAIN));
             commitNext();
         }
-        Caller caller = new Caller(connection.sessionId, List.of());
-        assertTimeout(Duration.ofSeconds(1), () -> {
-            for (int i = 0; i < 100_000; i++) {
-                assertThat(replica.tree().estimateReplyBytes(new Request.GetEphemerals(""), caller))
-                        .isGreaterThan(50_000);
-            }
-        });
+        assertThat(estimate(caller)).isGreaterThan(50_000);
+        Durations.compare(
+                "estimates for 2,000 ephemerals",
+                timeEstimates(caller),
+                Limit.of(Duration.ofMillis(50), 10, withoutEphemerals));
+    }
+
+    private List<Duration> timeEstimates(Caller caller) {
+        return Stream.generate(
+                        () -> Durations.time(() -> IntStream.range(0, 100_000).forEach(i -> estimate(caller))))
+                .limit(5)
+                .toList();
+    }
+
+    private long estimate(Caller caller) {
+        return replica.tree().estimateReplyBytes(new Request.GetEphemerals(""), caller);
     }
 
     /** A reconfig is answered long after it is ordered, and a read behind it must not see later writes. */
