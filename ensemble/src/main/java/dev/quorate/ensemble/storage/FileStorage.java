@@ -28,6 +28,8 @@ public final class FileStorage implements Storage {
     /** Under load, the end of the log is recorded in the epoch file at this interval, about once a second. */
     private static final int TICKS_PER_MARK = 100;
 
+    private static final String MARK = "record the end of the log";
+
     private final LogExecutor executor;
     private final Consumer<Runnable> loop;
     private final RecoveredDataDir dataDir;
@@ -202,9 +204,13 @@ public final class FileStorage implements Storage {
         }
     }
 
-    private void mark() throws IOException {
+    /** No acknowledgment depends on a mark, so appends do not wait for its two fsyncs. */
+    private void mark() {
         markIsDue = false;
-        store().mark();
+        WorkQueue.DiskAction write = store().mark();
+        if (write != null) {
+            work.addAside(MARK, write);
+        }
     }
 
     @Override
@@ -247,7 +253,7 @@ public final class FileStorage implements Storage {
     public void tick() {
         if (!appendedSinceTick && !markRequested && work.hasNoPendingAppends()) {
             markRequested = true;
-            submit("record the end of the log", this::mark);
+            submit(MARK, this::mark);
         }
         if (++ticks % TICKS_PER_MARK == 0) {
             markIsDue = true;
@@ -395,7 +401,7 @@ public final class FileStorage implements Storage {
 
     @Override
     public void close() {
-        submit("record the end of the log", this::mark);
+        submit(MARK, () -> store().markNow());
         executor.close();
         dataDir.close();
     }

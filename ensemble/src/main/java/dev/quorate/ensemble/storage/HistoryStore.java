@@ -136,12 +136,23 @@ final class HistoryStore implements Closeable {
     /**
      * Records the end of the current log in the epoch file, unless the log is damaged. The proof inside the log could
      * be lost together with the log's tail.
+     *
+     * @return the write, which any thread may run and any later save replaces; null if there is nothing to record
      */
-    void mark() throws IOException {
+    WorkQueue.@Nullable DiskAction mark() {
         LogPoint end = current.log().end();
         if (recoveredLog.isComplete() && !state.mark().equals(end)) {
-            save(state.withLog(current.number(), current.log().newestHeader(), end));
+            state = state.withLog(current.number(), current.log().newestHeader(), end);
+            long generation = epochFile.request(state);
+            return () -> epochFile.complete(generation);
         }
+        return null;
+    }
+
+    /** Like {@link #mark}, but the mark is durable on return. */
+    void markNow() throws IOException {
+        mark();
+        epochFile.flush();
     }
 
     void saveInitialMembers(String clusterId, List<InitialMember> initialMembers) throws IOException {

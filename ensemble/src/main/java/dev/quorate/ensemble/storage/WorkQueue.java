@@ -24,7 +24,7 @@ final class WorkQueue {
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final AtomicLong queuedBytes = new AtomicLong();
     private volatile boolean appending;
-    private boolean failed;
+    private volatile boolean failed;
 
     /** A queued request. */
     sealed interface Work {
@@ -71,6 +71,15 @@ final class WorkQueue {
         if (scheduled.compareAndSet(false, true)) {
             executor.execute(this::step);
         }
+    }
+
+    /** Runs an action beside the queue, which does not wait for it. Only the log thread calls this. */
+    void addAside(String operation, DiskAction action) {
+        executor.executeAside(() -> {
+            if (!failed) {
+                execute(new Work.Task(operation, 0, action));
+            }
+        });
     }
 
     /** Returns true if no payload is queued and no append is running. Thread-safe. */

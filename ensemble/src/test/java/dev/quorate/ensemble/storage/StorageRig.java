@@ -54,6 +54,11 @@ final class StorageRig implements Storage.Listener {
 
     Runnable onAppended = () -> {};
 
+    /** While set, the second thread stalls, and its tasks collect in {@link #heldTasks}. */
+    boolean holdsTasksAside;
+
+    final ArrayDeque<Runnable> heldTasks = new ArrayDeque<>();
+
     StorageRig(FakeDisk disk, StorageSettings settings) {
         this.disk = disk;
         try {
@@ -197,6 +202,11 @@ final class StorageRig implements Storage.Listener {
         @Override
         public void execute(Runnable task) {
             tasks.add(task);
+        }
+
+        @Override
+        public void executeAside(Runnable task) {
+            (holdsTasksAside ? heldTasks : tasks).add(task);
         }
 
         @Override

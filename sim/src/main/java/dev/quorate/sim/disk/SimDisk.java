@@ -1,5 +1,6 @@
 package dev.quorate.sim.disk;
 
+import java.util.ArrayList;
 import dev.quorate.ensemble.storage.io.Disk;
 import dev.quorate.ensemble.storage.io.DiskFile;
 import dev.quorate.sim.kernel.Scheduler;
@@ -19,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * A member's simulated disk. Calls return immediately but consume virtual time: the disk adds up the busy time of the
  * running task, and later operations of that task take effect correspondingly later. A crash cuts the task off at that
  * point. A power loss drops part of the data that is not durable; see {@link DiskOptions}.
+ *
+ * <p>Tasks of two threads can overlap. A task holds each open file that it writes until it ends, and the other thread's
+ * write waits for that. This stands for the lock of the epoch file.
  */
 public final class SimDisk implements Disk {
     private static final long MAX_FORCE_NS = 500_000_000L;
@@ -34,6 +38,7 @@ public final class SimDisk implements Disk {
     /** Set while a background task runs. */
     private @Nullable SimRandom backgroundRandom;
 
+    private final List<OpenFile> writtenByTask = new ArrayList<>();
     private long busyNs;
     private double slowdown = 1;
     private @Nullable Runnable atNextForce;
@@ -59,6 +64,8 @@ public final class SimDisk implements Disk {
 
     /** Ends a task and returns its duration. */
     public long takeBusyNs() {
+        writtenByTask.forEach(file -> file.heldUntilNs = taskNowNs());
+        writtenByTask.clear();
         long taken = busyNs;
         busyNs = 0;
         return taken;
@@ -355,6 +362,7 @@ public final class SimDisk implements Disk {
     private final class OpenFile implements DiskFile {
         private final Inode inode;
         private boolean closed;
+        private long heldUntilNs;
 
         OpenFile(Inode inode) {
             this.inode = inode;
@@ -367,6 +375,10 @@ public final class SimDisk implements Disk {
 
         @Override
         public void write(ByteBuffer source, long position) throws IOException {
+            if (backgroundRandom == null) {
+                busyNs = Math.max(busyNs, heldUntilNs - scheduler.nowNs());
+                writtenByTask.add(this);
+            }
             spend(options.writeNs());
             long moreBytes = position + source.remaining() - checked().size();
             if (moreBytes > 0) {

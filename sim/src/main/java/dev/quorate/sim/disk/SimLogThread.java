@@ -5,12 +5,15 @@ import dev.quorate.sim.kernel.Scheduler;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/** The log thread of one process. It runs tasks in order, and each takes as long as its disk operations. */
+/**
+ * The log thread of one process, and the thread for its tasks aside. Each runs its tasks in order, and a task takes as
+ * long as its disk operations.
+ */
 public final class SimLogThread implements LogExecutor {
     private final Scheduler scheduler;
     private final SimDisk disk;
-    private final Deque<Runnable> tasks = new ArrayDeque<>();
-    private boolean busy;
+    private final Worker log = new Worker();
+    private final Worker aside = new Worker();
     private boolean stopped;
     private long stalledUntilNs;
 
@@ -27,51 +30,67 @@ public final class SimLogThread implements LogExecutor {
         return scheduler.nowNs() < stalledUntilNs;
     }
 
-    /** Stops the thread and discards its tasks. */
+    /** Stops the threads and discards their tasks. */
     public void stop() {
         stopped = true;
-        tasks.clear();
+        log.tasks.clear();
+        aside.tasks.clear();
     }
 
     @Override
     public void execute(Runnable task) {
-        if (!stopped) {
-            tasks.add(task);
-            if (!busy) {
-                busy = true;
-                schedule(disk.taskNowNs());
-            }
-        }
+        log.add(task);
     }
 
-    private void schedule(long timeNs) {
-        scheduler.at(Math.max(timeNs, stalledUntilNs), this::runNext);
+    /** The task must not start before the submitting task has reached this call in virtual time. */
+    @Override
+    public void executeAside(Runnable task) {
+        scheduler.at(disk.taskNowNs(), () -> aside.add(task));
     }
 
-    private void runNext() {
-        if (stopped) {
-            return;
-        }
-        if (scheduler.nowNs() < stalledUntilNs) {
-            schedule(stalledUntilNs);
-            return;
-        }
-        Runnable task = tasks.poll();
-        if (task == null) {
-            busy = false;
-            return;
-        }
-        task.run();
-        schedule(scheduler.nowNs() + disk.takeBusyNs());
-    }
-
-    /** Runs the queued tasks immediately. Only an orderly shutdown calls this. */
+    /** Runs the queued tasks of the log thread immediately. Only an orderly shutdown calls this. */
     @Override
     public void close() {
-        for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
+        for (Runnable task = log.tasks.poll(); task != null; task = log.tasks.poll()) {
             task.run();
         }
         disk.takeBusyNs();
-        stopped = true;
+        stop();
+    }
+
+    private final class Worker {
+        final Deque<Runnable> tasks = new ArrayDeque<>();
+        private boolean busy;
+
+        void add(Runnable task) {
+            if (!stopped) {
+                tasks.add(task);
+                if (!busy) {
+                    busy = true;
+                    schedule(disk.taskNowNs());
+                }
+            }
+        }
+
+        private void schedule(long timeNs) {
+            scheduler.at(Math.max(timeNs, stalledUntilNs), this::runNext);
+        }
+
+        private void runNext() {
+            if (stopped) {
+                return;
+            }
+            if (isStalled()) {
+                schedule(stalledUntilNs);
+                return;
+            }
+            Runnable task = tasks.poll();
+            if (task == null) {
+                busy = false;
+                return;
+            }
+            task.run();
+            schedule(scheduler.nowNs() + disk.takeBusyNs());
+        }
     }
 }

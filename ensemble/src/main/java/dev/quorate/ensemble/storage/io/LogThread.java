@@ -1,22 +1,31 @@
 package dev.quorate.ensemble.storage.io;
 
+import java.util.concurrent.Executors;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
-/** The production {@link LogExecutor}: one dedicated thread with an unbounded task queue. */
+/** The production {@link LogExecutor}: a dedicated thread, and one for the tasks aside. Queues are unbounded. */
 public final class LogThread implements LogExecutor {
     private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
     private final Thread thread;
+    private final ExecutorService aside;
     private volatile boolean closing;
 
     /** Starts the thread. */
     public LogThread(String name) {
+        aside = Executors.newSingleThreadExecutor(Thread.ofPlatform().name(name + "-mark").daemon().factory());
         thread = Thread.ofPlatform().name(name).daemon().start(this::run);
     }
 
     @Override
     public void execute(Runnable task) {
         tasks.add(task);
+    }
+
+    @Override
+    public void executeAside(Runnable task) {
+        aside.execute(task);
     }
 
     private void run() {
@@ -44,6 +53,7 @@ public final class LogThread implements LogExecutor {
                 interrupted = true;
             }
         }
+        aside.close();
         if (interrupted) {
             Thread.currentThread().interrupt();
         }

@@ -19,6 +19,8 @@ import org.slf4j.LoggerFactory;
  * Stores the {@link DiskState} atomically in two files, {@code epoch.0} and {@code epoch.1}. They are overwritten in
  * place and synced one after the other, so one of them is always valid. The valid copy with the higher generation wins.
  *
+ * <p>One thread owns this object. Only {@link #complete} may be called by another.
+ *
  * <p>Each copy has this format. Numbers are big-endian, and sizes are in bytes.
  *
  * <pre>
@@ -57,6 +59,12 @@ public final class EpochFile implements Closeable {
     private final Checksum checksum = new Checksum();
     private final @Nullable DiskFile[] files = new DiskFile[2];
     private long generation;
+    /** The state of the latest {@link #request}. */
+    private volatile @Nullable Copy requested;
+
+    private long completedGeneration;
+    /** After a failed write one copy may be invalid, so the other must not be overwritten. */
+    private @Nullable IOException failure;
 
     private record Copy(long generation, DiskState state) {}
 
@@ -156,9 +164,37 @@ public final class EpochFile implements Closeable {
 
     /** Durably writes {@code state} to both copies. */
     public void write(DiskState state) throws IOException {
-        Copy next = new Copy(++generation, state);
-        write(0, next);
-        write(1, next);
+        complete(request(state));
+    }
+
+    /** Makes {@code state} the next one to write, without waiting for the disk. Returns its generation. */
+    public long request(DiskState state) {
+        requested = new Copy(++generation, state);
+        return generation;
+    }
+
+    /** Durably writes the latest request, or waits for the thread that is writing it. */
+    public void flush() throws IOException {
+        complete(generation);
+    }
+
+    /** Durably writes a request to both copies, unless it is written already or a later request has replaced it. */
+    public synchronized void complete(long requestedGeneration) throws IOException {
+        if (failure != null) {
+            throw new IOException(failure.getMessage(), failure);
+        }
+        Copy next = requested;
+        if (next == null || next.generation != requestedGeneration || next.generation == completedGeneration) {
+            return;
+        }
+        try {
+            write(0, next);
+            write(1, next);
+        } catch (IOException e) {
+            failure = e;
+            throw e;
+        }
+        completedGeneration = next.generation;
     }
 
     private void write(int index, Copy copy) throws IOException {
@@ -262,7 +298,8 @@ public final class EpochFile implements Closeable {
     }
 
     @Override
-    public void close() throws IOException {
+    public synchronized void close() throws IOException {
+        requested = null;
         for (DiskFile each : files) {
             if (each != null) {
                 each.close();
