@@ -8,7 +8,9 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * Lists the backups in a directory or bucket by reading their headers.
@@ -45,10 +47,36 @@ record Catalog(List<Listed> backups, List<String> unreadable) {
             throw refusals.getFirst();
         }
         refusals.forEach(refusal -> unreadable.add(refusal.getMessage()));
-        backups.sort(Comparator.<Listed>comparingLong(each -> each.header().timeMs())
-                .thenComparingLong(each -> each.header().zxid())
-                .thenComparingLong(each -> each.header().createdMs()));
-        return new Catalog(backups, unreadable);
+        return new Catalog(oldestFirst(backups, System.currentTimeMillis()), unreadable);
+    }
+
+    /**
+     * Sorts by the time of the trees, because an ensemble that is created again repeats its zxids. A backup never comes
+     * before one that it succeeds, though, or a leader's wrong clock would make a prune delete the newer one.
+     */
+    static List<Listed> oldestFirst(List<Listed> backups, long nowMs) {
+        var timesMs = new HashMap<Listed, Long>();
+        for (Listed each : backups) {
+            long timeMs = each.header().timeMs();
+            for (Listed other : backups) {
+                if (succeeds(each.header(), other.header(), nowMs)) {
+                    timeMs = Math.max(timeMs, other.header().timeMs());
+                }
+            }
+            timesMs.put(each, timeMs);
+        }
+        return backups.stream()
+                .sorted(Comparator.<Listed>comparingLong(each -> Objects.requireNonNull(timesMs.get(each)))
+                        .thenComparingLong(each -> each.header().zxid())
+                        .thenComparingLong(each -> each.header().createdMs()))
+                .toList();
+    }
+
+    /** A file that claims to be written in the future was written before any other with a higher zxid. */
+    private static boolean succeeds(BackupHeader backup, BackupHeader other, long nowMs) {
+        return backup.zxid() > other.zxid()
+                && (backup.createdMs() >= other.createdMs() || other.createdMs() > nowMs)
+                && backup.clusterId().equals(other.clusterId());
     }
 
     static BackupHeader header(BackupStore store, String name) throws IOException {

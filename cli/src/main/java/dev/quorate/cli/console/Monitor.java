@@ -219,6 +219,7 @@ final class Monitor {
     }
 
     private void addSample(Overview.Sample sample) {
+        samples.removeIf(each -> each.timeMs() > sample.timeMs()); // the clock was set back
         samples.add(sample);
         while (samples.getFirst().timeMs() < sample.timeMs() - KEPT.toMillis()) {
             samples.removeFirst();

@@ -30,7 +30,7 @@ export async function refreshOverview(options) {
   ]);
   about.value = info;
   if (next.timeMs !== overview.value?.timeMs) {
-    const kept = known.filter((sample) => sample.timeMs > next.timeMs - KEPT_MS);
+    const kept = known.filter((sample) => sample.timeMs > next.timeMs - KEPT_MS && sample.timeMs <= next.timeMs);
     overview.value = { ...next, samples: [...kept, ...next.samples] };
   }
 }

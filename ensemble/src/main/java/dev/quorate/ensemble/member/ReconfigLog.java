@@ -80,7 +80,7 @@ final class ReconfigLog {
     }
 
     private void logResult(Entry entry, Outcome outcome, Configuration configuration) {
-        String duration = first == null ? "" : " after " + (entry.timeMs() - first.timeMs()) + " ms";
+        String duration = first == null ? "" : " after " + Math.max(0, entry.timeMs() - first.timeMs()) + " ms";
         // A forced recovery fails the pending reconfig, but commits a configuration of its own.
         if (configuration.version() != entry.zxid()
                 && outcome instanceof Outcome.ChangeDone done

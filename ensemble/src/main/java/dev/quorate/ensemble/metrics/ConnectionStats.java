@@ -1,6 +1,7 @@
 package dev.quorate.ensemble.metrics;
 
 import java.net.InetSocketAddress;
+import java.time.Instant;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -11,7 +12,6 @@ public final class ConnectionStats {
     private static final String NO_OPERATION = "NA";
 
     private final InetSocketAddress address;
-    private final long establishedMs = System.currentTimeMillis();
     private final long establishedNs = System.nanoTime();
     private long sessionId;
     private int timeoutMs;
@@ -129,7 +129,7 @@ public final class ConnectionStats {
                 sent,
                 sessionId,
                 timeoutMs,
-                establishedMs,
+                wallMs(establishedNs),
                 wallMs(lastReceivedNs) + timeoutMs,
                 lastOperation,
                 lastXid,
@@ -141,8 +141,9 @@ public final class ConnectionStats {
                 toMs(maxLatencyNs));
     }
 
-    private long wallMs(long monotonicNs) {
-        return establishedMs + toMs(monotonicNs - establishedNs);
+    /** Counts back from the present, so that the result follows a corrected clock. */
+    private static long wallMs(long monotonicNs) {
+        return Instant.now().minusNanos(System.nanoTime() - monotonicNs).toEpochMilli();
     }
 
     private static long toMs(long ns) {

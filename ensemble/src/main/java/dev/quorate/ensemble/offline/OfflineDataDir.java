@@ -183,7 +183,7 @@ public final class OfflineDataDir {
                 Objects.requireNonNullElse(request.toZxid(), HistoryRange.NO_LIMIT),
                 Objects.requireNonNullElse(request.toTimeMs(), HistoryRange.NO_LIMIT),
                 Objects.requireNonNullElse(request.fromTimeMs(), HistoryRange.NO_LIMIT));
-        try (var source = new HistoryExport(DISK, new ReadWindow(), () -> history, range)) {
+        try (var source = HistoryExport.open(DISK, history, range)) {
             return new HistoryReplay(source::next, onBytes).run(dataDir, listener);
         } catch (HistoryUnavailableException e) {
             throw new DataConflictException(dataDir + " does not cover that point. " + e.getMessage());

@@ -34,18 +34,21 @@ public final class HistoryExport implements HistorySource {
     private final Supplier<StoredHistory> current;
     private final long historyNumber;
     private final HistoryRange range;
-    private final @Nullable SnapshotReader snapshot;
+    private final TimeSearch search;
+    private @Nullable SnapshotReader snapshot;
     private long snapshotOffset;
     private long afterZxid;
-    /** No later entry is read. It is lowered when an entry beyond the range's time is found. */
+    /** No later entry is read. */
     private long endZxid;
 
     /**
+     * Reads nothing yet: call {@link #prepare} first.
+     *
      * @param current returns the history, which a running member may replace
-     * @throws HistoryUnavailableException if the history does not cover the range
+     * @throws HistoryUnavailableException if the log ends before the range's zxid
      */
-    public HistoryExport(Disk disk, ReadWindow window, Supplier<StoredHistory> current, HistoryRange range)
-            throws IOException {
+    HistoryExport(Disk disk, ReadWindow window, Supplier<StoredHistory> current, HistoryRange range)
+            throws HistoryUnavailableException {
         this.disk = disk;
         this.window = window;
         this.current = current;
@@ -57,9 +60,41 @@ public final class HistoryExport implements HistorySource {
             throw new HistoryUnavailableException(
                     "The log ends at zxid " + Zxid.text(logEnd) + ", before " + Zxid.text(range.toZxid()));
         }
-        endZxid = Math.min(range.toZxid(), logEnd);
-        afterZxid = selectStart(history, range).zxid();
+        search = new TimeSearch(disk, window, current, range);
+        afterZxid = history.log().floor().zxid();
+    }
+
+    /**
+     * Opens a range of a history that no member is writing.
+     *
+     * @throws HistoryUnavailableException if the history does not cover the range
+     */
+    public static HistorySource open(Disk disk, StoredHistory history, HistoryRange range) throws IOException {
+        var export = new HistoryExport(disk, new ReadWindow(), () -> history, range);
+        boolean ready = false;
+        while (!ready) {
+            ready = export.prepare();
+        }
+        return export;
+    }
+
+    /**
+     * Does one short step of the search for the range's ends. Returns true once {@link #next} may be called.
+     *
+     * @throws HistoryUnavailableException if the history does not cover the range
+     */
+    boolean prepare() throws IOException {
+        StoredHistory history = current.get();
+        if (history.number() != historyNumber) {
+            throw new IOException("The member's log was replaced while it was read");
+        }
+        if (search.step()) {
+            return false;
+        }
+        endZxid = search.endZxid();
+        afterZxid = selectStart(history).zxid();
         snapshot = afterZxid == Zxid.NONE ? null : history.snapshots().open(afterZxid);
+        return true;
     }
 
     /** Returns the states from which the log can be replayed, oldest first. {@code Zxid.NONE} is the empty tree. */
@@ -77,20 +112,21 @@ public final class HistoryExport implements HistorySource {
         return starts;
     }
 
-    private static SnapshotStore.Dated selectStart(StoredHistory history, HistoryRange range) throws IOException {
+    private SnapshotStore.Dated selectStart(StoredHistory history) throws IOException {
         List<SnapshotStore.Dated> starts = starts(history);
         if (starts.isEmpty()) {
             throw new HistoryUnavailableException("No intact snapshot precedes the log");
         }
         SnapshotStore.Dated selected = starts.getFirst();
-        if (!range.includes(selected.zxid(), selected.timeMs())) {
+        if (selected.zxid() > endZxid) {
             throw new HistoryUnavailableException("The oldest retained state is zxid " + Zxid.text(selected.zxid())
                     + " of " + Instant.ofEpochMilli(selected.timeMs()));
         }
         for (SnapshotStore.Dated each : starts) {
-            if (range.includes(each.zxid(), each.timeMs()) && each.timeMs() <= range.fromTimeMs()) {
-                selected = each;
+            if (each.zxid() > endZxid || each.timeMs() > range.fromTimeMs()) {
+                break; // a later snapshot may have an earlier time, if the clock was set back
             }
+            selected = each;
         }
         return selected;
     }
@@ -125,7 +161,7 @@ public final class HistoryExport implements HistorySource {
         try (var cursor = new LogCursor(disk, log.segments(), log.end().zxid(), afterZxid, window)) {
             for (long bytes = 0; bytes < PIECE_BYTES && afterZxid < endZxid; ) {
                 Entry entry = cursor.next();
-                if (entry == null || !range.includes(entry.zxid(), entry.timeMs())) {
+                if (entry == null || entry.zxid() > endZxid) {
                     endZxid = afterZxid;
                 } else {
                     entries.add(entry);

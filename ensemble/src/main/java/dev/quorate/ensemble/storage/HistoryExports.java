@@ -52,7 +52,11 @@ public final class HistoryExports {
         private @Nullable HistoryExport export;
 
         void open(HistoryRange range) throws IOException {
-            call(() -> export = reader.beginExport(current, range));
+            HistoryExport begun = call(() -> export = reader.beginExport(current, range));
+            boolean ready = false;
+            while (!ready) {
+                ready = call(begun::prepare);
+            }
         }
 
         @Override

@@ -18,17 +18,25 @@ record LogRetention(List<Long> snapshotZxids, boolean keepsWholeLog) {
     private static final int SNAPSHOTS_PER_PERIOD = 4;
 
     /**
+     * A snapshot that is later than {@code nowMs} has no known age, because the clock was set back since. It is kept
+     * only as the oldest one, from which the whole log is replayed.
+     *
      * @param snapshots oldest first
      * @param nowMs the time of the last transaction
      */
     static LogRetention of(List<SnapshotStore.Dated> snapshots, long nowMs, long periodMs) {
+        List<SnapshotStore.Dated> dated =
+                snapshots.stream().filter(each -> each.timeMs() <= nowMs).toList();
         int first = -1;
-        while (first + 1 < snapshots.size() && snapshots.get(first + 1).timeMs() <= nowMs - periodMs) {
+        while (first + 1 < dated.size() && dated.get(first + 1).timeMs() <= nowMs - periodMs) {
             first++;
         }
         var kept = new ArrayList<Long>();
+        if (first < 0 && !snapshots.isEmpty() && snapshots.getFirst().timeMs() > nowMs) {
+            kept.add(snapshots.getFirst().zxid());
+        }
         long nextMs = Long.MIN_VALUE;
-        for (SnapshotStore.Dated each : snapshots.subList(Math.max(0, first), snapshots.size())) {
+        for (SnapshotStore.Dated each : dated.subList(Math.max(0, first), dated.size())) {
             if (each.timeMs() >= nextMs) {
                 kept.add(each.zxid());
                 nextMs = each.timeMs() + periodMs / SNAPSHOTS_PER_PERIOD;

@@ -62,7 +62,7 @@ public final class DataTree {
      * table. Watch events reach the sink before this method returns.
      *
      * @param zxid must be greater than {@link #lastZxid()}
-     * @param timeMs the transaction's time, not less than the previous one's
+     * @param timeMs the transaction's time, which can be earlier than the previous one's
      * @throws IllegalStateException if the zxid does not increase
      * @throws UnknownFeatureLevelException if the transaction sets a feature level that this build does not support
      */
@@ -317,7 +317,7 @@ public final class DataTree {
 
     /** Returns the paths of up to {@code limit} TTL znodes that have no children and have expired at this time. */
     public List<String> expiredTtlZnodes(long wallMs, int limit) {
-        return state.ttls.expired(state.znodes, Math.max(wallMs, state.lastTimeMs), limit);
+        return state.ttls.expired(state.znodes, wallMs, limit);
     }
 
     /**

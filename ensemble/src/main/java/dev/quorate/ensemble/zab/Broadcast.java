@@ -69,7 +69,7 @@ final class Broadcast implements LeaderPhase.Established {
         if (counter + payloads.size() > context.settings().maxCounter()) {
             return false;
         }
-        long entryTimeMs = Math.max(timeMs, history.lastTimeMs());
+        long entryTimeMs = history.nextTimeMs(timeMs);
         List<Entry> entries = new ArrayList<>(payloads.size());
         for (Payload payload : payloads) {
             entries.add(new Entry(Zxid.of(epoch, ++counter), entryTimeMs, payload));

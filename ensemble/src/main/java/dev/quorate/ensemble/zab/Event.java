@@ -23,7 +23,7 @@ public sealed interface Event {
     /**
      * The member asks its activated leader to propose these payloads, in this order.
      *
-     * @param timeMs the wall clock; the leader never lets the times of log entries decrease
+     * @param timeMs the wall clock, from which the log entries get their {@link Entry#timeMs}
      */
     record Submitted(List<Payload> payloads, long timeMs) implements Event {}
 

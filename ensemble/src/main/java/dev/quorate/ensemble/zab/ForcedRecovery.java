@@ -82,7 +82,7 @@ final class ForcedRecovery {
     static void begin(Context context, Payload payload, long timeMs) {
         History history = context.history();
         long epoch = RecoveryGeneration.firstEpochAfter(context.epochs().latestGeneration(), context);
-        List<Entry> entries = List.of(new Entry(Zxid.of(epoch, 1), Math.max(timeMs, history.lastTimeMs()), payload));
+        List<Entry> entries = List.of(new Entry(Zxid.of(epoch, 1), history.nextTimeMs(timeMs), payload));
         history.append(entries);
         context.emit(new Effect.Append(context.generation(), entries));
     }

@@ -128,8 +128,9 @@ final class History {
         return lastZxid;
     }
 
-    long lastTimeMs() {
-        return lastTimeMs;
+    /** Returns the time of the next log entry. See {@link Entry#timeMs}. */
+    long nextTimeMs(long wallMs) {
+        return lastTimeMs - wallMs > Entry.MAX_HELD_MS ? wallMs : Math.max(wallMs, lastTimeMs);
     }
 
     long durableZxid() {
@@ -236,7 +237,7 @@ final class History {
             closedEpochs.add(lastZxid);
         }
         lastZxid = zxid;
-        lastTimeMs = Math.max(lastTimeMs, entry.timeMs());
+        lastTimeMs = entry.timeMs();
         tail.append(entry);
         Configuration found = finder.of(entry);
         if (found != null) {

@@ -14,6 +14,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Tests that purging keeps the snapshots and log that an open export or the retention period needs, and that low disk
@@ -46,7 +48,12 @@ class HistoryExportTest {
     }
 
     private static void write(FileStorage storage, int from, int to) {
-        for (Entry entry : StorageRig.entries(1, from, to)) {
+        write(storage, from, to, 0);
+    }
+
+    private static void write(FileStorage storage, int from, int to, long clockErrorMs) {
+        for (Entry right : StorageRig.entries(1, from, to)) {
+            var entry = new Entry(right.zxid(), right.timeMs() + clockErrorMs, right.payload());
             storage.append(1, List.of(entry));
             if (Zxid.counter(entry.zxid()) % ENTRIES_PER_SNAPSHOT == 0) {
                 storage.beginSnapshot(entry.zxid(), entry.timeMs());
@@ -114,5 +121,42 @@ class HistoryExportTest {
         write(storage, 101, 110);
 
         assertThatThrownBy(() -> storage.exports().open(upToTimeOf(5))).hasMessageContaining("oldest retained state");
+    }
+
+    /** The wrong clock lasts for one entry, or for several snapshots and segments. */
+    @ParameterizedTest
+    @CsvSource({"86400000, 41", "86400000, 75", "-900, 41", "-900, 75"})
+    void timesBeforeAndAfterAWrongClockSelectTheirOwnEntries(long clockErrorMs, int lastWrong) throws IOException {
+        FileStorage storage = open(1_000_000_000);
+        write(storage, 1, 40);
+        write(storage, 41, lastWrong, clockErrorMs);
+        write(storage, lastWrong + 1, 120);
+
+        for (int counter = 1; counter <= 120; counter++) {
+            if (counter < 40 || counter > lastWrong) {
+                readLog(storage.exports().open(upToTimeOf(counter)), counter);
+            }
+        }
+    }
+
+    @Test
+    void historySinceATimeDoesNotStartAtASnapshotOfAClockThatWasBehind() throws IOException {
+        FileStorage storage = open(1_000_000);
+        write(storage, 1, 40);
+        write(storage, 41, 50, -900);
+        var since = new HistoryRange(HistoryRange.NO_LIMIT, HistoryRange.NO_LIMIT, 1035);
+
+        assertThat(readLog(storage.exports().open(since), 50)).containsAll(StorageRig.entries(1, 35, 40));
+    }
+
+    @Test
+    void retentionResumesAfterAClockThatWasAhead() throws IOException {
+        FileStorage storage = open(200);
+        write(storage, 1, 40);
+        write(storage, 41, 50, 86_400_000);
+        write(storage, 51, 600);
+
+        readLog(storage.exports().open(upToTimeOf(400)), 400);
+        assertThatThrownBy(() -> storage.exports().open(upToTimeOf(300))).hasMessageContaining("oldest retained state");
     }
 }

@@ -41,7 +41,9 @@ class MarkTest {
         }
         long before = disk.steps();
         rig.idle().heldTasks.forEach(Runnable::run);
-        assertThat(disk.steps() - before).as("only the latest mark, to both copies").isEqualTo(4);
+        assertThat(disk.steps() - before)
+                .as("only the latest mark, to both copies")
+                .isEqualTo(4);
         assertThat(stored().mark().zxid()).isEqualTo(Zxid.of(1, 120));
     }
 

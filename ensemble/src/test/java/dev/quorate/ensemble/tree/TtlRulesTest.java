@@ -25,6 +25,17 @@ class TtlRulesTest {
     }
 
     @Test
+    void expiryFollowsAClockThatIsSetBack() {
+        tree.apply(create("/t", 100));
+        long createdMs = tree.timeMs;
+        tree.timeMs = createdMs + 86_400_000;
+        tree.apply(new Command.SetAcl("/t", Acl.OPEN, -1));
+
+        assertThat(expiredAt(createdMs + 100)).isEmpty();
+        assertThat(expiredAt(createdMs + 101)).containsExactly("/t");
+    }
+
+    @Test
     void znodeExpiresOnceItsDataIsOlderThanTheTtl() {
         tree.apply(create("/t", 100));
         long createdMs = tree.timeMs;

@@ -32,8 +32,23 @@ class BroadcastRulesTest {
     }
 
     @Test
-    void logEntryTimesNeverDecrease() {
-        Rig rig = leader().submit(1, 9000).submit(1, 400);
+    void logEntryTimesFollowAClockThatIsSetBack() {
+        Rig rig = leader().submit(1, 86_400_000).submit(1, 5000);
+        assertThat(rig.all(Effect.Append.class).getFirst().entries().getFirst().timeMs())
+                .isEqualTo(5000);
+        assertThat(rig.submit(1, 4000)
+                        .all(Effect.Append.class)
+                        .getFirst()
+                        .entries()
+                        .getFirst()
+                        .timeMs())
+                .as("held, relative to the corrected time")
+                .isEqualTo(5000);
+    }
+
+    @Test
+    void logEntryTimesKeepTheirOrderThroughSmallSkew() {
+        Rig rig = leader().submit(1, 9000).submit(1, 8400);
         assertThat(rig.all(Effect.Append.class).getFirst().entries().getFirst().timeMs())
                 .isEqualTo(9000);
         rig = leader().submit(1, 3);

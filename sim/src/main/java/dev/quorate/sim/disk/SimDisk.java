@@ -1,6 +1,5 @@
 package dev.quorate.sim.disk;
 
-import java.util.ArrayList;
 import dev.quorate.ensemble.storage.io.Disk;
 import dev.quorate.ensemble.storage.io.DiskFile;
 import dev.quorate.sim.kernel.Scheduler;
@@ -8,6 +7,7 @@ import dev.quorate.sim.kernel.SimRandom;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

@@ -27,7 +27,7 @@ public enum Fault {
     STALL(Timing.PERIODIC),
     /** A disk becomes slow for a while. */
     SLOW_DISK(Timing.PERIODIC),
-    /** A wall clock is stepped. */
+    /** A wall clock is stepped forward or back, by up to days, or is corrected. */
     WALL_CLOCK(Timing.PERIODIC),
     /** Monotonic clocks run slightly fast or slow. */
     DRIFT(Timing.ALWAYS),

@@ -6,6 +6,7 @@ import dev.quorate.ensemble.zab.Hole;
 import dev.quorate.ensemble.zab.InitialMember;
 import dev.quorate.ensemble.zab.Payload;
 import dev.quorate.ensemble.zab.RecoveredState;
+import dev.quorate.sim.check.ClockCheck;
 import dev.quorate.sim.check.DurabilityLedger;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Wraps a member's storage and reports to its {@link DurabilityLedger} the requests and completions that decide what
  * must survive a crash, such as appends, truncations and epoch writes. It also passes new proposals to the session
- * check, and reports each {@link CatchUpStep}.
+ * and clock checks, and reports each {@link CatchUpStep}.
  */
 final class CheckedStorage implements Storage {
     private final SimContext context;
@@ -55,6 +56,7 @@ final class CheckedStorage implements Storage {
         for (Entry entry : entries) {
             if (ledger.isNew(entry)) {
                 context.sessions().onPropose(member, entry, context.scheduler().nowNs());
+                ClockCheck.onPropose(member, entry, process.wallMs());
             }
         }
         ledger.append(entries);

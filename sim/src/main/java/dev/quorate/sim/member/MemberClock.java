@@ -3,10 +3,12 @@ package dev.quorate.sim.member;
 import dev.quorate.ensemble.member.port.Clock;
 import dev.quorate.sim.kernel.Scheduler;
 import dev.quorate.sim.kernel.SimRandom;
+import java.util.List;
 
 /** A member's clocks. The monotonic clock drifts, and the wall clock has a random offset that can change. */
 final class MemberClock implements Clock {
     private static final long EPOCH_MS = 1_700_000_000_000L;
+    private static final List<Long> ERRORS_MS = List.of(500L, 60_000L, 86_400_000L);
 
     private final Scheduler scheduler;
     private final SimRandom random;
@@ -32,9 +34,10 @@ final class MemberClock implements Clock {
         return EPOCH_MS + wallOffsetMs + scheduler.nowNs() / 1_000_000;
     }
 
-    /** Steps the wall clock forward or back. */
+    /** Steps the wall clock forward or back: to about the right time, or to an error of up to a minute or a day. */
     void setWall() {
-        wallOffsetMs = random.between(-60_000, 60_000);
+        long errorMs = random.pick(ERRORS_MS);
+        wallOffsetMs = random.between(-errorMs, errorMs);
     }
 
     /** Converts a duration on this clock to scheduler nanoseconds. */

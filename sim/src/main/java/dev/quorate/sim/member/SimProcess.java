@@ -81,6 +81,10 @@ public final class SimProcess implements NetworkHost {
         this.log = new SimLogThread(context.scheduler(), disk);
     }
 
+    long wallMs() {
+        return clock.wallMs();
+    }
+
     /** Quarantines the data on the disk. Must be called before {@link #start}. */
     void quarantine(String reason) throws IOException {
         FileStorage.quarantineOutdated(disk, storageSettings(), reason);

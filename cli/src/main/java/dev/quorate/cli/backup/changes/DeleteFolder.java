@@ -24,6 +24,8 @@ final class DeleteFolder {
     /** By session, the one with the oldest last delete first. */
     private final LinkedHashMap<String, Deleter> deleters = new LinkedHashMap<>();
 
+    private long previousTimeMs;
+
     private static final class Deleter {
         final Map<String, Siblings> byParent = new HashMap<>();
         long lastTimeMs;
@@ -53,7 +55,9 @@ final class DeleteFolder {
 
     /** Takes the changes in the order of the log. */
     void add(ZnodeChange change) {
-        passOnIdleSince(change.timeMs() - PAUSE_MS);
+        // A clock that is set back counts as a pause.
+        passOnIdleSince(change.timeMs() < previousTimeMs ? Long.MAX_VALUE : change.timeMs() - PAUSE_MS);
+        previousTimeMs = change.timeMs();
         String session = change.author().session();
         String parent = ZnodePath.parent(change.path());
         Deleter deleter = deleters.get(session);

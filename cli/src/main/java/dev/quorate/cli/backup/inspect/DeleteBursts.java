@@ -22,6 +22,7 @@ final class DeleteBursts {
     private final Map<Key, Burst> latest = new HashMap<>();
     private final Deque<Line> waiting = new ArrayDeque<>();
     private @Nullable Burst largest;
+    private long previousTimeMs;
 
     private record Key(String session, String topLevel) {}
 
@@ -59,6 +60,11 @@ final class DeleteBursts {
     }
 
     void add(Change change, long timeMs) {
+        if (timeMs < previousTimeMs) { // a clock that is set back ends all bursts
+            printEndedBefore(Long.MAX_VALUE);
+            latest.clear();
+        }
+        previousTimeMs = timeMs;
         printEndedBefore(timeMs - PAUSE_MS);
         int slash = change.path().indexOf('/', 1);
         var key = new Key(

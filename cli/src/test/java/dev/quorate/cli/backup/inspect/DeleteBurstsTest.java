@@ -35,6 +35,15 @@ class DeleteBurstsTest {
                         "25 /app/late");
     }
 
+    @Test
+    void clockThatIsSetBackHoldsNoLinesBack() {
+        delete("a", "/ahead", 86_400_000);
+        delete("a", "/corrected", 1000);
+        delete("a", "/later", 200_000);
+
+        assertThat(lines).containsExactly("1 /ahead", "2 /corrected");
+    }
+
     private void delete(String session, String path, long timeMs) {
         bursts.add(new Change(Integer.toString(++zxid), "", "", session, "", "delete", path, Change.OK), timeMs);
     }

@@ -1,8 +1,8 @@
 package dev.quorate.ensemble.storage.io;
 
-import java.util.concurrent.Executors;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 
 /** The production {@link LogExecutor}: a dedicated thread, and one for the tasks aside. Queues are unbounded. */
@@ -14,7 +14,8 @@ public final class LogThread implements LogExecutor {
 
     /** Starts the thread. */
     public LogThread(String name) {
-        aside = Executors.newSingleThreadExecutor(Thread.ofPlatform().name(name + "-mark").daemon().factory());
+        aside = Executors.newSingleThreadExecutor(
+                Thread.ofPlatform().name(name + "-mark").daemon().factory());
         thread = Thread.ofPlatform().name(name).daemon().start(this::run);
     }
 

@@ -88,7 +88,7 @@ public final class Segment {
     }
 
     /** Returns the log point that the first readable record follows. */
-    LogPoint base() {
+    public LogPoint base() {
         return base;
     }
 
