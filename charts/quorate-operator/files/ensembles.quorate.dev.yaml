@@ -1766,10 +1766,11 @@ spec:
                   advertiseMembers:
                     description: "Whether /zookeeper/config lists the members' client\
                       \ addresses. Curator replaces its connect string with them,\
-                      \ and they resolve only inside the cluster. If omitted, they\
-                      \ are listed unless a Service has the type NodePort or LoadBalancer,\
-                      \ or the client Service has a trafficDistribution. A change\
-                      \ restarts no member."
+                      \ and before 5.6 drops its chroot. They resolve only inside\
+                      \ the cluster. If omitted, a new ensemble lists none. An ensemble\
+                      \ that lists them keeps them, unless a Service has the type\
+                      \ NodePort or LoadBalancer, or the client Service has a trafficDistribution.\
+                      \ A change restarts no member."
                     type: "boolean"
                   client:
                     description: "The Service NAME-client, which selects the Ready\

@@ -97,7 +97,7 @@ metadata:
     app.kubernetes.io/managed-by: "quorate-operator"
     app.kubernetes.io/name: "quorate"
     quorate.dev/ensemble: "zk"
-  name: "zk-config-f080a2bf2c"
+  name: "zk-config-dd88e509eb"
   namespace: "prod"
   ownerReferences:
   - apiVersion: "quorate.dev/v1alpha1"
@@ -115,7 +115,7 @@ data:
     quorate.peerKeyFile=/etc/quorate/credentials/peer.key
     quorate.adminTokenFile=/etc/quorate/credentials/admin.token
     tickTime=3000
-    server.1=zk-1.zk-members.prod.svc:2888:3888;2181
+    server.1=zk-1.zk-members.prod.svc:2888:3888
 immutable: true
 ---
 apiVersion: "v1"
@@ -394,7 +394,7 @@ spec:
       claimName: "data-zk-1"
       readOnly: false
   - configMap:
-      name: "zk-config-f080a2bf2c"
+      name: "zk-config-dd88e509eb"
     name: "config"
   - name: "credentials"
     secret:

@@ -90,7 +90,7 @@ metadata:
     app.kubernetes.io/managed-by: "quorate-operator"
     app.kubernetes.io/name: "quorate"
     quorate.dev/ensemble: "zk"
-  name: "zk-config-f177fea3bb"
+  name: "zk-config-eb5025c9ec"
   namespace: "prod"
   ownerReferences:
   - apiVersion: "quorate.dev/v1alpha1"
@@ -107,9 +107,9 @@ data:
     admin.serverPort=8080
     quorate.peerKeyFile=/etc/quorate/credentials/peer.key
     quorate.adminTokenFile=/etc/quorate/credentials/admin.token
-    server.1=zk-1.zk-members.prod.svc:2888:3888;2181
-    server.2=zk-2.zk-members.prod.svc:2888:3888;2181
-    server.3=zk-3.zk-members.prod.svc:2888:3888;2181
+    server.1=zk-1.zk-members.prod.svc:2888:3888
+    server.2=zk-2.zk-members.prod.svc:2888:3888
+    server.3=zk-3.zk-members.prod.svc:2888:3888
 immutable: true
 ---
 apiVersion: "v1"
@@ -401,7 +401,7 @@ spec:
       claimName: "data-zk-1"
       readOnly: false
   - configMap:
-      name: "zk-config-f177fea3bb"
+      name: "zk-config-eb5025c9ec"
     name: "config"
   - name: "credentials"
     secret:

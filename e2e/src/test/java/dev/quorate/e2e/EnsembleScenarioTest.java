@@ -109,6 +109,10 @@ class EnsembleScenarioTest {
         awaitReady();
         try (var zookeeper = connect()) {
             zookeeper.create().forPath(KEPT, "data".getBytes(UTF_8));
+            assertThat(new String(zookeeper.getConfig().forEnsemble(), UTF_8))
+                    .as("no client address follows a semicolon, so Curator keeps its connect string and its chroot")
+                    .contains("server.3=")
+                    .doesNotContain(";");
         }
         assertThat(ensemble().getStatus().members()).hasSize(3);
         assertThat(Clusters.warnings(cluster, NAME)).isEmpty();

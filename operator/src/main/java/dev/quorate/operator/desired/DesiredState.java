@@ -134,8 +134,8 @@ public record DesiredState(
     }
 
     /** Returns the member's {@code server.N} line for a reconfiguration. */
-    public String memberLine(int id, boolean voter) {
-        return ServerConfig.memberLine(names, id, voter, ServiceTemplates.advertisesMembers(spec));
+    public String memberLine(int id, boolean voter, boolean advertised) {
+        return ServerConfig.memberLine(names, id, voter, advertised);
     }
 
     /** Returns the address at which clients reach a member. */

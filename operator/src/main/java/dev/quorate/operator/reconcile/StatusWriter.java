@@ -10,6 +10,7 @@ import dev.quorate.operator.desired.config.PodInputs;
 import dev.quorate.operator.desired.meta.ClusterIdentity;
 import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.plan.Diagnosis;
+import dev.quorate.operator.plan.membership.AddressRules;
 import dev.quorate.operator.plan.rollout.RollingUpdate;
 import dev.quorate.operator.plan.state.IdentityResolver;
 import dev.quorate.operator.plan.state.MemberReport;
@@ -245,7 +246,7 @@ record StatusWriter(
         Problem first = problems.stream().findFirst().orElse(null);
         if (first != null && first.severity() == Severity.DEFERRED && members > 0 && ready == members) {
             return condition(
-                    "Ready", Status.True, first.reason().name(), "All members are serving. " + first.message());
+                    "Ready", Status.True, first.reason().name(), "All members are serving" + addressWarning() + ". " + first.message());
         }
         if (first != null) {
             return condition(
@@ -261,12 +262,20 @@ record StatusWriter(
                         "Ready",
                         Status.True,
                         StatusReason.AllMembersServe.name(),
-                        "All members are serving and match the spec" + lostMembersWarning())
+                        "All members are serving and match the spec" + addressWarning() + lostMembersWarning())
                 : condition(
                         "Ready",
                         Status.False,
                         Problem.Reason.MembersStarting.name(),
                         "Ready members: " + ready + " of " + members);
+    }
+
+    private String addressWarning() {
+        return membership().filter(members -> AddressRules.areListedByDefault(observed, members)).isEmpty()
+                ? ""
+                : ". Warning: /zookeeper/config lists the members' client addresses, so Curator before 5.6 drops its "
+                        + "chroot when its session expires. Set spec.services.advertiseMembers to false to remove "
+                        + "them, or to true to keep them";
     }
 
     /**

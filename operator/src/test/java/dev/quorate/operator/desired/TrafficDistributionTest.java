@@ -35,8 +35,8 @@ class TrafficDistributionTest {
 
     @Test
     void curatorIsNotGivenAddressesThatBypassTheService() {
-        assertThat(ServiceTemplates.advertisesMembers(PLAIN)).isTrue();
-        assertThat(ServiceTemplates.advertisesMembers(ZONED)).isFalse();
+        assertThat(ServiceTemplates.advertisesMembers(PLAIN, true)).isTrue();
+        assertThat(ServiceTemplates.advertisesMembers(ZONED, true)).isFalse();
     }
 
     @Test

@@ -301,6 +301,7 @@ final class ClusterModel {
         if (unanimous) {
             bootstraps.add(any.identity.clusterId());
             unadvertised.clear();
+            unadvertised.addAll(any.identity.initialMembers());
             any.identity
                     .initialMembers()
                     .forEach(id -> Objects.requireNonNull(pvcs.get(id)).diskOf = any.identity.clusterId());

@@ -68,8 +68,8 @@ class LifeCycleRulesTest {
                 .containsSubsequence("AddLearners", "StartMembers", "budget 4", "label [zk-4, zk-5]", "ChangeMembers");
         assertThat(only(steps, ChangeMembers.class).add())
                 .containsExactly(
-                        "server.4=zk-4.zk-members.ns.svc:2888:3888:participant;2181",
-                        "server.5=zk-5.zk-members.ns.svc:2888:3888:participant;2181");
+                        "server.4=zk-4.zk-members.ns.svc:2888:3888:participant",
+                        "server.5=zk-5.zk-members.ns.svc:2888:3888:participant");
         assertThat(cluster.voters).containsExactly(1, 2, 3, 4, 5);
     }
 

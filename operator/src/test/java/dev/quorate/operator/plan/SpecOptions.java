@@ -79,7 +79,7 @@ final class SpecOptions {
                     .isTrue();
             assertThat(Objects.requireNonNull(cluster.pvcs.get(id)).separateLog)
                     .isEqualTo(cluster.spec.storage().log() != null);
-            assertThat(cluster.unadvertised.contains(id)).isEqualTo(cluster.spec.services() != null);
+            assertThat(cluster.unadvertised).contains(id);
         }
     }
 }

@@ -60,14 +60,36 @@ class SpecOptionsTest {
     }
 
     @Test
+    void newEnsembleListsClientAddressesOnlyOnRequest() {
+        apply("");
+        cluster.spec = cluster.spec.toBuilder().replicas(5).build();
+        cluster.reconcile();
+        assertThat(cluster.unadvertised).containsExactly(1, 2, 3, 4, 5);
+        apply("services: {advertiseMembers: true}");
+        assertThat(cluster.unadvertised).doesNotContainAnyElementsOf(cluster.members());
+    }
+
+    @Test
+    void ensembleThatListsClientAddressesKeepsThemAlsoForNewMembers() {
+        apply("");
+        cluster.unadvertised.clear();
+        assertThat(apply("")).noneMatch(Step.ChangeMembers.class::isInstance);
+        cluster.spec = cluster.spec.toBuilder().replicas(5).build();
+        cluster.reconcile();
+        assertThat(cluster.members()).hasSize(5);
+        assertThat(cluster.unadvertised).isEmpty();
+    }
+
+    @Test
     void externalServiceRemovesTheClientAddressesWithoutRestart() {
         apply("");
+        cluster.unadvertised.clear();
         List<String> pods = podUids();
         apply("services: {client: {type: LoadBalancer, annotations: {a: b}}}");
         assertThat(cluster.unadvertised).containsExactly(1, 2, 3);
         assertThat(clientService().getSpec().getType()).isEqualTo("LoadBalancer");
         apply("");
-        assertThat(cluster.unadvertised).isEmpty();
+        assertThat(cluster.unadvertised).containsExactly(1, 2, 3);
         assertThat(clientService().getSpec().getType()).isNull();
         assertThat(podUids()).isEqualTo(pods);
     }

@@ -11,6 +11,7 @@ import dev.quorate.crds.EnsembleStatus;
 import dev.quorate.crds.MaintenanceSpec;
 import dev.quorate.crds.MaintenanceWindow;
 import dev.quorate.crds.RecoverySpec;
+import dev.quorate.crds.ServicesSpec;
 import dev.quorate.crds.StorageSpec;
 import dev.quorate.operator.act.MemberStatusMapper;
 import dev.quorate.operator.act.MemberStatuses;
@@ -85,6 +86,17 @@ class StatusWriterTest {
         EnsembleStatus status = status(observed(spec, Set.of(1, 2, 3), 0), DONE, null);
         assertCondition(status, "Ready", Status.True, "AllMembersServe");
         assertThat(condition(status, "Ready").message()).contains("lostMembers authorizes giving up zk-3 as soon as");
+    }
+
+    @Test
+    void clientAddressesThatTheSpecDoesNotAskForAreMentionedInReady() {
+        EnsembleStatus byDefault = status(observed(SPEC, Set.of(1, 2, 3), 0), DONE, null);
+        assertCondition(byDefault, "Ready", Status.True, "AllMembersServe");
+        assertThat(condition(byDefault, "Ready").message()).contains("Curator before 5.6 drops its chroot");
+
+        var spec = SPEC.toBuilder().services(new ServicesSpec(null, null, null, null, true)).build();
+        EnsembleStatus requested = status(observed(spec, Set.of(1, 2, 3), 0), DONE, null);
+        assertThat(condition(requested, "Ready").message()).isEqualTo("All members are serving and match the spec");
     }
 
     @Test

@@ -38,7 +38,7 @@ public final class ServerConfig {
             new TreeMap<>(config).forEach((key, value) -> line(text, key, value));
         }
         for (int id : seeds) {
-            line(text, "server." + id, address(names, id) + ";" + CLIENT_PORT);
+            line(text, "server." + id, address(names, id));
         }
         return text.toString();
     }

@@ -35,16 +35,20 @@ public final class ServiceTemplates {
     private ServiceTemplates() {}
 
     /**
-     * Whether the configuration lists the members' client addresses. Curator switches to them, so they are left out by
-     * default if clients may be outside the cluster, or if the client Service must choose their member.
+     * Whether the configuration should list the members' client addresses. Curator switches to them, and before 5.6
+     * then drops its chroot, so they are never added by default. Listed ones stay, unless clients may be outside the
+     * cluster or the client Service must choose their member.
+     *
+     * @param listed whether the configuration lists them now
      */
-    public static boolean advertisesMembers(EnsembleSpec spec) {
+    public static boolean advertisesMembers(EnsembleSpec spec, boolean listed) {
         ServicesSpec services = spec.services();
         if (services != null && services.advertiseMembers() != null) {
             return services.advertiseMembers();
         }
         ServiceTemplate client = services == null ? null : services.client();
-        return (client == null || client.trafficDistribution() == null)
+        return listed
+                && (client == null || client.trafficDistribution() == null)
                 && of(spec).values().stream().noneMatch(ServiceTemplate::reachesOutside);
     }
 

@@ -12,19 +12,21 @@ import dev.quorate.operator.plan.step.MemberContacts;
 import dev.quorate.operator.plan.step.Step;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
+import dev.quorate.crds.ServicesSpec;
 
 /**
  * Adds or removes the client addresses in the committed configuration, which clients read in {@code /zookeeper/config}.
  *
- * <p>The initial members always bootstrap with client addresses. Their zoo.cfg must agree, which a spec change during
- * bootstrap could otherwise break.
+ * <p>The initial members always bootstrap without client addresses, so a client never reads any that it should not.
  */
 public final class AddressRules {
     private AddressRules() {}
 
     public static Optional<Step> change(ObservedState observed, DesiredState desired, Membership membership) {
+        boolean advertised = areWanted(observed, membership);
         List<String> lines = outdated(observed, membership).stream()
-                .map(id -> desired.memberLine(id, membership.voters().contains(id)))
+                .map(id -> desired.memberLine(id, membership.voters().contains(id), advertised))
                 .toList();
         return lines.isEmpty() || !RollingUpdate.areInSync(observed, membership)
                 ? Optional.empty()
@@ -37,7 +39,7 @@ public final class AddressRules {
         if (outdated(observed, membership).isEmpty()) {
             return Optional.empty();
         }
-        String change = ServiceTemplates.advertisesMembers(observed.spec()) ? "added to" : "removed from";
+        String change = areWanted(observed, membership) ? "added to" : "removed from";
         return Optional.of(
                 observed.spec().paused()
                         ? new Problem(
@@ -50,14 +52,31 @@ public final class AddressRules {
                                         + " /zookeeper/config as soon as all members are in sync"));
     }
 
+    /** Whether the configuration keeps client addresses that a release before 0.4.0 added without being asked. */
+    public static boolean areListedByDefault(ObservedState observed, Membership membership) {
+        ServicesSpec services = observed.spec().services();
+        return (services == null || services.advertiseMembers() == null) && areWanted(observed, membership);
+    }
+
+    static boolean areWanted(ObservedState observed, Membership membership) {
+        boolean listed = committed(observed, membership)
+                .anyMatch(committed -> !committed.unadvertised().containsAll(membership.all()));
+        return ServiceTemplates.advertisesMembers(observed.spec(), listed);
+    }
+
     private static List<Integer> outdated(ObservedState observed, Membership membership) {
-        boolean advertised = ServiceTemplates.advertisesMembers(observed.spec());
-        return observed.freshReports().stream()
-                .map(MemberReport::committed)
-                .filter(committed -> membership.known() && committed.version() == membership.version())
-                .limit(1)
+        boolean advertised = areWanted(observed, membership);
+        return committed(observed, membership)
                 .flatMap(committed -> membership.all().stream()
                         .filter(id -> committed.unadvertised().contains(id) == advertised))
                 .toList();
+    }
+
+    /** Returns the configuration from which the membership was taken, or nothing if the membership is unknown. */
+    private static Stream<MemberReport.Committed> committed(ObservedState observed, Membership membership) {
+        return observed.freshReports().stream()
+                .map(MemberReport::committed)
+                .filter(committed -> membership.known() && committed.version() == membership.version())
+                .limit(1);
     }
 }

@@ -51,11 +51,12 @@ public final class ScaleRules {
             return Optional.empty();
         }
         TargetMembership target = TargetMembership.of(observed, membership);
+        boolean advertised = AddressRules.areWanted(observed, membership);
         Optional<Contact> leader = MemberContacts.leader(observed);
         return leader.map(contact -> new ChangeMembers(
                 membership.version(),
                 target.changed(membership).stream()
-                        .map(id -> desired.memberLine(id, target.voters().contains(id)))
+                        .map(id -> desired.memberLine(id, target.voters().contains(id), advertised))
                         .toList(),
                 joiners(target, membership).stream()
                         .map(id -> observed.names().pvc(id))
