@@ -429,6 +429,27 @@
           </executions>
         </plugin>
         <plugin>
+          <!-- Lists the license of each library that a program ships with. A library without one fails the build. -->
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>license-maven-plugin</artifactId>
+          <version>2.7.1</version>
+          <executions>
+            <execution>
+              <id>third-party-licenses</id>
+              <phase>prepare-package</phase>
+              <goals><goal>add-third-party</goal></goals>
+              <configuration>
+                <outputDirectory>${project.build.directory}/licenses</outputDirectory>
+                <thirdPartyFilename>${project.artifactId}.txt</thirdPartyFilename>
+                <includedScopes>compile,runtime</includedScopes>
+                <excludedGroups>^dev\.quorate$</excludedGroups>
+                <failOnMissing>true</failOnMissing>
+                <force>true</force>
+              </configuration>
+            </execution>
+          </executions>
+        </plugin>
+        <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
@@ -506,7 +527,7 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- Selects an installed JDK 25, whichever JDK runs Maven. "Cannot find matching toolchain" means: install JDK 25. -->
+        <!-- Selects an installed JDK 25, whichever JDK runs Maven. "Cannot find matching toolchain" means: use bin/maven, which installs one. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-toolchains-plugin</artifactId>
         <version>3.3.0</version>

@@ -25,6 +25,10 @@
         <include>*.md</include>
         <include>LICENSE</include>
       </includes>
+      <excludes>
+        <exclude>bin/lib/build*</exclude>
+        <exclude>bin/lib/package-managers</exclude>
+      </excludes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
@@ -57,6 +61,16 @@
     <file>
       <source>../cli/target/cli-${project.version}.jar</source>
       <outputDirectory>lib/cli</outputDirectory>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
+      <source>../ensemble/target/licenses/ensemble.txt</source>
+      <outputDirectory>licenses</outputDirectory>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
+      <source>../cli/target/licenses/cli.txt</source>
+      <outputDirectory>licenses</outputDirectory>
       <fileMode>0644</fileMode>
     </file>
     <file>

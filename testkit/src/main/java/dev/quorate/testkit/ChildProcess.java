@@ -68,7 +68,8 @@ public final class ChildProcess implements AutoCloseable {
 
     /** Sends a signal such as {@code STOP} or {@code CONT}. */
     public void signal(String name) throws IOException {
-        var kill = new ProcessBuilder("kill", "-" + name, Long.toString(process.pid())).redirectErrorStream(true);
+        // The shell has kill built in, whereas a minimal Linux lacks the program.
+        var kill = new ProcessBuilder("sh", "-c", "kill -s " + name + " " + process.pid()).redirectErrorStream(true);
         Process done = kill.start().onExit().join();
         if (done.exitValue() != 0) {
             throw new IOException(kill.command() + ": " + done.inputReader().readLine());

@@ -16,6 +16,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import java.util.regex.Pattern;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The tarball runs outside the checkout, read-only, and without root. */
@@ -48,6 +51,23 @@ class TarballTest {
     void stopMembers() throws InterruptedException {
         for (Process member : members) {
             member.destroyForcibly().waitFor();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ensemble", "cli"})
+    void eachLibraryIsListedWithItsLicense(String program) throws Exception {
+        // Each line ends in (GROUP:ARTIFACT:VERSION - URL).
+        List<String> listed = Pattern.compile("\\([^: ]+:([^: ]+):([^: ]+) - ")
+                .matcher(Files.readString(home.resolve("licenses/" + program + ".txt")))
+                .results()
+                .map(library -> library.group(1) + "-" + library.group(2))
+                .toList();
+        try (var jars = Files.list(home.resolve("lib/" + program))) {
+            assertThat(jars.map(jar -> jar.getFileName().toString()))
+                    .filteredOn(jar -> !jar.matches("(admin-api|crds|ensemble|console|cli)-\\d.*"))
+                    .isNotEmpty()
+                    .allMatch(jar -> listed.stream().anyMatch(jar::startsWith));
         }
     }
 

@@ -79,6 +79,6 @@ class QuickstartTest {
 
     /** As Ctrl-C does. */
     private static void interrupt(Process process) throws IOException, InterruptedException {
-        new ProcessBuilder("kill", "-INT", Long.toString(process.pid())).start().waitFor();
+        new ProcessBuilder("sh", "-c", "kill -s INT " + process.pid()).start().waitFor();
     }
 }
