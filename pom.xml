@@ -87,7 +87,7 @@
     <errorprone.options>-XepDisableWarningsInGeneratedCode -Xep:MissingBraces:ERROR -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:HandleTestAssertionLibraries=true -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:StringSplitter:OFF -Xep:ArrayRecordComponent:OFF -Xep:DoNotCallSuggester:OFF -Xep:UnnamedVariable:OFF</errorprone.options>
     <!-- The tier, as a JUnit tag expression. See docs/internals/testing.md. -->
     <test.tier>!integration &amp; !full</test.tier>
-    <!-- Whether tests run their long forms and check durations. -->
+    <!-- Whether tests run their long forms. -->
     <quorate.full>false</quorate.full>
     <!-- Whether a test fails, instead of being skipped, if a tool that it needs is missing. -->
     <quorate.test.requireTools>false</quorate.test.requireTools>
@@ -442,7 +442,7 @@
                 <outputDirectory>${project.build.directory}/licenses</outputDirectory>
                 <thirdPartyFilename>${project.artifactId}.txt</thirdPartyFilename>
                 <includedScopes>compile,runtime</includedScopes>
-                <excludedGroups>^dev\.quorate$</excludedGroups>
+                <excludedGroups>dev\.quorate</excludedGroups>
                 <failOnMissing>true</failOnMissing>
                 <force>true</force>
               </configuration>

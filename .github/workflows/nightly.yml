@@ -39,7 +39,9 @@ jobs:
         uses: actions/upload-artifact@v4
         with:
           name: reports-${{ matrix.part }}
-          path: "*/target/surefire-reports"
+          path: |
+            */target/surefire-reports
+            */target/durations.txt
   seeds:
     runs-on: ubuntu-24.04
     timeout-minutes: 180

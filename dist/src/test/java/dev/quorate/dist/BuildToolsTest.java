@@ -36,8 +36,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 @EnabledOnOs(value = OS.LINUX, disabledReason = "the scripts install tools only on Linux")
 @Timeout(300)
 class BuildToolsTest {
-    private static final String BASIC_PROGRAMS = "bash sh cat cp dirname env grep gzip ln mkdir mktemp mv readlink rm sed "
-            + "sha256sum sha512sum sort tar tee tr uname";
+    private static final String BASIC_PROGRAMS =
+            "bash sh cat cp dirname env grep gzip ln mkdir mktemp mv readlink rm sed "
+                    + "sha256sum sha512sum sort tar tee tr uname";
     private static final String APT_HELPER = "/usr/lib/apt/apt-helper";
     private static final String ASSETS = "/v3/assets/latest/25/hotspot";
     private static final String MAVEN = "/maven/maven-3/3.9.16/binaries/apache-maven-3.9.16-bin.tar.gz";
@@ -59,7 +60,8 @@ class BuildToolsTest {
     void setUpMachine() throws Exception {
         Files.createDirectories(machine.resolve("path"));
         for (String program : BASIC_PROGRAMS.split(" ", -1)) {
-            Files.createSymbolicLink(machine.resolve("path/" + program), installed(program).orElseThrow());
+            Files.createSymbolicLink(
+                    machine.resolve("path/" + program), installed(program).orElseThrow());
         }
         program("path/id", "case $1 in -u) echo \"${TEST_UID:-0}\" ;; *) echo root ;; esac");
         for (String name : List.of("maven", "lib/find-java", "lib/package-managers", "lib/build-tools", "lib/build")) {

@@ -246,7 +246,10 @@ record StatusWriter(
         Problem first = problems.stream().findFirst().orElse(null);
         if (first != null && first.severity() == Severity.DEFERRED && members > 0 && ready == members) {
             return condition(
-                    "Ready", Status.True, first.reason().name(), "All members are serving" + addressWarning() + ". " + first.message());
+                    "Ready",
+                    Status.True,
+                    first.reason().name(),
+                    "All members are serving" + addressWarning() + ". " + first.message());
         }
         if (first != null) {
             return condition(
@@ -271,7 +274,9 @@ record StatusWriter(
     }
 
     private String addressWarning() {
-        return membership().filter(members -> AddressRules.areListedByDefault(observed, members)).isEmpty()
+        return membership()
+                        .filter(members -> AddressRules.areListedByDefault(observed, members))
+                        .isEmpty()
                 ? ""
                 : ". Warning: /zookeeper/config lists the members' client addresses, so Curator before 5.6 drops its "
                         + "chroot when its session expires. Set spec.services.advertiseMembers to false to remove "

@@ -94,7 +94,9 @@ class StatusWriterTest {
         assertCondition(byDefault, "Ready", Status.True, "AllMembersServe");
         assertThat(condition(byDefault, "Ready").message()).contains("Curator before 5.6 drops its chroot");
 
-        var spec = SPEC.toBuilder().services(new ServicesSpec(null, null, null, null, true)).build();
+        var spec = SPEC.toBuilder()
+                .services(new ServicesSpec(null, null, null, null, true))
+                .build();
         EnsembleStatus requested = status(observed(spec, Set.of(1, 2, 3), 0), DONE, null);
         assertThat(condition(requested, "Ready").message()).isEqualTo("All members are serving and match the spec");
     }

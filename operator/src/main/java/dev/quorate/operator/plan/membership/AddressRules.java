@@ -1,5 +1,6 @@
 package dev.quorate.operator.plan.membership;
 
+import dev.quorate.crds.ServicesSpec;
 import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.network.ServiceTemplates;
 import dev.quorate.operator.plan.rollout.RollingUpdate;
@@ -13,7 +14,6 @@ import dev.quorate.operator.plan.step.Step;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import dev.quorate.crds.ServicesSpec;
 
 /**
  * Adds or removes the client addresses in the committed configuration, which clients read in {@code /zookeeper/config}.
