@@ -85,8 +85,11 @@ public final class Launcher {
 
     /** Returns this JVM's command line with more flags, and with {@link Main} in place of the launcher. */
     static List<String> nextCommand(List<String> ownCommand, List<String> flags) {
-        var command = new ArrayList<>(ownCommand);
-        command.set(0, Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        // An emulator such as Rosetta puts further words before the options.
+        var command = new ArrayList<>(ownCommand.stream()
+                .dropWhile(word -> !word.matches("(?s)[-@].*") && !word.equals(Launcher.class.getName()))
+                .toList());
+        command.addFirst(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         Collections.replaceAll(command, Launcher.class.getName(), Main.class.getName());
         command.addAll(1, flags);
         return command;
@@ -109,12 +112,29 @@ public final class Launcher {
     /** Returns the container's memory limit, or 0 if it may use the whole machine, which it shares with others. */
     private static long containerBytes() {
         long bytes = ((OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean()).getTotalMemorySize();
-        try (var lines = Files.newBufferedReader(Path.of("/proc/meminfo"))) {
+        return containerBytes(Path.of("/"), bytes);
+    }
+
+    /** @param bytes the memory that the JVM sees, which is the lower of the limit and the machine's */
+    static long containerBytes(Path root, long bytes) {
+        try (var lines = Files.newBufferedReader(root.resolve("proc/meminfo"))) {
             long machineKiB = Long.parseLong(String.valueOf(lines.readLine()).replaceAll("\\D", ""));
-            return (bytes >> 10) < machineKiB ? bytes : 0;
+            // lxcfs and gVisor report the limit as the machine's memory, so equal sizes prove nothing.
+            return (bytes >> 10) < machineKiB || (cgroupLimitBytes(root) >> 10) <= machineKiB ? bytes : 0;
         } catch (IOException | NumberFormatException notLinux) {
             return 0;
         }
+    }
+
+    private static long cgroupLimitBytes(Path root) throws IOException {
+        for (var name : List.of("memory.max", "memory/memory.limit_in_bytes")) {
+            var file = root.resolve("sys/fs/cgroup").resolve(name);
+            if (Files.exists(file)) {
+                var limit = Files.readString(file).strip();
+                return limit.matches("\\d{1,18}") ? Long.parseLong(limit) : Long.MAX_VALUE;
+            }
+        }
+        return Long.MAX_VALUE;
     }
 
     /** Returns the heap of the JVM that gets these flags, of which the first may come from {@code JVMFLAGS}. */

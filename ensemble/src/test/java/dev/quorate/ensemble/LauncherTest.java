@@ -13,6 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests when the image's entry point replaces its JVM, and what the next one inherits. */
@@ -79,6 +80,33 @@ class LauncherTest {
         assertThat(Launcher.nextCommand(own, List.of("-Da=b")))
                 .endsWith("-Da=b", "-Xmx1g", "-cp", "a.jar", Main.class.getName(), "zoo.cfg")
                 .hasSize(own.size() + 1);
+    }
+
+    /** Rosetta and QEMU leave their own words at the start of the command line. */
+    @ParameterizedTest
+    @ValueSource(strings = {"/opt/java/bin/java", "/run/rosetta/rosetta /opt/java/bin/java"})
+    void nextJvmDoesNotGetTheWordsOfAnEmulator(String emulator) {
+        var own = (emulator + " /opt/java/bin/java -cp a.jar " + Launcher.class.getName() + " zoo.cfg").split(" ", -1);
+        assertThat(Launcher.nextCommand(List.of(own), List.of("-Da=b")).stream().skip(1))
+                .containsExactly("-Da=b", "-cp", "a.jar", Main.class.getName(), "zoo.cfg");
+    }
+
+    /** lxcfs and gVisor report the limit as the machine's memory. */
+    @ParameterizedTest
+    @CsvSource({
+        "memory.max, 1073741824, 1073741824",
+        "memory/memory.limit_in_bytes, 1073741824, 1073741824",
+        "memory.max, max, 0",
+        "memory.max, 2147483648, 0",
+        "memory/memory.limit_in_bytes, 9223372036854771712, 0"
+    })
+    void limitThatEqualsTheMachinesMemoryIsFoundInTheCgroup(String file, String limit, long found, @TempDir Path root)
+            throws Exception {
+        Files.writeString(Files.createDirectory(root.resolve("proc")).resolve("meminfo"), "MemTotal: 1048576 kB\n");
+        Files.createDirectories(root.resolve("sys/fs/cgroup/memory"));
+        Files.writeString(root.resolve("sys/fs/cgroup").resolve(file), limit + "\n");
+        assertThat(Launcher.containerBytes(root, GIB)).isEqualTo(found);
+        assertThat(Launcher.containerBytes(root, GIB / 2)).isEqualTo(GIB / 2);
     }
 
     @Test

@@ -28,6 +28,8 @@ final class ContainerFiles {
                 staged.root().resolve(HEALTH_OPTIONS),
                 List.of(
                         "-Xms24m -Xmx48m -XX:TieredStopAtLevel=1",
+                        // The JMX port and the file of a flight recording belong to the member.
+                        "-XX:-PrintWarnings -XX:-ManagementServer -XX:-FlightRecorder",
                         "-cp " + staged.classPathThere(),
                         "dev.quorate.ensemble.HealthCheck"));
         // The kernel starts the JVM itself, so no shell is needed. It passes only one argument from this line.

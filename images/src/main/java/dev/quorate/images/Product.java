@@ -32,8 +32,14 @@ record Product(
         List<String> options,
         List<String> optionFiles,
         boolean archiveJars) {
-    /** Required by logback, the JVM metrics, Netty and SASL. */
     private static final List<String> COMMON_MODULES = List.of(
+            // For Java agents, remote JMX and flight recordings. A JVM with such an option does not start without.
+            "java.instrument",
+            "java.sql",
+            "jdk.httpserver",
+            "jdk.management.agent",
+            "jdk.management.jfr",
+            // For logback, the JVM metrics, Netty and SASL.
             "java.base",
             "java.logging",
             "java.management",
@@ -44,6 +50,9 @@ record Product(
             "jdk.management",
             "jdk.security.jgss",
             "jdk.unsupported");
+
+    /** The drop-in image runs the command-line tool on the server's runtime. */
+    private static final List<String> TOOL_MODULES = List.of("java.net.http", "jdk.net", "jdk.security.auth");
 
     private static final List<String> COMMON_OPTIONS = List.of(
             "-XX:+UseCompactObjectHeaders",
@@ -66,7 +75,7 @@ record Product(
             "dev.quorate.ensemble.Launcher",
             List.of("--container"),
             List.of(2181, 2888, 8080),
-            List.of(),
+            TOOL_MODULES,
             // The launcher raises this heap to that of the memory budget, unless the user has chosen one.
             List.of(
                     "-XX:MaxRAMPercentage=45",
@@ -85,7 +94,7 @@ record Product(
             "dev.quorate.operator.Main",
             List.of(),
             List.of(8081),
-            List.of("java.net.http", "jdk.httpserver"),
+            List.of("java.net.http"),
             // The operator is mostly idle, and the C2 compiler would use more memory than its work does.
             List.of("-XX:MaxRAMPercentage=40", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"),
             List.of(),
@@ -98,7 +107,7 @@ record Product(
             "dev.quorate.cli.Main",
             List.of("--help"),
             List.of(),
-            List.of("java.net.http", "java.sql", "jdk.httpserver", "jdk.net", "jdk.security.auth", "jdk.security.jgss"),
+            TOOL_MODULES,
             List.of(
                     // The tree may fill half of a Job's memory, and must fit the old generation.
                     "-XX:MaxRAMPercentage=70",

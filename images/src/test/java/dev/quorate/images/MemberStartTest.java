@@ -73,6 +73,13 @@ class MemberStartTest {
                 .noneMatch(line -> line.matches("(?i).*(\\baot|\\bcds\\b|archive|shared).*"));
     }
 
+    /** The launcher's JVM has bound the JMX port before the member's JVM needs it. */
+    @Test
+    void memberServesWithAnAgentRemoteJmxAndAFlightRecording() throws Exception {
+        timeUntilServing(folder, JvmOptionsTest.monitoringOptions(folder));
+        assertThat(Files.readString(folder.resolve("log"))).contains(JvmOptionsTest.Agent.GREETING);
+    }
+
     /** Machine code from the build machine would crash a member on a CPU with fewer instructions. */
     @Test
     void cacheHoldsProfilesButNoMachineCode() throws Exception {
