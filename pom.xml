@@ -72,11 +72,15 @@
     <quorate.images.skip>true</quorate.images.skip>
     <quorate.images.again.skip>true</quorate.images.again.skip>
     <BASE>gcr.io/distroless/base-nossl-debian13:nonroot</BASE>
+    <!-- The base of the drop-in image needs glibc, bash, coreutils and util-linux, and users' health checks call curl
+         and wget. images/pom.xml has the default. Without a registry, images/build-test-base builds one. -->
+    <DROP_IN_BASE/>
     <!-- bin/release sets these. -->
     <REGISTRY>quorate</REGISTRY>
     <REPRODUCIBLE>false</REPRODUCIBLE>
     <OTHER_JMODS/>
     <OTHER_BASE>${BASE}</OTHER_BASE>
+    <OTHER_DROP_IN_BASE>${DROP_IN_BASE}</OTHER_DROP_IN_BASE>
     <jib.version>0.28.1</jib.version>
     <cyclonedx.version>2.9.3</cyclonedx.version>
     <!-- Build tools -->

@@ -72,10 +72,39 @@
               <reportNameSuffix>images</reportNameSuffix>
               <systemPropertyVariables>
                 <quorate.base>${BASE}</quorate.base>
+                <quorate.dropInBase>${DROP_IN_BASE}</quorate.dropInBase>
                 <quorate.registry>${REGISTRY}</quorate.registry>
                 <quorate.version>${project.version}</quorate.version>
                 <quorate.timestamp>${project.build.outputTimestamp}</quorate.timestamp>
               </systemPropertyVariables>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- What ZooKeeper's shell needs in the drop-in image, in addition to the jars of the command-line tool. -->
+            <id>shell</id>
+            <phase>prepare-package</phase>
+            <goals><goal>copy</goal></goals>
+            <configuration>
+              <skip>${quorate.images.skip}</skip>
+              <outputDirectory>${project.build.directory}/shell</outputDirectory>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>commons-cli</groupId>
+                  <artifactId>commons-cli</artifactId>
+                  <version>1.5.0</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.jline</groupId>
+                  <artifactId>jline</artifactId>
+                  <version>3.29.0</version>
+                </artifactItem>
+              </artifactItems>
             </configuration>
           </execution>
         </executions>
@@ -98,6 +127,8 @@
                 <argument>--root=${maven.multiModuleProjectDirectory}</argument>
                 <argument>--output=${project.build.directory}</argument>
                 <argument>--base=${BASE}</argument>
+                <argument>--drop-in-base=${DROP_IN_BASE}</argument>
+                <argument>--other-drop-in-base=${OTHER_DROP_IN_BASE}</argument>
                 <argument>--other-jmods=${OTHER_JMODS}</argument>
                 <argument>--other-base=${OTHER_BASE}</argument>
                 <argument>--reproducible=${REPRODUCIBLE}</argument>
@@ -111,4 +142,17 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- A build with its own BASE may reach no public registry. It has a drop-in image only with DROP_IN_BASE. -->
+      <id>public-bases</id>
+      <activation>
+        <property><name>!BASE</name></property>
+      </activation>
+      <properties>
+        <DROP_IN_BASE>docker.io/library/buildpack-deps:trixie-curl</DROP_IN_BASE>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -10,14 +10,11 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 
 /** Collects the images, the chart, {@code install.yaml}, the tarball, SBOMs and checksums in one folder. */
 public final class Release {
-    /** The Maven module of each image. */
-    private static final Map<String, String> IMAGES =
-            Map.of("ensemble", "ensemble", "operator", "operator", "tools", "cli");
+    private static final List<String> IMAGES = List.of("ensemble", "drop-in", "operator", "tools");
 
     private final Path root;
     private final Path folder;
@@ -43,15 +40,20 @@ public final class Release {
         Path images = Files.createDirectories(folder.resolve("images"));
         Path sboms = Files.createDirectories(folder.resolve("sbom"));
         boolean isArm = System.getProperty("os.arch").equals("aarch64");
-        for (var image : IMAGES.entrySet()) {
-            String name = image.getKey() + "-" + version;
-            Path own = root.resolve("images/target/" + image.getKey() + ".tar");
+        for (var image : IMAGES) {
+            String name = image + "-" + version;
+            Path own = root.resolve("images/target/" + image + ".tar");
+            if (image.equals("drop-in") && !Files.exists(own)) {
+                continue; // the build had no base for it
+            }
             Files.copy(own, images.resolve(name + (isArm ? "-arm64.tar" : "-amd64.tar")));
-            Path other = root.resolve("images/target/other-architecture/" + image.getKey() + ".tar");
+            Path other = root.resolve("images/target/other-architecture/" + image + ".tar");
             if (Files.exists(other)) {
                 Files.copy(other, images.resolve(name + (isArm ? "-amd64.tar" : "-arm64.tar")));
             }
-            Files.copy(root.resolve(image.getValue() + "/target/bom.json"), sboms.resolve(name + ".cdx.json"));
+            Files.copy(
+                    root.resolve("images/target/" + image + "/root/opt/quorate/sbom.json"),
+                    sboms.resolve(name + ".cdx.json"));
         }
     }
 

@@ -46,7 +46,10 @@ public final class HealthCheck {
 
     /** Neither request needs credentials, and the admin port answers this one without TLS in every mode. */
     static Result ask(Config config) {
-        var admin = config.ports().admin();
+        // In the drop-in image, another process may have the admin port.
+        var admin = config.dropIn() && config.tls().clientPort() != PortMode.TLS
+                ? null
+                : config.ports().admin();
         if (admin == null && config.tls().clientPort() == PortMode.TLS) {
             return new Result(false, "The health check needs the admin port or a plaintext client port: enable one");
         }
@@ -66,7 +69,7 @@ public final class HealthCheck {
         }
     }
 
-    private static String exchange(InetSocketAddress listening, String request) throws IOException {
+    static String exchange(InetSocketAddress listening, String request) throws IOException {
         var host = listening.getAddress();
         try (var socket = new Socket()) {
             socket.connect(

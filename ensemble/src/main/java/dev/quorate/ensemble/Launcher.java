@@ -72,6 +72,9 @@ public final class Launcher {
             heapFlags(jvmFlags, containerBytes(), Runtime.getRuntime().maxMemory())
                     .ifPresent(flags::addAll);
         }
+        if (List.of(args).equals(List.of(Main.CONTAINER))) {
+            flags.addAll(ContainerConfig.ofThisProcess().jmxFlags());
+        }
         cacheFlag(jvmFlags, Path.of(System.getProperty("java.home")).resolveSibling("quorate/member.aot"))
                 .ifPresent(flags::add);
         return flags;

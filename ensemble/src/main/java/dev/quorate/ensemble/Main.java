@@ -83,6 +83,11 @@ public final class Main {
             config = Config.load(Path.of(argument), System.getenv(), bind, System.getProperties());
         }
         Logging.configure(config.get(Settings.LOG_LEVEL), config.get(Settings.LOG_FORMAT));
+        boolean mayHaveGrown = config.get(Settings.RECONFIG_ENABLED)
+                || !config.secrets().adminTokens().isEmpty();
+        if (config.dropIn() && config.servers().size() > 1 && !mayHaveGrown) {
+            MissingFileGuard.refuseDataOfSingleMember(config.get(Settings.DATA_DIR));
+        }
         if (container != null && container.hasNoFile()) {
             MissingFileGuard.startWithoutFile(
                     config.get(Settings.DATA_DIR), config.servers().size());

@@ -216,6 +216,7 @@ public final class Server implements AutoCloseable {
         }
         var server = new Server(config, disk, fatal);
         server.listen(config);
+        boolean adminListens = server.listenForAdmin(config);
         server.security.start();
         server.tls.start();
         server.loop.start();
@@ -227,6 +228,9 @@ public final class Server implements AutoCloseable {
                 server.build.text(),
                 config.summary());
         LOG.info("Memory budget: {}", ComponentSettings.describeMemory(config));
+        if (config.dropIn()) {
+            DropIn.awaitedLogLines(config, adminListens).forEach(LOG::info);
+        }
         return server;
     }
 
@@ -274,16 +278,32 @@ public final class Server implements AutoCloseable {
             if (secure != null) {
                 clients.listenSecurely(secure);
             }
-            var admin = config.ports().admin();
-            if (admin != null) {
-                http.listen(admin);
-            }
             var metrics = config.ports().metrics();
             if (metrics != null) {
                 metricsHttp.listen(metrics);
             }
         } catch (IOException taken) {
             throw new BindFailedException(taken);
+        }
+    }
+
+    /** As ZooKeeper's quorum members do, the drop-in image runs on if the port is taken. It then returns false. */
+    private boolean listenForAdmin(Config config) throws BindFailedException {
+        var admin = config.ports().admin();
+        if (admin == null) {
+            return false;
+        }
+        try {
+            http.listen(admin);
+            return true;
+        } catch (IOException taken) {
+            var problem = taken.getMessage() + ". Choose another port with " + Settings.ADMIN_PORT
+                    + ", or in an image with ZOO_ADMIN_SERVER_PORT_NUMBER";
+            if (!config.dropIn()) {
+                throw new BindFailedException(new IOException(problem, taken));
+            }
+            LOG.warn("This member runs without its admin port. {}", problem);
+            return false;
         }
     }
 

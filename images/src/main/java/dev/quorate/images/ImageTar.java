@@ -3,6 +3,7 @@ package dev.quorate.images;
 import com.google.cloud.tools.jib.api.Containerizer;
 import com.google.cloud.tools.jib.api.Jib;
 import com.google.cloud.tools.jib.api.JibContainer;
+import com.google.cloud.tools.jib.api.JibContainerBuilder;
 import com.google.cloud.tools.jib.api.TarImage;
 import com.google.cloud.tools.jib.api.buildplan.AbsoluteUnixPath;
 import com.google.cloud.tools.jib.api.buildplan.FileEntriesLayer;
@@ -37,6 +38,46 @@ record ImageTar(String base, String name, Architecture architecture, Instant tim
 
     /** @return the digest of the image */
     String write(Staged staged, Product product, Path tar, Path cache) throws Exception {
+        var owned = new ArrayList<Path>();
+        for (var folder : ContainerFiles.OWNED) {
+            if (Files.exists(staged.root().resolve(folder))) {
+                owned.addAll(walkSorted(staged.root().resolve(folder)));
+            }
+        }
+        var image = withProgram(staged, product)
+                .addFileEntriesLayer(layer("data", staged.root(), owned, USER))
+                .setEntrypoint(staged.entryPoint(product))
+                .setProgramArguments(product.arguments())
+                .setUser(USER);
+        return write(image, tar, cache);
+    }
+
+    /**
+     * Writes the drop-in image, which starts as root. Its variables, volumes and command are the official image's.
+     *
+     * @return the digest of the image
+     */
+    String writeDropIn(Staged server, DropInFiles files, Path tar, Path cache) throws Exception {
+        var added = walkSorted(files.root());
+        added.remove(files.root());
+        var image = withProgram(server, Product.SERVER)
+                .addFileEntriesLayer(layer(DropInFiles.ID, files.root(), added, ROOT))
+                .setEntrypoint("/docker-entrypoint.sh")
+                .setProgramArguments("zkServer.sh", "start-foreground")
+                .setWorkingDirectory(AbsoluteUnixPath.get("/opt/zookeeper"))
+                .setVolumes(AbsoluteUnixPath.get("/data"), AbsoluteUnixPath.get("/datalog"))
+                .addExposedPort(Port.tcp(3888))
+                .addEnvironmentVariable(
+                        "PATH", "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/opt/java/bin")
+                .addEnvironmentVariable("ZOO_CONF_DIR", "/conf")
+                .addEnvironmentVariable("ZOO_DATA_DIR", "/data")
+                .addEnvironmentVariable("ZOO_DATA_LOG_DIR", "/datalog")
+                .addEnvironmentVariable("ZK_HOME", "/opt/zookeeper")
+                .setUser(ROOT);
+        return write(image, tar, cache);
+    }
+
+    private JibContainerBuilder withProgram(Staged staged, Product product) throws Exception {
         // The archive changes with the jars. Without it, releases on the same JDK can share the runtime's layer.
         var runtime = walkSorted(staged.javaHome());
         var application = walkSorted(staged.root().resolve(Staged.QUORATE));
@@ -47,24 +88,17 @@ record ImageTar(String base, String name, Architecture architecture, Instant tim
         if (Files.exists(health)) {
             application.add(health);
         }
-        var owned = new ArrayList<Path>();
-        for (var folder : ContainerFiles.OWNED) {
-            if (Files.exists(staged.root().resolve(folder))) {
-                owned.addAll(walkSorted(staged.root().resolve(folder)));
-            }
-        }
-        var image = Jib.from(base)
-                .addFileEntriesLayer(layer("java", staged, runtime, ROOT))
-                .addFileEntriesLayer(layer("quorate", staged, application, ROOT))
-                .addFileEntriesLayer(layer("data", staged, owned, USER))
-                .setEntrypoint(staged.entryPoint(product))
-                .setProgramArguments(product.arguments())
+        return Jib.from(base)
+                .addFileEntriesLayer(layer("java", staged.root(), runtime, ROOT))
+                .addFileEntriesLayer(layer("quorate", staged.root(), application, ROOT))
                 .setEnvironment(Map.of("LANG", "C.UTF-8"))
-                .setUser(USER)
                 .setCreationTime(time)
                 .setLabels(labels)
                 .setExposedPorts(product.ports().stream().map(Port::tcp).collect(Collectors.toSet()))
                 .setPlatforms(Set.of(new Platform(architecture.ociName(), "linux")));
+    }
+
+    private String write(JibContainerBuilder image, Path tar, Path cache) throws Exception {
         JibContainer built =
                 image.containerize(Containerizer.to(TarImage.at(tar).named(name))
                         .setToolName("quorate")
@@ -73,11 +107,14 @@ record ImageTar(String base, String name, Architecture architecture, Instant tim
         return built.getDigest().toString();
     }
 
-    private FileEntriesLayer layer(String layerName, Staged staged, List<Path> files, String owner) {
+    private FileEntriesLayer layer(String layerName, Path root, List<Path> files, String owner) {
         var layer = FileEntriesLayer.builder().setName(layerName);
         for (var file : files) {
-            layer.addEntry(
-                    file, AbsoluteUnixPath.get("/" + staged.root().relativize(file)), permissions(file), time, owner);
+            var path = root.relativize(file).toString();
+            var permissions = layerName.equals(DropInFiles.ID) && DropInFiles.OPEN_FOLDERS.contains(path)
+                    ? FilePermissions.fromOctalString("777")
+                    : permissions(file);
+            layer.addEntry(file, AbsoluteUnixPath.get("/" + path), permissions, time, owner);
         }
         return layer.build();
     }

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * Builds the images. Maven passes {@code --root=} (the source directory), {@code --output=} (the build directory of
  * this module), {@code --base=} (the base image), {@code --registry=}, {@code --version=} and
  * {@code --timestamp=} (for all files). With {@code --other-jmods=} and {@code --other-base=}, it also builds the images
- * for the other architecture. {@code --reproducible=true} leaves out the ahead-of-time caches.
+ * for the other architecture. {@code --drop-in-base=} and {@code --other-drop-in-base=} are the bases of the drop-in
+ * image. {@code --reproducible=true} leaves out the ahead-of-time caches.
  */
 public final class Main {
     private final Map<String, String> options;
@@ -43,14 +44,24 @@ public final class Main {
     }
 
     private void buildAll() throws Exception {
-        var own = new Target(Architecture.ofThisMachine(), null, get("base"), path("output"));
+        var own = new Target(
+                Architecture.ofThisMachine(),
+                null,
+                get("base"),
+                options.getOrDefault("drop-in-base", ""),
+                path("output"));
         for (var product : Product.ALL) {
             build(product, own);
         }
         var otherOutput = path("output").resolve("other-architecture");
         Staged.delete(otherOutput);
         if (!options.getOrDefault("other-jmods", "").isEmpty()) {
-            var other = new Target(own.architecture().other(), path("other-jmods"), get("other-base"), otherOutput);
+            var other = new Target(
+                    own.architecture().other(),
+                    path("other-jmods"),
+                    get("other-base"),
+                    options.getOrDefault("other-drop-in-base", ""),
+                    otherOutput);
             for (var product : Product.ALL) {
                 build(product, other);
             }
@@ -59,7 +70,7 @@ public final class Main {
 
     /** @param jmods the JDK's modules, or null for this machine's architecture */
     private record Target(
-            Architecture architecture, @Nullable Path jmods, String base, Path output) {}
+            Architecture architecture, @Nullable Path jmods, String base, String dropInBase, Path output) {}
 
     private void build(Product product, Target target) throws Exception {
         var time = Instant.parse(get("timestamp"));
@@ -74,11 +85,53 @@ public final class Main {
         if (product.equals(Product.SERVER)) {
             ContainerFiles.addTo(staged);
         }
-        var name = get("registry") + "/" + product.id() + ":" + get("version");
-        var tar = target.output().resolve(product.id() + ".tar");
-        var digest = new ImageTar(target.base(), name, target.architecture(), time, labels(product, target.base()))
-                .write(staged, product, tar, path("output").resolve("cache"));
-        Files.writeString(target.output().resolve(product.id() + ".digest"), digest + "\n", StandardCharsets.UTF_8);
+        var cache = path("output").resolve("cache");
+        write(
+                product.id(),
+                product.title(),
+                target.base(),
+                target,
+                (image, tar) -> image.write(staged, product, tar, cache));
+        if (product.equals(Product.SERVER)) {
+            buildDropIn(staged, target, cache);
+        }
+    }
+
+    private void buildDropIn(Staged server, Target target, Path cache) throws Exception {
+        Files.deleteIfExists(target.output().resolve(DropInFiles.ID + ".tar"));
+        if (target.dropInBase().isEmpty()) {
+            System.err.println("WARNING: the drop-in image is left out, because BASE is set and DROP_IN_BASE is not.");
+        } else {
+            var files = stageDropIn(server, target.output().resolve(DropInFiles.ID));
+            write(
+                    DropInFiles.ID,
+                    DropInFiles.TITLE,
+                    target.dropInBase(),
+                    target,
+                    (image, tar) -> image.writeDropIn(server, files, tar, cache));
+        }
+    }
+
+    private DropInFiles stageDropIn(Staged server, Path work) throws IOException {
+        Staged.delete(work);
+        var files = new DropInFiles(work.resolve("root"));
+        files.addCommands(path("root").resolve("images/src/main/drop-in"));
+        var shellJars = Staged.sorted(path("root").resolve("images/target/shell"));
+        files.addJars(server, jars(Product.TOOLS), built(Product.TOOLS, "bom.json"), shellJars);
+        return files;
+    }
+
+    private interface TarWriter {
+        /** Returns the digest of the image. */
+        String write(ImageTar image, Path tar) throws Exception;
+    }
+
+    private void write(String id, String title, String base, Target target, TarWriter writer) throws Exception {
+        var name = get("registry") + "/" + id + ":" + get("version");
+        var tar = target.output().resolve(id + ".tar");
+        var time = Instant.parse(get("timestamp"));
+        var digest = writer.write(new ImageTar(base, name, target.architecture(), time, labels(id, title, base)), tar);
+        Files.writeString(target.output().resolve(id + ".digest"), digest + "\n", StandardCharsets.UTF_8);
         System.out.println(name + " " + digest + " in " + tar);
     }
 
@@ -98,10 +151,10 @@ public final class Main {
         return file;
     }
 
-    private Map<String, String> labels(Product product, String base) throws IOException, InterruptedException {
+    private Map<String, String> labels(String id, String title, String base) throws IOException, InterruptedException {
         var labels = new TreeMap<String, String>();
-        labels.put("org.opencontainers.image.title", "quorate-" + product.id());
-        labels.put("org.opencontainers.image.description", product.title());
+        labels.put("org.opencontainers.image.title", "quorate-" + id);
+        labels.put("org.opencontainers.image.description", title);
         labels.put("org.opencontainers.image.licenses", "Apache-2.0");
         labels.put("org.opencontainers.image.vendor", "quorate.dev");
         labels.put("org.opencontainers.image.version", get("version"));

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 record Staged(Path root, List<Path> jars) {
     static final String JAVA = "opt/java";
     static final String QUORATE = "opt/quorate";
-    private static final String NATIVE_JAR = ".*-(linux|osx|windows)-(x86_64|aarch_64)\\.jar";
+    static final String NATIVE_JAR = ".*-(linux|osx|windows)-(x86_64|aarch_64)\\.jar";
 
     /**
      * Copies the jars, and unpacks the native libraries for the architecture. Netty could not unpack them at run time

@@ -142,9 +142,12 @@ class ComposeTest {
     void imageServesWithoutConfigurationAndGuardsItsVolume() throws Exception {
         docker.run(List.of("network", "create", name));
         var run = List.of("run", "--name", name, "--network", name, "-v", name + ":/data");
-        docker.run(run, "-d", "-p", "127.0.0.1::2181", IMAGE);
+        // The health command gets these options too, while the member has the JMX port.
+        var jmx = "JAVA_TOOL_OPTIONS=-Dcom.sun.management.jmxremote.port=9999"
+                + " -Dcom.sun.management.jmxremote.authenticate=false -XX:StartFlightRecording";
+        docker.run(run, "-d", "-p", "127.0.0.1::2181", "-e", jmx, IMAGE);
         write(docker.run(List.of("port", name, "2181")), client(false, false));
-        assertThat(docker.run(List.of("exec", name, "quorate-health"))).isEqualTo("ok");
+        assertThat(docker.run(List.of("exec", name, "quorate-health"))).endsWith("\nok");
         docker.run(List.of("rm", "-f", name));
 
         assertRefused(docker.attempt(run, "--rm", IMAGE, "/etc/quorate/zoo.cfg"), 2, "does not exist");

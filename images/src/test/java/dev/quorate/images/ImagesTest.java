@@ -67,11 +67,9 @@ class ImagesTest {
     @Test
     void secondBuildProducesIdenticalImages(@TempDir Path elsewhere) throws Exception {
         buildReproducibly(elsewhere);
-        for (var product : Product.ALL) {
-            assertThat(elsewhere.resolve(product.id() + ".digest"))
-                    .hasSameTextualContentAs(reproducible.resolve(product.id() + ".digest"));
-            assertThat(Files.mismatch(
-                            elsewhere.resolve(product.id() + ".tar"), reproducible.resolve(product.id() + ".tar")))
+        for (var id : List.of("ensemble", DropInFiles.ID, "operator", "tools")) {
+            assertThat(elsewhere.resolve(id + ".digest")).hasSameTextualContentAs(reproducible.resolve(id + ".digest"));
+            assertThat(Files.mismatch(elsewhere.resolve(id + ".tar"), reproducible.resolve(id + ".tar")))
                     .as("first byte that differs")
                     .isEqualTo(-1);
         }
@@ -83,6 +81,7 @@ class ImagesTest {
             "--output=" + output,
             "--reproducible=true",
             "--base=" + System.getProperty("quorate.base"),
+            "--drop-in-base=" + System.getProperty("quorate.dropInBase"),
             "--registry=" + System.getProperty("quorate.registry"),
             "--version=" + System.getProperty("quorate.version"),
             "--timestamp=" + System.getProperty("quorate.timestamp")

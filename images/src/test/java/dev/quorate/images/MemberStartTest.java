@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.quorate.testkit.Durations;
 import dev.quorate.testkit.FreePorts;
 import dev.quorate.testkit.RawClient;
 import java.io.IOException;
@@ -25,20 +26,23 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("images")
 class MemberStartTest {
     private static final Path ROOT = Path.of("target/ensemble/root").toAbsolutePath();
-    private static final Duration START_LIMIT = Duration.ofSeconds(1);
-    private static final int ATTEMPTS = 10;
+    private static final int SAMPLES = 5;
 
     @TempDir
     Path folder;
 
-    /** The fastest start counts, because other processes on the machine can only slow a start down. */
     @Test
-    void memberServesWithinOneSecond() throws Exception {
-        var times = new ArrayList<Duration>();
-        do {
-            times.add(timeUntilServing(folder.resolve("attempt" + times.size()), "-Xlog:disable"));
-        } while (times.getLast().compareTo(START_LIMIT) >= 0 && times.size() < ATTEMPTS);
-        assertThat(times.getLast()).as("the last of %s", times).isLessThan(START_LIMIT);
+    void memberServesSoonAfterItsJvmStarts() throws Exception {
+        var starts = new ArrayList<Duration>();
+        var bareJvms = new ArrayList<Duration>();
+        var version =
+                new ProcessBuilder(ROOT.resolve(Staged.JAVA).resolve("bin/java").toString(), "-version");
+        for (int i = 0; i < SAMPLES; i++) {
+            starts.add(timeUntilServing(folder.resolve("start" + i), "-Xlog:disable"));
+            bareJvms.add(
+                    Durations.time(() -> assertThat(version.start().waitFor()).isZero()));
+        }
+        Durations.compare("the start of a member", starts, Durations.Limit.of(Duration.ofMillis(500), 20, bareJvms));
     }
 
     @Test

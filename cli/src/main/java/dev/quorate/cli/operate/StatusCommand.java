@@ -1,5 +1,7 @@
 package dev.quorate.cli.operate;
 
+import dev.quorate.admin.MemberStatus;
+import dev.quorate.admin.TlsStatus;
 import dev.quorate.cli.command.CliCommand;
 import dev.quorate.cli.command.Connects;
 import dev.quorate.cli.command.Examples;
@@ -9,6 +11,7 @@ import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Units;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -45,10 +48,26 @@ public final class StatusCommand extends CliCommand {
         } else {
             report.print(terminal());
         }
+        if (report.members().stream().anyMatch(row -> hasOpenPeerPort(row.status()))) {
+            terminal()
+                    .note("Warning: the members do not authenticate each other, so any process that reaches a peer"
+                            + " port bypasses ACLs and tenants. Give all members the same peer key.");
+        }
         if (!report.healthy()) {
             throw new CliException(
                     ExitCode.UNHEALTHY,
                     "The ensemble has " + Units.count(report.problems().size(), "problem"));
         }
+    }
+
+    /** A member with a loopback address listens only there. Older releases do not report their keys. */
+    private static boolean hasOpenPeerPort(@Nullable MemberStatus status) {
+        return status != null
+                && status.peerKeyIds() != null
+                && status.peerKeyIds().isEmpty()
+                && (status.tls() == null || !status.tls().peerPort().equals(TlsStatus.TLS))
+                && status.members().size() > 1
+                && status.members().stream()
+                        .anyMatch(member -> !member.address().matches("(localhost|127[.\\d]+|\\[::1]):.*"));
     }
 }

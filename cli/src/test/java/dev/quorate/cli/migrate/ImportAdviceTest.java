@@ -70,7 +70,7 @@ class ImportAdviceTest {
         var log = Files.createDirectories(folders.log().resolve("version-2"));
         Files.move(written.file("log.100000001"), log.resolve("log.100000001"));
         var mountInfo = "1 0 8:1 /data " + folders.data() + " rw\n2 0 8:1 /log " + folders.log() + " rw\n";
-        var volumes = new Volumes(new Mounts(mountInfo), warning -> {});
+        var volumes = new Volumes(new Mounts(mountInfo), false, warning -> {});
 
         var refusal =
                 catchThrowableOfType(UnusableDataDirException.class, () -> volumes.check(folders, false, id, servers));

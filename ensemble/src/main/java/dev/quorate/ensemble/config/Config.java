@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param servers the {@code server.N} lines in the order of their ids; empty for a standalone member
  * @param sasl null if this member does not offer SASL
+ * @param dropIn whether the member runs in the drop-in image
  * @param warnings problems that do not prevent a start, to be logged once logging is configured
  * @param ignoredKeys the keys of ZooKeeper that are set and have no effect here
  */
@@ -40,6 +41,7 @@ public record Config(
         TlsSettings tls,
         SecretFiles secrets,
         @Nullable SaslSettings sasl,
+        boolean dropIn,
         List<String> warnings,
         List<String> ignoredKeys) {
 

@@ -2,7 +2,9 @@ package dev.quorate.ensemble.config;
 
 import dev.quorate.ensemble.net.client.ClientLimits;
 import dev.quorate.ensemble.net.peer.TransportSettings;
+import dev.quorate.ensemble.net.tls.PortMode;
 import dev.quorate.ensemble.net.tls.TlsSettings;
+import dev.quorate.ensemble.settings.ClientAuth;
 import dev.quorate.ensemble.settings.MemoryBudget;
 import dev.quorate.ensemble.settings.Setting;
 import dev.quorate.ensemble.settings.SettingValues;
@@ -32,15 +34,22 @@ final class ConfigReader {
     /** Null unless the variables of the images apply. */
     private final @Nullable InlineSecrets inline;
 
+    private final boolean dropIn;
+
     private boolean peerAuthRequired = true;
     private boolean lacksPeerAuth;
 
     ConfigReader(ConfigFile file, Map<String, String> environment, @Nullable String bind) {
-        this(file, environment, bind, null);
+        this(file, environment, bind, null, false);
     }
 
     ConfigReader(
-            ConfigFile file, Map<String, String> environment, @Nullable String bind, @Nullable InlineSecrets inline) {
+            ConfigFile file,
+            Map<String, String> environment,
+            @Nullable String bind,
+            @Nullable InlineSecrets inline,
+            boolean dropIn) {
+        this.dropIn = dropIn;
         this.inline = inline;
         this.file = file;
         this.environment = environment;
@@ -102,6 +111,7 @@ final class ConfigReader {
                 tls,
                 secrets,
                 sasl,
+                dropIn,
                 file.warnings(),
                 file.ignoredKeys());
         ImageDemands.check(file, environment, config);
@@ -397,7 +407,10 @@ final class ConfigReader {
             return null;
         }
         lacksPeerAuth = !authDisabled && !members.stream().allMatch(ServerLine::isLoopback);
-        if (lacksPeerAuth && inline != null) {
+        if (lacksPeerAuth && dropIn && !asksForAuthentication(tls)) {
+            file.warning("MEMBERS DO NOT AUTHENTICATE EACH OTHER: any process that reaches the peer port bypasses ACLs"
+                    + " and tenants. Set " + VariableTable.PEER_KEY + " to the same secret on all members");
+        } else if (lacksPeerAuth && inline != null) {
             file.problem("Members must authenticate each other: set " + VariableTable.PEER_KEY
                     + " to the same secret on all of them. Create it with: head -c 32 /dev/urandom | base64");
         } else if (lacksPeerAuth && peerAuthRequired) {
@@ -411,6 +424,18 @@ final class ConfigReader {
                     + ": any process that reaches a peer port can change the data");
         }
         return null;
+    }
+
+    /** An open peer port would defeat each of these. */
+    private boolean asksForAuthentication(TlsSettings tls) {
+        var client = tls.client();
+        boolean needsCertificate = tls.clientPort() == PortMode.TLS
+                && client != null
+                && client.options().clientAuth() == ClientAuth.NEED;
+        return values.get(Settings.REQUIRE_SASL)
+                || values.get(Settings.ENFORCE_AUTH)
+                || needsCertificate
+                || tls.peerPort() == PortMode.TLS;
     }
 
     private InetSocketAddress address(@Nullable String host, int port) {

@@ -2,6 +2,8 @@ package dev.quorate.ensemble.config;
 
 import dev.quorate.ensemble.config.VariableTable.Image;
 import dev.quorate.ensemble.container.DataFolders;
+import dev.quorate.ensemble.container.FolderOwner;
+import dev.quorate.ensemble.container.ImageLayouts;
 import dev.quorate.ensemble.container.Mounts;
 import dev.quorate.ensemble.container.Volumes;
 import dev.quorate.ensemble.settings.Settings;
@@ -10,7 +12,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,32 +31,58 @@ import org.jspecify.annotations.Nullable;
  *   <li>a zoo.cfg where one of ZooKeeper's images expects it
  *   <li>the variables of those images, and their defaults
  * </ol>
+ *
+ * <p>The drop-in image knows more files, folders and variables. It refuses a container that would serve alone by
+ * mistake, where the operator's image warns.
  */
 public final class ContainerConfig {
     private static final String ID = "QUORATE_ID";
     private static final String CLUSTER_ID = "QUORATE_CLUSTER_ID";
 
+    /** The drop-in image sets these for users' scripts, as the official image does, so they choose nothing. */
+    private static final Map<String, String> PRESET =
+            Map.of(VariableTable.CONF_DIR, "/conf", "ZOO_DATA_DIR", "/data", "ZOO_DATA_LOG_DIR", "/datalog");
+
+    /**
+     * What a member will open, before its volumes are checked.
+     *
+     * @param number the N of this member
+     */
+    public record Plan(DataFolders folders, Mounts mounts, int number, List<ServerLine> servers) {}
+
     private final Path root;
+    private final ImageLayouts layouts;
+    private final boolean dropIn;
     private final Path ownFile;
     private final Map<String, String> environment;
     /** Null if the container has, or must have, {@link #ownFile}. */
     private final @Nullable Translation translation;
 
     /** @param root the directory that stands for {@code /} */
-    ContainerConfig(Path root, Map<String, String> environment) {
+    ContainerConfig(Path root, Map<String, String> environment, boolean dropIn) {
         this.root = root;
-        this.environment = environment;
+        this.layouts = new ImageLayouts(root);
+        this.dropIn = dropIn;
+        this.environment = new HashMap<>(environment);
+        if (dropIn) {
+            this.environment.entrySet().removeAll(PRESET.entrySet());
+        }
         ownFile = root.resolve("etc/quorate/zoo.cfg");
         translation = isPresent(ownFile) || environment.containsKey(CLUSTER_ID) ? null : translateUnlessFileIsMissing();
     }
 
     public static ContainerConfig ofThisProcess() {
-        return new ContainerConfig(Path.of("/"), System.getenv());
+        return new ContainerConfig(
+                Path.of("/"), System.getenv(), Boolean.parseBoolean(System.getProperty("quorate.dropIn")));
+    }
+
+    public boolean isDropIn() {
+        return dropIn;
     }
 
     /** A container that has only Quorate's own variables or folder was set up for a file, whose mount has failed. */
     private @Nullable Translation translateUnlessFileIsMissing() {
-        var translated = new Translation(environment);
+        var translated = new Translation(environment, dropIn);
         boolean expectsFile = isPresent(ownFile.resolveSibling(""))
                 || Stream.of(ID, "QUORATE_CLAIM_UID", "QUORATE_FOUNDED").anyMatch(environment::containsKey);
         return expectsFile && translated.variables().isEmpty() ? null : translated;
@@ -65,7 +95,13 @@ public final class ContainerConfig {
 
     /** Returns whether the configuration comes only from variables and defaults. */
     public boolean hasNoFile() {
-        return translation != null && mountedFile(translation).isEmpty();
+        return translation != null
+                && mountedFile(translation).filter(file -> !isFragment(file)).isEmpty();
+    }
+
+    /** Returns the JVM flags for the remote JMX that the variables ask for. */
+    public List<String> jmxFlags() {
+        return dropIn ? RemoteJmx.flags(environment) : List.of();
     }
 
     /** Returns the {@code -Xmx} flag that the variables ask for, with the precedence of bin/quorate-server. */
@@ -102,64 +138,140 @@ public final class ContainerConfig {
         return translation == null ? load(null, new Properties()) : load(translation, mounts, null, new Properties());
     }
 
+    /** Returns nothing if the container has {@link #ownFile}. */
+    public Optional<Plan> plan() throws ConfigException, IOException {
+        return translation == null
+                ? Optional.empty()
+                : Optional.of(plan(translation, file(translation, System.getProperties()), Mounts.ofThisProcess()));
+    }
+
+    /** Returns the user of the image that this container was written for. */
+    public FolderOwner usualOwner(DataFolders folders) {
+        return folders.data().equals(layouts.bitnami().data())
+                        || (translation != null && translation.uses(Image.BITNAMI))
+                ? FolderOwner.BITNAMI
+                : FolderOwner.OFFICIAL;
+    }
+
     private Config load(Translation variables, Mounts mounts, @Nullable String bind, Properties flags)
             throws ConfigException, IOException {
+        var file = file(variables, flags);
+        var plan = plan(variables, file, mounts);
+        var used = new Volumes(mounts, dropIn, file::warning)
+                .check(plan.folders(), file.has(Settings.DATA_LOG_DIR), plan.number(), plan.servers());
+        file.set(Settings.DATA_DIR.key(), used.data().toString());
+        file.set(Settings.DATA_LOG_DIR.key(), used.log().toString());
+
+        var resolved = new HashMap<>(environment);
+        resolved.putAll(variables.variables());
+        resolved.put(ID, Integer.toString(plan.number()));
+        return new ConfigReader(file, resolved, bind, variables.secrets(), dropIn).read();
+    }
+
+    private ConfigFile file(Translation variables, Properties flags) throws ConfigException {
         var scripts = new ScriptFlags(environment);
-        var mounted = mountedFile(variables);
+        var mounted = mountedFile(variables).orElse(null);
+        if (mounted != null && Files.isDirectory(mounted)) {
+            throw new ConfigException(mounted + " is a directory, which Docker creates if the file does not"
+                    + " exist: correct the host path of the mount");
+        }
         ConfigFile file;
-        if (mounted.isPresent()) {
-            if (Files.isDirectory(mounted.get())) {
-                throw new ConfigException(mounted.get() + " is a directory, which Docker creates if the file does not"
-                        + " exist: correct the host path of the mount");
+        if (mounted == null || isFragment(mounted)) {
+            if (mounted != null) {
+                ConfigReview.lines(mounted)
+                        .forEach((key, value) -> variables.override(mounted + ": " + key, key, value));
             }
-            file = new ConfigFile(mounted.get(), scripts.below(flags));
-            variables.yieldTo(file, mounted.get());
-        } else {
             file = variables.toFile(scripts.below(flags));
             addDefaults(file, variables);
+        } else {
+            file = new ConfigFile(mounted, scripts.below(flags));
+            var listed = variables.serverLines();
+            boolean wouldServeAlone = listed.size() > 1 && file.servers().isEmpty();
+            variables.yieldTo(file, mounted, dropIn && wouldServeAlone ? listed : Map.of());
+            if (wouldServeAlone && !dropIn) {
+                file.warning("THIS MEMBER SERVES ALONE: " + mounted + " lists no members, and replaces the variable"
+                        + " that does");
+            }
         }
         configFolders(variables).forEach(folder -> scripts.check(file, folder, flags));
+        return file;
+    }
 
-        var volumes = new Volumes(mounts, file::warning);
+    private Plan plan(Translation variables, ConfigFile file, Mounts mounts) throws ConfigException {
+        var volumes = new Volumes(mounts, dropIn, file::warning);
         var chosen = folders(file, variables, volumes);
         var id = variables.memberId() == null ? storedId(chosen.data()) : variables.memberId();
         var servers = file.servers();
         file.throwProblems(); // a malformed list is not a missing one
-        if (mounted.isEmpty() && servers.isEmpty() && id != null && Integer.parseInt(id) > 1) {
+        if (file.isFromVariables() && servers.isEmpty() && id != null && Integer.parseInt(id) > 1) {
             file.problem("This is member " + id + ", but no members are listed: set ZOO_SERVERS, or mount the"
                     + " configuration file. A standalone server has the id 1");
         }
-        if (servers.size() > 1 && id == null) {
+        if (servers.size() <= 1) {
+            reportEnsembleSigns(file, variables, mounts);
+        } else if (id == null && dropIn && servers.stream().anyMatch(line -> line.number() == 1)) {
+            id = "1"; // as in the official image and Bitnami's
+            file.warning("No variable and no myid file has this member's id, so it is 1");
+        } else if (id == null) {
             file.problem("This member has no id: set ZOO_MY_ID to its number in the list of members");
         }
         file.throwProblems();
         int number = id != null
                 ? Integer.parseInt(id)
                 : servers.isEmpty() ? 1 : servers.getFirst().number();
-        var used = volumes.check(chosen, file.has(Settings.DATA_LOG_DIR), number, servers);
-        file.set(Settings.DATA_DIR.key(), used.data().toString());
-        file.set(Settings.DATA_LOG_DIR.key(), used.log().toString());
+        return new Plan(chosen, mounts, number, servers);
+    }
 
-        var resolved = new HashMap<>(environment);
-        resolved.putAll(variables.variables());
-        resolved.put(ID, Integer.toString(number));
-        return new ConfigReader(file, resolved, bind, variables.secrets()).read();
+    private void reportEnsembleSigns(ConfigFile file, Translation variables, Mounts mounts) {
+        var signs = new ArrayList<>(EnsembleSigns.inVariables(variables.notUnderstood()));
+        signs.addAll(EnsembleSigns.inMounts(mounts.mountPoints()));
+        if (!signs.isEmpty()) {
+            var cause = "This container seems to be meant for an ensemble, but the image does not read "
+                    + String.join(", ", signs) + ". Set ZOO_MY_ID and ZOO_SERVERS, or mount /conf/zoo.cfg. For a"
+                    + " standalone server, remove what is not read";
+            if (dropIn) {
+                file.problem(cause);
+            } else {
+                file.warning("THIS MEMBER SERVES ALONE. " + cause);
+            }
+        }
     }
 
     private Stream<Path> configFolders(Translation variables) {
-        var given = variables.value(VariableTable.CONF_DIR);
-        return Stream.of(root.resolve(given.isEmpty() ? "conf" : given), root.resolve("opt/bitnami/zookeeper/conf"));
+        var given = Stream.of(VariableTable.SCRIPT_CONF_DIR, VariableTable.CONF_DIR)
+                .map(variables::value)
+                .filter(folder -> !folder.isEmpty())
+                .findFirst();
+        return Stream.of(root.resolve(given.orElse("conf")), root.resolve("opt/bitnami/zookeeper/conf"));
     }
 
+    /** A command may name the file that its image would have generated from the variables. Any other must exist. */
     private Optional<Path> mountedFile(Translation variables) {
-        return configFolders(variables)
+        var usual = new ArrayList<>(configFolders(variables)
                 .map(folder -> folder.resolve("zoo.cfg"))
-                .filter(ContainerConfig::isPresent)
-                .findFirst();
+                .toList());
+        if (dropIn) {
+            usual.addAll(layouts.otherConfigFiles());
+        }
+        var name = variables.value(VariableTable.SCRIPT_CONF_FILE);
+        var named = usual.getFirst().resolveSibling(name);
+        if (!name.isEmpty() && (isPresent(named) || !usual.contains(named))) {
+            return Optional.of(named);
+        }
+        return usual.stream().filter(ContainerConfig::isPresent).findFirst();
+    }
+
+    /** ZooKeeper cannot start without {@code dataDir}, so a script has appended such a file to the one it expected. */
+    private boolean isFragment(Path file) {
+        try {
+            return dropIn && !ConfigReview.lines(file).containsKey(Settings.DATA_DIR.key());
+        } catch (ConfigException reportedWhenItIsRead) {
+            return false;
+        }
     }
 
     /** A plaintext port is added to a TLS port only where the image that the variables were written for has one. */
-    private static void addDefaults(ConfigFile file, Translation variables) {
+    private void addDefaults(ConfigFile file, Translation variables) {
         if (!file.has(Settings.TICK_TIME_MS) && !variables.uses(Image.CONFLUENT)) {
             file.set(Settings.TICK_TIME_MS.key(), "2000");
         }
@@ -168,34 +280,58 @@ public final class ContainerConfig {
                 && !variables.isOn(VariableTable.CLIENT_TLS)
                 && (variables.uses(Image.CONFLUENT) || !servers.isEmpty());
         if (!file.has(Settings.CLIENT_PORT) && !tlsOnly && servers.stream().allMatch(line -> line.clientPort() == 0)) {
-            file.set(Settings.CLIENT_PORT.key(), "2181");
+            var port = variables.value(VariableTable.OLD_PORT);
+            file.set(Settings.CLIENT_PORT.key(), dropIn && !port.isEmpty() ? port : "2181");
         }
     }
 
     private DataFolders folders(ConfigFile file, Translation variables, Volumes volumes) {
-        var official = new DataFolders(root.resolve("data"), root.resolve("datalog"));
-        var bitnami = new DataFolders(root.resolve("bitnami/zookeeper/data"), root.resolve("bitnami/zookeeper/data"));
-        var confluent = new DataFolders(root.resolve("var/lib/zookeeper/data"), root.resolve("var/lib/zookeeper/log"));
+        var known = candidates(variables, volumes);
         DataFolders folders;
         if (file.has(Settings.DATA_DIR)) {
             var data = file.parse(Settings.DATA_DIR);
-            var log = data.equals(confluent.data()) ? confluent.log() : official.log();
+            var log = (data.equals(layouts.confluent().data()) ? layouts.confluent() : layouts.official()).log();
             folders = new DataFolders(data, file.isFromVariables() ? log : data);
         } else {
-            var likely =
-                    variables.uses(Image.CONFLUENT) ? confluent : variables.uses(Image.BITNAMI) ? bitnami : official;
-            folders = volumes.choose(
-                    Stream.of(likely, official, bitnami, confluent).distinct().toList());
+            folders = volumes.choose(known);
         }
-        return file.has(Settings.DATA_LOG_DIR)
-                ? new DataFolders(folders.data(), file.parse(Settings.DATA_LOG_DIR))
-                : folders;
+        if (file.has(Settings.DATA_LOG_DIR)) {
+            folders = new DataFolders(folders.data(), file.parse(Settings.DATA_LOG_DIR));
+        }
+        folders = volumes.withKeptData(folders);
+        volumes.warnOfUnusedVolumes(folders, dropIn ? known : layouts.others());
+        return folders;
+    }
+
+    /** Returns the folders that may hold the data, the most likely first. */
+    private List<DataFolders> candidates(Translation variables, Volumes volumes) {
+        var all = new LinkedHashSet<DataFolders>();
+        if (variables.uses(Image.CONFLUENT)) {
+            all.add(layouts.confluent());
+        } else if (variables.uses(Image.BITNAMI)) {
+            all.add(layouts.bitnami());
+        }
+        if (dropIn) {
+            all.addAll(List.of(layouts.bitnami(), layouts.confluent()));
+            all.addAll(layouts.others());
+            // This follows the others, because not every engine shows that its volumes are anonymous.
+            all.add(layouts.official());
+            var data = root.resolve(variables.value(VariableTable.CONFLUENT_DATA_DIR));
+            var log = variables.value(VariableTable.CONFLUENT_LOG_DIR);
+            if (volumes.isKept(data)
+                    && all.stream().noneMatch(layout -> layout.data().equals(data))) {
+                all.add(new DataFolders(data, log.isEmpty() ? data : root.resolve(log)));
+            }
+        }
+        all.addAll(List.of(layouts.official(), layouts.bitnami(), layouts.confluent()));
+        return List.copyOf(all);
     }
 
     /** Returns the id in the {@code myid} that ZooKeeper's image or the user has written, or null. */
     private static @Nullable String storedId(Path dataDir) {
         try {
-            var id = TextFiles.read(dataDir.resolve("myid")).strip();
+            // Some charts append the id at every start.
+            var id = TextFiles.read(dataDir.resolve("myid")).strip().replaceFirst("(?s)\\s.*", "");
             return id.matches("\\d{1,9}") ? id : null;
         } catch (IOException missingOrUnreadable) {
             return null;

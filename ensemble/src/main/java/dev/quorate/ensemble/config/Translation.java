@@ -29,6 +29,8 @@ final class Translation {
     /** @param source the variable that the value comes from */
     private record Line(String source, String value) {}
 
+    private final List<Row> rows;
+    private final Map<String, String> notUnderstood = new TreeMap<>();
     private final Map<String, String> variables = new TreeMap<>();
     private final Map<String, Line> defaults = new HashMap<>();
     private final Map<String, Line> lines = new HashMap<>();
@@ -40,11 +42,21 @@ final class Translation {
     private @Nullable Line memberId;
     private @Nullable String peerKey;
 
-    Translation(Map<String, String> environment) {
-        var given = new TreeMap<>(environment);
-        given.entrySet().removeIf(variable -> !isImageVariable(variable.getKey(), variable.getValue()));
+    Translation(Map<String, String> environment, boolean dropIn) {
+        rows = VariableTable.ROWS.stream()
+                .filter(row -> dropIn || row.image() != Image.DROP_IN)
+                .toList();
         // In this order, NAME_FILE follows NAME and replaces it.
-        given.forEach(this::read);
+        new TreeMap<>(environment).forEach((name, value) -> {
+            if (value.isBlank() || SERVICE_VARIABLE.matcher(name + "=" + value).matches()) {
+                return;
+            }
+            if (name.startsWith("ZOO_") || row(name) != null) {
+                read(name, value);
+            } else {
+                notUnderstood.put(name, TextFiles.unquote(value.strip()));
+            }
+        });
         variables.forEach(this::apply);
         if (environment.containsKey("QUORATE_ID")) {
             setMemberId(
@@ -53,25 +65,16 @@ final class Translation {
         }
     }
 
-    private static boolean isImageVariable(String name, String value) {
-        return (name.startsWith("ZOO_") || row(name) != null)
-                && !value.isBlank()
-                && !SERVICE_VARIABLE.matcher(name + "=" + value).matches();
-    }
-
-    private static @Nullable Row exactRow(String name) {
-        return VariableTable.ROWS.stream()
-                .filter(row -> row.name().equals(name))
-                .findFirst()
-                .orElse(null);
+    private @Nullable Row exactRow(String name) {
+        return rows.stream().filter(row -> row.name().equals(name)).findFirst().orElse(null);
     }
 
     /** Among the rows with a wildcard, the longest name decides. */
-    private static @Nullable Row row(String name) {
+    private @Nullable Row row(String name) {
         var exact = exactRow(name);
         return exact != null
                 ? exact
-                : VariableTable.ROWS.stream()
+                : rows.stream()
                         .filter(row -> row.covers(name))
                         .reduce((one, other) ->
                                 one.name().length() > other.name().length() ? one : other)
@@ -160,6 +163,7 @@ final class Translation {
     }
 
     void unknown(String name, String value) {
+        notUnderstood.put(name, value);
         if (SECURITY_NAME.matcher(name).matches() && !value.matches("(?i)no|false|0|none")) {
             refuse("The variable " + name + " is not known, and may be meant to turn security on: use one from"
                     + " docs/reference/image.md, or unset it");
@@ -185,8 +189,21 @@ final class Translation {
         return variables;
     }
 
+    /** Returns the variables that mean nothing here, including those that have nothing to do with ZooKeeper. */
+    Map<String, String> notUnderstood() {
+        return notUnderstood;
+    }
+
+    /** Returns the {@code server.N} lines of the variables. */
+    Map<String, String> serverLines() {
+        var servers = new TreeMap<String, String>();
+        allLines().forEach((key, line) -> servers.put(key, line.value()));
+        servers.keySet().removeIf(key -> !key.startsWith("server."));
+        return servers;
+    }
+
     boolean uses(Image image) {
-        return variables.keySet().stream().map(Translation::row).anyMatch(row -> row != null && row.image() == image);
+        return variables.keySet().stream().map(this::row).anyMatch(row -> row != null && row.image() == image);
     }
 
     /** Returns null if no variable sets it. */
@@ -219,11 +236,17 @@ final class Translation {
         return file;
     }
 
-    /** A mounted file replaces the lines, as in ZooKeeper's images. It must then have the security that they ask for. */
-    void yieldTo(ConfigFile file, Path path) {
+    /**
+     * A mounted file replaces the lines, as in ZooKeeper's images. It must then have the security that they ask for.
+     *
+     * @param kept the lines that take effect nevertheless
+     */
+    void yieldTo(ConfigFile file, Path path, Map<String, String> kept) {
         report(file);
         allLines().forEach((key, line) -> {
-            if (line.source().equals(VariableTable.PEER_KEY_FILE) && file.lacks(key)) {
+            if (kept.containsKey(key)) {
+                file.set(key, line.value());
+            } else if (line.source().equals(VariableTable.PEER_KEY_FILE) && file.lacks(key)) {
                 file.set(key, line.value());
             } else if (UnsupportedSettings.demandsSecurity(key, line.value()) && file.lacks(key)) {
                 file.problem(line.source() + " has no effect, because " + path + " is mounted: set " + key

@@ -22,7 +22,14 @@ public final class VariableTable {
     static final String HEAP_MIB = "ZOO_HEAP_SIZE";
     static final String CLIENT_TLS = "ZOO_TLS_CLIENT_ENABLE";
     static final String EXTRA = "ZOO_CFG_EXTRA";
+    static final String OLD_PORT = "ZOO_PORT";
+    static final String SCRIPT_CONF_DIR = "ZOOCFGDIR";
+    static final String SCRIPT_CONF_FILE = "ZOOCFG";
+    static final String CONFLUENT_DATA_DIR = "ZOOKEEPER_DATA_DIR";
+    static final String CONFLUENT_LOG_DIR = "ZOOKEEPER_DATA_LOG_DIR";
+    static final String DEBEZIUM_COUNT = "SERVER_COUNT";
 
+    private static final String DEBEZIUM_ID = "SERVER_ID";
     private static final String AUTH = "ZOO_ENABLE_AUTH";
     private static final String USERS = "ZOO_SERVER_USERS";
     private static final String PASSWORDS = "ZOO_SERVER_PASSWORDS";
@@ -37,7 +44,9 @@ public final class VariableTable {
         OFFICIAL,
         OFFICIAL_AND_BITNAMI,
         BITNAMI,
-        CONFLUENT
+        CONFLUENT,
+        /** Only the drop-in image reads these rows, and they replace the others of the same name. */
+        DROP_IN
     }
 
     /** Applies one variable, which is set and not empty. */
@@ -61,14 +70,15 @@ public final class VariableTable {
         }
     }
 
-    static final List<Row> ROWS = Stream.of(own(), official(), shared(), bitnami(), bitnamiSecurity(), confluent())
+    static final List<Row> ROWS = Stream.of(
+                    dropIn(), own(), official(), shared(), bitnami(), bitnamiSecurity(), confluent())
             .flatMap(section -> section.rows.stream())
             .toList();
 
     private VariableTable() {}
 
     public static List<String> names() {
-        return ROWS.stream().map(Row::name).toList();
+        return ROWS.stream().map(Row::name).distinct().toList();
     }
 
     private static Section own() {
@@ -94,7 +104,7 @@ public final class VariableTable {
                 .key("ZOO_AUTOPURGE_SNAPRETAINCOUNT", Settings.SNAP_RETAIN_COUNT)
                 .key("ZOO_AUTOPURGE_PURGEINTERVAL", Settings.PURGE_INTERVAL)
                 .add(
-                        "ZOO_PORT",
+                        OLD_PORT,
                         "No effect, as in the current official image. Use `ZOO_PORT_NUMBER`.",
                         (to, name, value) -> to.warn(name + " has no effect: set the client port with ZOO_PORT_NUMBER"))
                 .unused("The log goes to standard error.", "ZOO_LOG_DIR", "ZOO_LOG4J_PROP")
@@ -157,7 +167,7 @@ public final class VariableTable {
                 .add(PASSWORDS, "Their passwords, in the same order.", (to, name, value) -> {})
                 .needing(null)
                 .add("ALLOW_ANONYMOUS_LOGIN", "`no` is refused without `" + AUTH + "`.", VariableTable::anonymous)
-                .unused("The image has no client.", "ZOO_CLIENT_USER", "ZOO_CLIENT_PASSWORD")
+                .unused("", "ZOO_CLIENT_USER", "ZOO_CLIENT_PASSWORD")
                 .add(
                         "ZOO_FIPS_MODE",
                         "No effect.",
@@ -208,7 +218,7 @@ public final class VariableTable {
                 .key("ZOOKEEPER_SSL_OCPS", Settings.CLIENT_TLS.ocsp())
                 .key("ZOOKEEPER_SSL_QUORUM_OCPS", Settings.QUORUM_TLS.ocsp())
                 .logLevel("ZOOKEEPER_LOG4J_ROOT_LOGLEVEL")
-                .unused("Confluent's image ignores it too.", "ZOOKEEPER_DATA_DIR", "ZOOKEEPER_DATA_LOG_DIR")
+                .unused("Confluent's image ignores it too.", CONFLUENT_DATA_DIR, CONFLUENT_LOG_DIR)
                 .unused("", "ZOOKEEPER_LOG4J_LOGGERS", "ZOOKEEPER_TOOLS_LOG4J_LOGLEVEL", "ZOOKEEPER_SERVER_CNXN_SOCKET")
                 .unused("Use the [metrics](metrics.md).", "KAFKA_JMX_PORT", "KAFKA_JMX_HOSTNAME")
                 .refused(
@@ -216,6 +226,44 @@ public final class VariableTable {
                         "ZooKeeper ignores it and admits every client, so replace it by ZOOKEEPER_SESSION_REQUIRE_CLIENT_SASL_AUTH=true")
                 .refused("ZOOKEEPER_GROUPS", "hierarchical quorums are not supported, so unset it")
                 .refused("ZOOKEEPER_WEIGHTS", "weighted quorums are not supported, so unset it");
+    }
+
+    private static Section dropIn() {
+        return new Section(Image.DROP_IN)
+                .readElsewhere(OLD_PORT, "The client port, unless another variable or a `server.N` line has one.")
+                .key("ZOO_ADMIN_SERVER_ADDRESS", Settings.ADMIN_ADDRESS)
+                .add(
+                        DEBEZIUM_COUNT,
+                        "Debezium's number of members, whose hosts are `zookeeper-1` and upward.",
+                        VariableTable::debeziumServers)
+                .add(DEBEZIUM_ID, "The member id, with `" + DEBEZIUM_COUNT + "`.", (to, name, value) -> {
+                    if (to.value(DEBEZIUM_COUNT).isEmpty()) {
+                        to.unknown(name, value);
+                    } else {
+                        to.setMemberId(name, value);
+                    }
+                })
+                .readElsewhere(CONFLUENT_DATA_DIR, "The data folder, if it is on a volume.")
+                .readElsewhere(CONFLUENT_LOG_DIR, "The log folder that goes with it.")
+                .readElsewhere(SCRIPT_CONF_DIR, "The folder of the configuration file.")
+                .readElsewhere(SCRIPT_CONF_FILE, "The name or the path of the configuration file.")
+                .readElsewhere(RemoteJmx.PORT, "Opens remote JMX, which has only the JVM's beans.")
+                .readElsewhere(RemoteJmx.KAFKA_PORT, "The same.")
+                .readElsewhere(RemoteJmx.AUTH, "`true` makes remote JMX ask for a password.")
+                .readElsewhere(RemoteJmx.TLS, "`true` makes remote JMX use TLS.")
+                .readElsewhere(RemoteJmx.HOST, "The host name that remote JMX gives to its clients.")
+                .readElsewhere(RemoteJmx.DEBEZIUM_HOST, "The same.")
+                .readElsewhere(RemoteJmx.KAFKA_HOST, "The same.");
+    }
+
+    private static void debeziumServers(Translation to, String name, String value) {
+        if (!value.matches("[1-9]\\d?")) {
+            to.refuse(name + "=" + value + ": expected the number of members");
+        } else if (!value.equals("1")) {
+            for (int id = 1; id <= Integer.parseInt(value); id++) {
+                to.set(name, "server." + id, "zookeeper-" + id + ":2888:3888");
+            }
+        }
     }
 
     private static void extraKeys(Translation to, String name, String value) {
@@ -372,6 +420,10 @@ public final class VariableTable {
                     rule.apply(to, name, value);
                 }
             });
+        }
+
+        Section readElsewhere(String variable, String meaning) {
+            return add(variable, meaning, (to, name, value) -> {});
         }
 
         Section memberId(String variable) {

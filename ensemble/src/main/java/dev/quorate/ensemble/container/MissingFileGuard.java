@@ -31,6 +31,17 @@ public final class MissingFileGuard {
         }
     }
 
+    /** Must be called before a member that lists others, and that no reconfig can have joined to them, opens its data. */
+    public static void refuseDataOfSingleMember(Path dataDir) throws IOException {
+        DiskState state = new EpochFile(new ReadOnlyDisk(), dataDir.toString()).peek();
+        if (state != null && state.owner().initialMembers().size() == 1) {
+            throw new UnusableDataDirException(dataDir + " holds the data of a single member, which would not join the"
+                    + " listed members and would serve a tree of its own. Start all members on empty volumes, or move"
+                    + " the data with a backup: see docs/operate/backup-restore.md. If a reconfig has added the"
+                    + " others, set reconfigEnabled=true.");
+        }
+    }
+
     /**
      * Must be called before a member without a configuration file opens its data.
      *

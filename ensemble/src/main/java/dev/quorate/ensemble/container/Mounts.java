@@ -17,6 +17,9 @@ public final class Mounts {
     /** The engine mounts {@code /etc/hosts} and similar files from a directory that is named after the container. */
     private static final Pattern CONTAINER_FILE = Pattern.compile(".*containers/([0-9a-f]{12})[0-9a-f]{52}/.*");
 
+    /** As Docker, Podman and containerd name them. */
+    private static final Pattern ANONYMOUS_VOLUME = Pattern.compile(".*/[0-9a-f]{64}/_data|.*/volumes/[0-9a-f]{64}");
+
     /** @param source the path within the mounted file system */
     private record Mount(String source, Path target) {}
 
@@ -38,6 +41,17 @@ public final class Mounts {
     /** Returns whether the directory, which need not exist, outlives the container. */
     boolean isOnVolume(Path directory) {
         return mountOf(directory).isPresent();
+    }
+
+    /** Returns whether the directory is on a volume that the next container gets too, unlike an anonymous one. */
+    boolean isDurable(Path directory) {
+        return mountOf(directory)
+                .filter(mount -> !ANONYMOUS_VOLUME.matcher(mount.source()).matches())
+                .isPresent();
+    }
+
+    public List<Path> mountPoints() {
+        return mounts.stream().map(Mount::target).toList();
     }
 
     private Optional<Mount> mountOf(Path directory) {

@@ -18,30 +18,65 @@ public final class Volumes {
     private static final Path THIS_PROCESS = Path.of("/proc/self");
 
     private final Mounts mounts;
+    private final boolean dropIn;
     private final Consumer<String> warnings;
 
-    public Volumes(Mounts mounts, Consumer<String> warnings) {
+    public Volumes(Mounts mounts, boolean dropIn, Consumer<String> warnings) {
         this.mounts = mounts;
+        this.dropIn = dropIn;
         this.warnings = warnings;
     }
 
     /** @param layouts the directories of ZooKeeper's images, the most likely first */
     public DataFolders choose(List<DataFolders> layouts) {
-        var used = layouts.stream().filter(DataFolders::hasAnyData).toList();
+        var mounted = Stream.concat(
+                        layouts.stream().filter(layout -> dropIn && isKept(layout.data())),
+                        layouts.stream().filter(layout -> layout.both().stream().anyMatch(this::isKept)))
+                .toList();
+        // In the drop-in image, a volume that the user has mounted replaces the anonymous one.
+        var used = layouts.stream()
+                .filter(layout -> layout.hasAnyData() || logHoldsAll(layout))
+                .filter(layout -> !dropIn || mounted.isEmpty() || mounted.contains(layout))
+                .toList();
         if (used.size() > 1) {
             throw new UnusableDataDirException("Both " + used.get(0).data() + " and "
                     + used.get(1).data() + " hold data. Unmount one of them, or choose one with ZOO_DATA_DIR.");
         }
-        return Stream.concat(
-                        used.stream(),
-                        layouts.stream().filter(layout -> layout.both().stream().anyMatch(mounts::isOnVolume)))
+        var anonymous = layouts.stream().filter(layout -> mounts.isOnVolume(layout.data()));
+        return Stream.concat(Stream.concat(used.stream(), mounted.stream()), anonymous)
                 .findFirst()
                 .orElse(layouts.getFirst());
     }
 
+    /** The drop-in image uses the log's folder for everything if only that is mounted. */
+    public DataFolders withKeptData(DataFolders chosen) {
+        boolean onlyLogIsKept = isKept(chosen.log()) && !isKept(chosen.data()) && !chosen.hasAnyData();
+        return logHoldsAll(chosen) || (dropIn && onlyLogIsKept) ? new DataFolders(chosen.log(), chosen.log()) : chosen;
+    }
+
+    private boolean logHoldsAll(DataFolders layout) {
+        return dropIn && !layout.hasMemberData() && new DataFolders(layout.log(), layout.log()).hasMemberData();
+    }
+
+    /** Warns of a volume that was meant for the data, if the data goes elsewhere and is not kept. */
+    public void warnOfUnusedVolumes(DataFolders chosen, List<DataFolders> layouts) {
+        if (!isKept(chosen.data())) {
+            layouts.stream()
+                    .map(DataFolders::data)
+                    .filter(this::isKept)
+                    .forEach(unused -> warnings.accept("THE VOLUME AT " + unused + " IS NOT USED: the data goes to "
+                            + chosen.data() + ". Mount the volume there, or change dataDir"));
+        }
+    }
+
+    /** Returns whether the user has given the directory a volume. The drop-in image declares anonymous ones. */
+    public boolean isKept(Path directory) {
+        return dropIn ? mounts.isDurable(directory) : mounts.isOnVolume(directory);
+    }
+
     /**
-     * Returns the directories that the member opens. ZooKeeper's images give each directory an anonymous volume, and
-     * this image does not. So a log directory without a volume is not used, because it would lose the log.
+     * Returns the directories that the member opens. A log directory without a volume of the user is not used, because
+     * the log would be lost with the container.
      *
      * @param logIsConfigured whether the user has named the log directory
      * @param number the N of this member
@@ -49,14 +84,16 @@ public final class Volumes {
      */
     public DataFolders check(DataFolders chosen, boolean logIsConfigured, int number, List<ServerLine> servers)
             throws IOException {
-        boolean dataIsMounted = mounts.isOnVolume(chosen.data());
+        boolean dataIsKept = isKept(chosen.data());
+        boolean logIsKept = isKept(chosen.log());
         boolean logIsMounted = mounts.isOnVolume(chosen.log());
-        if (logIsMounted && !dataIsMounted) {
+        if (logIsKept && !dataIsKept && !(dropIn && chosen.hasZooKeeperData())) {
             throw new UnusableDataDirException(chosen.log() + " is on a volume, but " + chosen.data() + " is not."
                     + " The log is useless without the snapshots: mount a volume there too.");
         }
-        if (!dataIsMounted) {
-            warnings.accept(chosen.data() + " is not on a volume, so the data is lost when this container is removed");
+        if (!dataIsKept) {
+            warnings.accept(chosen.data() + " is not on a " + (dropIn ? "named volume or a host folder" : "volume")
+                    + ", so the data is lost when this container is removed");
         }
         var own = chosen.ofMember();
         if (chosen.hasZooKeeperData() && !own.hasMemberData()) {
@@ -74,9 +111,9 @@ public final class Volumes {
                     + " move version-2 out of " + list(chosen.both(), " and ") + ". To keep ZooKeeper's, move the"
                     + " member's files away and import again.");
         }
-        boolean separateLog = own.hasMemberData() ? own.hasSeparateLog() : logIsMounted;
-        if ((logIsMounted || logIsConfigured) && !separateLog && chosen.both().size() > 1) {
-            warnings.accept(chosen.log() + (logIsMounted ? " was added later" : " is not on a volume")
+        boolean separateLog = own.hasMemberData() ? own.hasSeparateLog() : logIsKept;
+        if ((logIsKept || logIsConfigured) && !separateLog && chosen.both().size() > 1) {
+            warnings.accept(chosen.log() + (logIsKept ? " was added later" : " is not on a volume")
                     + ", so the log stays in " + own.data());
         }
         var used = separateLog ? own : own.withoutLog();

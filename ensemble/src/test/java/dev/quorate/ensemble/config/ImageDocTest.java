@@ -46,6 +46,7 @@ class ImageDocTest {
             case OFFICIAL_AND_BITNAMI -> "The official image and Bitnami's";
             case BITNAMI -> "Bitnami's image";
             case CONFLUENT -> "Confluent's image";
+            case DROP_IN -> "Only in the drop-in image";
         };
     }
 }

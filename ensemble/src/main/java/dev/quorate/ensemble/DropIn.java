@@ -1,0 +1,93 @@
+package dev.quorate.ensemble;
+
+import dev.quorate.ensemble.config.Config;
+import dev.quorate.ensemble.config.ConfigException;
+import dev.quorate.ensemble.config.ContainerConfig;
+import dev.quorate.ensemble.config.ScriptFlags;
+import dev.quorate.ensemble.container.FolderOwner;
+import dev.quorate.ensemble.net.tls.PortMode;
+import dev.quorate.ensemble.settings.Settings;
+import dev.quorate.ensemble.storage.UnusableDataDirException;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The part of the drop-in image that imitates ZooKeeper's: the commands behind its scripts, and its log lines. */
+public final class DropIn {
+    private static final String NOT_RUNNING = "Error contacting service. It is probably not running.";
+
+    private DropIn() {}
+
+    /** @param args {@code prepare}, which root runs before the member and which prints UID:GID, or {@code status} */
+    public static void main(String[] args) {
+        ScriptFlags.addTo(System.getProperties(), System.getenv());
+        var container = ContainerConfig.ofThisProcess();
+        try {
+            if (args[0].equals("prepare")) {
+                var owner = prepare(container);
+                System.out.println(owner.uid() + ":" + owner.gid());
+            } else {
+                var status = status(container.load(System.getProperty("quorate.bind"), System.getProperties()));
+                System.out.println(status.text());
+                System.exit(status.serving() ? 0 : 1);
+            }
+        } catch (ConfigException | UnusableDataDirException | IOException failed) {
+            System.err.println(failed.getMessage());
+            System.exit(1);
+        }
+    }
+
+    private static FolderOwner prepare(ContainerConfig container) throws IOException {
+        ContainerConfig.Plan plan;
+        try {
+            plan = container.plan().orElse(null);
+        } catch (ConfigException | UnusableDataDirException reportedByTheMember) {
+            plan = null;
+        }
+        if (plan == null) {
+            return FolderOwner.OFFICIAL;
+        }
+        var owner = FolderOwner.of(plan.folders(), container.usualOwner(plan.folders()));
+        owner.take(plan.folders(), plan.mounts());
+        return owner;
+    }
+
+    /** Returns the last line of ZooKeeper's {@code zkServer.sh status}, such as {@code Mode: leader}. */
+    static HealthCheck.Result status(Config config) {
+        if (config.tls().clientPort() == PortMode.TLS) {
+            return HealthCheck.ask(config);
+        }
+        try {
+            return HealthCheck.exchange(config.ports().client(), "srvr")
+                    .lines()
+                    .filter(line -> line.startsWith("Mode: "))
+                    .findFirst()
+                    .map(mode -> new HealthCheck.Result(true, mode))
+                    .orElse(new HealthCheck.Result(false, NOT_RUNNING + " The member has no quorum."));
+        } catch (IOException failed) {
+            return new HealthCheck.Result(false, NOT_RUNNING + " " + failed.getMessage());
+        }
+    }
+
+    /** Returns the lines of ZooKeeper's log that test code waits for, as far as they are true of a started member. */
+    static List<String> awaitedLogLines(Config config, boolean adminListens) {
+        var lines = new ArrayList<String>();
+        var admin = config.ports().admin();
+        if (admin != null && adminListens) {
+            lines.add("Started AdminServer on address " + host(admin) + ", port " + admin.getPort()
+                    + " and command URL /commands");
+        }
+        var secure = Stream.ofNullable(config.tls().secureClientPort());
+        Stream.concat(Stream.of(config.ports().client()), secure)
+                .distinct()
+                .forEach(port -> lines.add("binding to port " + host(port) + "/" + host(port) + ":" + port.getPort()));
+        lines.add("ZooKeeper audit is " + (config.get(Settings.AUDIT_ENABLED) ? "enabled." : "disabled."));
+        return lines;
+    }
+
+    private static String host(InetSocketAddress address) {
+        return address.getAddress().isAnyLocalAddress() ? "0.0.0.0" : address.getHostString();
+    }
+}

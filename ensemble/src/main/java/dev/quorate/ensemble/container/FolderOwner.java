@@ -1,0 +1,88 @@
+package dev.quorate.ensemble.container;
+
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Chooses the user of a member whose container starts as root, and hands it the folders that belong to root. Nothing is
+ * taken from another user, and ZooKeeper's files keep their owner, so that ZooKeeper's image still starts on them.
+ */
+public record FolderOwner(int uid, int gid) {
+    /** The users of ZooKeeper's images, for which mounted certificates are readable. */
+    public static final FolderOwner OFFICIAL = new FolderOwner(1000, 1000);
+
+    public static final FolderOwner BITNAMI = new FolderOwner(1001, 0);
+
+    private static final int ROOT = 0;
+    private static final List<String> NOT_OF_MEMBER = List.of("version-2", "myid", "lost+found");
+
+    /** Returns the owner of the existing data or of its folder, or {@code usual} if that is root. */
+    public static FolderOwner of(DataFolders folders, FolderOwner usual) throws IOException {
+        var existing = folders.data().toAbsolutePath();
+        while (!Files.exists(existing) && existing.getParent() != null) {
+            existing = existing.getParent();
+        }
+        for (var path : List.of(lock(folders), folders.data().resolve("version-2"), existing)) {
+            if (Files.exists(path) && uid(path) != ROOT) {
+                return uid(path) == usual.uid
+                        ? usual
+                        : new FolderOwner(uid(path), (Integer) Files.getAttribute(path, "unix:gid"));
+            }
+        }
+        return usual;
+    }
+
+    /** Must run as root. */
+    public void take(DataFolders folders, Mounts mounts) throws IOException {
+        boolean ranAsRoot = Files.exists(lock(folders)) && uid(lock(folders)) == ROOT;
+        var used = mounts.isOnVolume(folders.log()) ? folders : folders.withoutLog();
+        for (var folder : used.both()) {
+            Files.createDirectories(folder);
+            takeUnlessOpen(folder, PosixFilePermission.OTHERS_WRITE);
+            for (var above = folder.getParent(); above != null && mounts.isOnVolume(above); above = above.getParent()) {
+                takeUnlessOpen(above, PosixFilePermission.OTHERS_EXECUTE);
+            }
+        }
+        if (ranAsRoot) {
+            for (var folder : used.ofMember().both()) {
+                takeWithContent(folder);
+            }
+        }
+    }
+
+    private void takeUnlessOpen(Path folder, PosixFilePermission needed) throws IOException {
+        if (uid(folder) == ROOT && !Files.getPosixFilePermissions(folder).contains(needed)) {
+            Files.setAttribute(folder, "unix:uid", uid);
+        }
+    }
+
+    private void takeWithContent(Path path) throws IOException {
+        if (Files.isDirectory(path, NOFOLLOW_LINKS)) {
+            try (Stream<Path> entries = Files.list(path)) {
+                for (var entry : entries.toList()) {
+                    if (!NOT_OF_MEMBER.contains(String.valueOf(entry.getFileName()))) {
+                        takeWithContent(entry);
+                    }
+                }
+            }
+        }
+        if (Files.exists(path, NOFOLLOW_LINKS)
+                && Files.getAttribute(path, "unix:uid", NOFOLLOW_LINKS).equals(ROOT)) {
+            Files.setAttribute(path, "unix:uid", uid, NOFOLLOW_LINKS);
+        }
+    }
+
+    private static Path lock(DataFolders folders) {
+        return folders.ofMember().data().resolve("lock");
+    }
+
+    private static int uid(Path path) throws IOException {
+        return (Integer) Files.getAttribute(path, "unix:uid");
+    }
+}

@@ -1,0 +1,51 @@
+#!/bin/bash
+# Stands in for ZooKeeper's script of this name.
+
+# The image has the folders of many releases, so /apache-zookeeper-*/bin/zkServer.sh expands to many words.
+while [[ ${1:-} = */zkServer.sh ]]; do shift; done
+if [ "${1:-}" = --config ] && [ $# -gt 1 ]; then
+  export ZOOCFGDIR=$2
+  shift 2
+fi
+case ${2:-} in
+  */*) ZOOCFG=$(realpath --canonicalize-missing --no-symlinks -- "$2") && export ZOOCFG ;;
+  ?*) export ZOOCFG=$2 ;;
+esac
+# shellcheck source=images/src/main/drop-in/bin/common.sh
+. /opt/quorate/bin/common.sh
+
+pid_file=${ZOOPIDFILE:-/tmp/zookeeper_server.pid}
+log_file=${ZOO_LOG_DIR:-/logs}/zookeeper.out
+
+# A container may have no process that reaps the member, which then stays a zombie.
+is_running() { [ -s "$pid_file" ] && grep -qas dev.quorate.ensemble "/proc/$(<"$pid_file")/cmdline"; }
+
+start() {
+  if is_running; then echo "The member already runs as process $(<"$pid_file")." && exit 1; fi
+  mkdir -p "$(dirname "$log_file")"
+  nohup /opt/quorate/bin/start >"$log_file" 2>&1 </dev/null &
+  echo $! >"$pid_file"
+  until grep -qs 'binding to port' "$log_file" || helper dev.quorate.ensemble.DropIn status >/dev/null; do
+    if ! kill -0 $! 2>/dev/null; then cat "$log_file" && echo "Starting zookeeper ... FAILED TO START" && exit 1; fi
+    sleep 0.5
+  done
+  echo "Starting zookeeper ... STARTED"
+}
+
+stop() {
+  if ! is_running; then echo "Stopping zookeeper ... no zookeeper to stop (see $pid_file)" && return; fi
+  kill "$(<"$pid_file")"
+  while is_running; do sleep 0.1; done
+  rm "$pid_file"
+  echo "Stopping zookeeper ... STOPPED"
+}
+
+case ${1:-} in
+  start-foreground) exec /opt/quorate/bin/start ;;
+  status) helper dev.quorate.ensemble.DropIn status ;;
+  version) exec /opt/quorate/bin/quorate --version ;;
+  start) start ;;
+  stop) stop ;;
+  restart) stop; start ;;
+  *) echo "usage: zkServer.sh [--config FOLDER] start|start-foreground|stop|restart|status|version [FILE]" >&2 && exit 2 ;;
+esac

@@ -1,0 +1,129 @@
+package dev.quorate.images;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Runs the drop-in image with the mounts, users and commands that were written for ZooKeeper's images. */
+@Tag("images")
+class DropInTest {
+    private static final String BOUND = "binding to port 0.0.0.0/0.0.0.0:";
+    private static final String USER_OF_MEMBER = "stat --format=%u:%g /proc/1";
+
+    /** Does what the Pod commands of charts do. The last line is appended. */
+    private static final String POD_COMMAND = """
+            echo $((${HOSTNAME##*-} + 1)) >>"$ZOO_DATA_DIR/myid"
+            printf '%s\\n' clientPort=2181 dataDir=/data dataLogDir=/data/log >>"$ZOO_CONF_DIR/zoo.cfg"
+            for n in 1 2 3; do echo "server.$n=zk-$((n - 1)):2888:3888" >>"$ZOO_CONF_DIR/zoo.cfg"; done
+            """;
+
+    private final Containers containers = new Containers();
+
+    @BeforeAll
+    static void load() throws Exception {
+        Containers.loadImage();
+    }
+
+    @AfterEach
+    void remove() throws Exception {
+        containers.removeAll();
+    }
+
+    @Test
+    @Tag("smoke")
+    void memberTakesAFolderOfRootPassesHealthChecksAndKeepsItsData() throws Exception {
+        var options = List.of(containers.volume("/data"), "--env=ZOO_PORT=2182");
+        containers.start("zk", options, "sh", "-c", "chmod 700 /data && exec zkServer.sh start-foreground");
+        containers.awaitLog("zk", BOUND + 2182);
+        containers.shell("zk", "cub zk-ready localhost:2182 200 && nc -z localhost 2182 && ! nc -z localhost 2181");
+        assertThat(containers.shell("zk", USER_OF_MEMBER)).isEqualTo("1000:1000");
+        assertThat(containers.shell("zk", "echo ruok | nc -w 60 127.0.0.1 2182"))
+                .isEqualTo("imok");
+        assertThat(containers.shell("zk", "./bin/zkServer.sh status")).isEqualTo("Mode: standalone");
+        containers.shell("zk", "zkCli.sh -server localhost:2182 create /kept value");
+
+        containers.start("zk", options);
+        containers.awaitLog("zk", "Started AdminServer on address 0.0.0.0, port 8080");
+        assertThat(containers.shell("zk", "zookeeper-shell localhost:2182 get /kept"))
+                .endsWith("value");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            bash /usr/bin/start-zk.sh  | /opt/zookeeper-3.4.13/data | --init=false     | 1000:1000
+            /entrypoint.sh /run.sh     | /bitnami                   | --read-only      | 1001:0
+            /etc/confluent/docker/run  | /var/lib/zookeeper         | --user=4711:4712 | 4711:4712
+            start                      | /zookeeper/data            | --user=zookeeper | 1000:1000
+            --container                | /data                      | --cap-drop=ALL   | 0:0
+            """)
+    void startCommandOfEachImageUsesItsVolume(String command, String path, String option, String user)
+            throws Exception {
+        containers.start("zk", List.of(containers.volume(path), option), command.split(" ", -1));
+        assertThat(containers.awaitLog("zk", BOUND + 2181)).contains("dataDir=" + path);
+        assertThat(containers.shell("zk", USER_OF_MEMBER)).isEqualTo(user);
+    }
+
+    @Test
+    void memberRunsAsTheOwnerOfItsFolderAndTakesBackWhatRootWrote() throws Exception {
+        var volume = containers.volume("/data");
+        containers.start("zk", List.of(volume, "--cap-drop=SETUID"));
+        assertThat(containers.awaitLog("zk", BOUND)).contains("The member runs as root");
+        containers.shell("zk", "echo 1 >/data/myid && chown 4711:4712 /data && chmod 700 /data");
+
+        containers.start("zk", List.of(volume, "--group-add=99"));
+        containers.awaitLog("zk", BOUND);
+        assertThat(containers.shell("zk", "grep Groups /proc/1/status")).endsWith("\t99 4712");
+        assertThat(containers.shell("zk", "find /data ! -user 4711")).isEqualTo("/data/myid");
+    }
+
+    @Test
+    void podCommandsThatWriteTheConfigurationFormAnEnsembleWithoutAKey() throws Exception {
+        var lastLines = List.of(
+                "exec zkServer.sh start-foreground",
+                "exec /apache-zookeeper-*/bin/zkServer.sh start-foreground /conf/zoo.cfg",
+                "exec java -cp '/lib/*' -Xmx99m org.apache.zookeeper.server.quorum.QuorumPeerMain /conf/zoo.cfg");
+        for (int i = 0; i < lastLines.size(); i++) {
+            containers.start(
+                    "zk-" + i, List.of("--user=1000", "--entrypoint=bash"), "-ec", POD_COMMAND + lastLines.get(i));
+        }
+        assertThat(containers.awaitLog("zk-2", BOUND)).contains("bypasses ACLs and tenants", "maxHeapMiB=100");
+        var modes = new ArrayList<String>();
+        for (int i = 0; i < lastLines.size(); i++) {
+            modes.add(containers.shell("zk-" + i, "cub zk-ready localhost:2181 200 && zkServer.sh status"));
+        }
+        assertThat(modes).contains("Mode: leader", "Mode: follower");
+        assertThat(containers.shell("zk-0", "quorate status --endpoints zk-0:8080"))
+                .contains("Warning: the members do not authenticate each other");
+    }
+
+    @Test
+    void memberServesIfTheAdminPortIsTakenAndOpensTheJmxPort() throws Exception {
+        containers.start("first", List.of());
+        containers.awaitLog("first", BOUND);
+        containers.start(
+                "second",
+                List.of(
+                        "--network=container:" + containers.id("first"),
+                        "--env=ZOOKEEPER_CLIENT_PORT=22181",
+                        "--env=KAFKA_JMX_PORT=9101"));
+        assertThat(containers.awaitLog("second", BOUND + 22181))
+                .contains("runs without its admin port")
+                .doesNotContain("Started AdminServer");
+        containers.shell("second", "cub zk-ready localhost:22181 200 && quorate-health && nc -z localhost 9101");
+    }
+
+    @Test
+    void initStepStartsAndStopsTheMemberInTheBackground() throws Exception {
+        containers.start("zk", List.of(), "sleep", "infinity");
+        assertThat(containers.shell("zk", "zkServer.sh start && echo 'create /init x' | zkCli.sh && zkServer.sh stop"))
+                .contains("STARTED", "Created /init", "STOPPED");
+        containers.shell("zk", "! zkServer.sh status && ! cub zk-ready localhost:2181 1 && ! quorate-health");
+    }
+}
