@@ -1,5 +1,8 @@
 package dev.quorate.bench;
 
+import static java.util.Objects.requireNonNull;
+
+import dev.quorate.bench.server.AllocationAgent;
 import dev.quorate.bench.server.Build;
 import dev.quorate.bench.server.Cgroups;
 import dev.quorate.bench.server.Pod;
@@ -16,14 +19,18 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** The command line of {@code bin/benchmark}. */
 @Command(name = "benchmark", sortOptions = false, description = Benchmark.DESCRIPTION)
 public final class Benchmark implements Callable<Integer> {
     static final String DESCRIPTION =
-            "Runs the same workloads against Quorate, Apache ZooKeeper and etcd, and prints a table.";
+            "Runs the same workloads against Quorate, Apache ZooKeeper and etcd, and prints a table."
+                    + " With --compare, it checks whether a build of Quorate is slower than others.";
 
+    private static final int CONFIRMED_LOSS = 3;
     private static final int MAX_ZNODES = 100_000_000;
     private static final int MIN_POD_MIB = 192;
     private static final double MIN_POD_CPUS = 0.1;
@@ -60,7 +67,7 @@ public final class Benchmark implements Callable<Integer> {
     @Option(
             names = "--warm-up",
             paramLabel = "S",
-            description = "warm-up per workload, times 6 per ensemble (default: 2)")
+            description = "warm-up per workload, times 6 per ensemble or 3 with --compare (default: 2)")
     private @Nullable Integer warmUpSeconds;
 
     @Option(names = "--znodes", paramLabel = "N", description = "znodes of the big tree (default: 1000000)")
@@ -83,6 +90,12 @@ public final class Benchmark implements Callable<Integer> {
 
     @Mixin
     private SideOptions sideOptions = new SideOptions();
+
+    @Mixin
+    private ComparisonOptions comparison = new ComparisonOptions();
+
+    @Spec
+    private @Nullable CommandSpec spec;
 
     @Option(names = "--heap", paramLabel = "SIZE", description = "member heap, except with the big tree (default: 1g)")
     private String heap = "1g";
@@ -115,20 +128,23 @@ public final class Benchmark implements Callable<Integer> {
 
     Benchmark() {}
 
-    /** Exits with 0 if all rows were measured, 1 if a row failed, and 2 for invalid arguments. */
+    /** Exits with 0 if all rows were measured, 1 if a row failed, 2 for invalid arguments, and 3 for a confirmed loss. */
     public static void main(String[] args) {
         System.exit(new CommandLine(new Benchmark()).execute(args));
     }
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        List<Row> rows = rows(SideOptions.onPath("cc").isPresent());
+        Duration warmUp = Duration.ofSeconds(valueOrDefault(warmUpSeconds, 2, 1));
         Plan plan = new Plan(
                 valueOrDefault(runs, 3, 1),
-                Duration.ofSeconds(valueOrDefault(warmUpSeconds, 2, 1)),
-                Duration.ofSeconds(valueOrDefault(seconds, 3, 1)),
+                warmUp.multipliedBy(comparison.isSelected() ? 3 : 6),
+                warmUp,
+                comparison.isSelected() ? comparison.turn() : Duration.ofSeconds(valueOrDefault(seconds, 3, 1)),
                 quick ? 1 : 3,
                 Duration.ofSeconds(valueOrDefault(podSeconds, 10, 1)));
-        List<Row> rows = rows(SideOptions.onPath("cc").isPresent());
+        comparison.check(rows, requireNonNull(spec).commandLine().getParseResult()::hasMatchedOption, this::usage);
         if (!heap.matches("[1-9][0-9]*[mMgG]")) {
             throw usage("--heap takes a size such as 512m or 2g, not '" + heap + "'.");
         }
@@ -153,13 +169,18 @@ public final class Benchmark implements Callable<Integer> {
                 rows = withoutPods(rows, refused);
             }
         }
+        if (comparison.isSelected()) {
+            return compare(rows, plan, pod);
+        }
         List<Side> sides = sideOptions.sides(rows, this::usage);
         var results = new Results(rows, sides);
-        var settings = new ProcessSettings(data, heap, jvmFlags, recordings, null, null, null, null);
-        var contenders = new Contenders(settings, plan, treeSize(), pod);
+        var settings = new ProcessSettings(data, heap, jvmFlags, recordings, null, null, null, null, null);
+        var contenders = new Contenders(settings, plan, treeSize(), pod, null);
         boolean complete = new BenchmarkSession(contenders, plan.runs(), recordings, results).run();
         var tables = new Tables(results);
-        String conditions = Machine.describe(plan, heap, jvmFlags, data)
+        String schedule = "%d interleaved run(s), windows of %d s"
+                .formatted(plan.runs(), plan.window().toSeconds());
+        String conditions = Machine.describe(schedule, plan, heap, jvmFlags, data)
                 + Machine.describePod(pod, plan)
                 + Machine.describeEtcd(sides);
         System.out.println("\n" + tables.details() + "\n" + tables.summary() + "\n" + conditions);
@@ -167,6 +188,24 @@ public final class Benchmark implements Callable<Integer> {
             page.write(results, conditions);
         }
         return complete ? CommandLine.ExitCode.OK : CommandLine.ExitCode.SOFTWARE;
+    }
+
+    private int compare(List<Row> rows, Plan plan, @Nullable Pod pod) throws IOException, InterruptedException {
+        List<Side> sides = comparison.sides(rows, this::usage);
+        var settings = ProcessSettings.of(data, heap, jvmFlags);
+        var contenders = new Contenders(settings, plan, treeSize(), pod, AllocationAgent.pack());
+        var report = new ComparisonReport(rows, sides);
+        boolean complete =
+                new Comparison(contenders::start, sides, comparison.starts(), comparison.turns()).run(rows, report);
+        String schedule = "%d starts with %d turn(s) of %d ms"
+                .formatted(
+                        comparison.starts(), comparison.turns(), plan.window().toMillis());
+        System.out.println("\n" + report.text() + "\n" + Machine.describe(schedule, plan, heap, jvmFlags, data)
+                + Machine.describePod(pod, plan));
+        if (!complete) {
+            return CommandLine.ExitCode.SOFTWARE;
+        }
+        return report.losses().isEmpty() ? CommandLine.ExitCode.OK : CONFIRMED_LOSS;
     }
 
     /** Refuses a tree whose heaps exceed the memory, because the kernel would otherwise kill processes much later. */
@@ -243,6 +282,9 @@ public final class Benchmark implements Callable<Integer> {
     }
 
     private boolean isDefault(Row row) {
+        if (comparison.isSelected()) {
+            return names == null && ComparisonOptions.DEFAULT_ROWS.contains(row.name());
+        }
         return names == null && (!quick || QUICK_ROWS.contains(row.name()));
     }
 

@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -25,9 +24,6 @@ import org.jspecify.annotations.Nullable;
  * run one after the other.
  */
 final class BenchmarkSession {
-    /** The delay that {@code slow-fsync.c} adds. */
-    private static final double SLOW_FSYNC_MS = 2;
-
     /** A step whose failure does not stop the other rows. */
     private interface Step {
         void run() throws IOException, InterruptedException;
@@ -70,7 +66,7 @@ final class BenchmarkSession {
         var running = new LinkedHashMap<Side, Contender>();
         try {
             for (Side side : sides) {
-                progress(name(stage) + ": preparing " + side.title());
+                progress(stage.title() + ": preparing " + side.title());
                 attempt("preparation", side, running, () -> {
                     Contender contender = contenders.start(stage, side);
                     running.put(side, contender);
@@ -80,7 +76,7 @@ final class BenchmarkSession {
             Instant prepared = Instant.now();
             var order = new ArrayList<>(sides);
             for (int run = 1; run <= runs; run++) {
-                progress(name(stage) + ": run " + run + " of " + runs);
+                progress(stage.title() + ": run " + run + " of " + runs);
                 runOnce(rows, order, running);
                 Collections.rotate(order, -1);
             }
@@ -112,14 +108,7 @@ final class BenchmarkSession {
 
     private void add(Row row, Side side, Sample sample) throws IOException {
         double figure = row.figure().of(sample);
-        if (row.stage() == Stage.SLOW_FSYNC && row.figure() == Figure.P50 && figure < SLOW_FSYNC_MS) {
-            throw new IOException("A write took only " + Results.number(figure) + " ms, so it waited for no fsync.");
-        }
-        double roundTripMs = 2.0 * Contenders.ZONE_DELAY.toMillis();
-        if (row.stage() == Stage.ZONES && row.figure() == Figure.P50 && figure < SLOW_FSYNC_MS + roundTripMs) {
-            throw new IOException(
-                    "A write took only " + Results.number(figure) + " ms, less than a round trip and an fsync.");
-        }
+        row.checkDelays(figure);
         results.add(row, side, sample);
         System.err.printf(
                 "  %-17s %-14s %10s %s%n",
@@ -162,17 +151,13 @@ final class BenchmarkSession {
             return;
         }
         for (MemberProcess member : contender.members().map(Members::processes).orElse(List.of())) {
-            String prefix = side.title().replaceAll("\\W", "") + (stage == Stage.PLAIN ? "" : "-" + name(stage));
+            String prefix = side.title().replaceAll("\\W", "") + (stage == Stage.PLAIN ? "" : "-" + stage.title());
             Path file = recordings.resolve(prefix + "-" + member.id() + ".jfr");
             Profile.dump(member.pid(), file);
             String title = side.title() + " member " + member.id() + ", "
                     + member.mode().orElse("not serving");
             Profile.print(title, file, since, System.out);
         }
-    }
-
-    private static String name(Stage stage) {
-        return stage.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     private void progress(String text) {

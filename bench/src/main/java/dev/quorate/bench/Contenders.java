@@ -2,6 +2,7 @@ package dev.quorate.bench;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.quorate.bench.server.AllocationAgent;
 import dev.quorate.bench.server.Build;
 import dev.quorate.bench.server.ClassArchives;
 import dev.quorate.bench.server.Pod;
@@ -23,10 +24,15 @@ final class Contenders {
     private final Plan plan;
     private final int znodes;
     private final @Nullable Pod pod;
+    private final @Nullable AllocationAgent agent;
     private final ClassArchives archives = new ClassArchives();
 
-    /** @param pod may be null if no stage needs it */
-    Contenders(ProcessSettings settings, Plan plan, int znodes, @Nullable Pod pod) {
+    /**
+     * @param pod may be null if no stage needs it
+     * @param agent counts the allocations of warm ensembles, or null. It would distort the rows that time a start.
+     */
+    Contenders(ProcessSettings settings, Plan plan, int znodes, @Nullable Pod pod, @Nullable AllocationAgent agent) {
+        this.agent = agent;
         this.pod = pod;
         this.settings = settings;
         this.plan = plan;
@@ -56,6 +62,6 @@ final class Contenders {
     }
 
     private Contender warm(Side side, ProcessSettings chosen) throws IOException, InterruptedException {
-        return new LoadContender(side, chosen.withFlag(TOUCHED_HEAP), plan, plan.ensembleWarmUp());
+        return new LoadContender(side, chosen.withFlag(TOUCHED_HEAP).withAgent(agent), plan, plan.ensembleWarmUp());
     }
 }

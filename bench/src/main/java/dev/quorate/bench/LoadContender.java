@@ -11,6 +11,7 @@ import dev.quorate.bench.client.SessionStorm;
 import dev.quorate.bench.client.StaleReads;
 import dev.quorate.bench.client.Target;
 import dev.quorate.bench.client.Target.Protocol;
+import dev.quorate.bench.client.Usage;
 import dev.quorate.bench.client.WatchFanOut;
 import dev.quorate.bench.client.Znodes;
 import dev.quorate.bench.server.Members;
@@ -47,7 +48,7 @@ final class LoadContender implements Contender {
                 members.clients(),
                 etcd ? Protocol.ETCD : Protocol.ZOOKEEPER,
                 certificate == null ? null : certificate.context(),
-                members::cpuNanos,
+                () -> new Usage(members.cpuNanos(), members.allocatedBytes()),
                 plan.leadIn(),
                 plan.window());
     }

@@ -22,11 +22,13 @@ final class Machine {
 
     private Machine() {}
 
-    static String describe(Plan plan, String heap, List<String> jvmFlags, Path data) throws IOException {
+    /** @param schedule how often and how long each row was measured */
+    static String describe(String schedule, Plan plan, String heap, List<String> jvmFlags, Path data)
+            throws IOException {
         var system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
         return """
                 Measured on %s: %d × %s, %d GiB memory, %s %s, data on %s, TCP with %s, Java %s.
-                %d interleaved run(s), windows of %d s, %d s of warm-up for each ensemble and %d s for each workload, heap %s except with the big tree%s.
+                %s, %d s of warm-up for each ensemble and %d s for each workload, heap %s except with the big tree%s.
                 """.formatted(
                         LocalDate.now(ZoneOffset.UTC),
                         system.getAvailableProcessors(),
@@ -37,8 +39,7 @@ final class Machine {
                         Files.getFileStore(data).type().toUpperCase(Locale.ROOT),
                         congestionControl(),
                         Runtime.version(),
-                        plan.runs(),
-                        plan.window().toSeconds(),
+                        schedule,
                         plan.ensembleWarmUp().toSeconds(),
                         plan.warmUp().toSeconds(),
                         heap,

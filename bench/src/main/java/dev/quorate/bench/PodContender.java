@@ -3,6 +3,7 @@ package dev.quorate.bench;
 import dev.quorate.bench.client.Generator;
 import dev.quorate.bench.client.PacedWriters;
 import dev.quorate.bench.client.Target;
+import dev.quorate.bench.client.Usage;
 import dev.quorate.bench.client.WatchFanOut;
 import dev.quorate.bench.client.Znodes;
 import dev.quorate.bench.server.MemberProcess;
@@ -25,7 +26,7 @@ record PodContender(Side side, ProcessSettings settings, Plan plan) implements C
                     members.clients(),
                     Target.Protocol.ZOOKEEPER,
                     null,
-                    members::cpuNanos,
+                    () -> new Usage(members.cpuNanos(), Double.NaN),
                     Duration.ZERO,
                     plan.coldWindow());
             return switch (workload) {

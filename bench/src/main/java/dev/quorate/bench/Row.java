@@ -10,6 +10,7 @@ import dev.quorate.bench.client.Load;
 import dev.quorate.bench.client.Load.Mix;
 import dev.quorate.bench.server.Product;
 import dev.quorate.bench.server.Side;
+import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 
@@ -27,12 +28,27 @@ record Row(String name, String title, Stage stage, Workload workload, Figure fig
     /** More than {@code snapCount}, so that every member takes a snapshot. */
     private static final int CREATES_WITH_SNAPSHOT = 120_000;
 
+    /** The delay that {@code slow-fsync.c} adds. */
+    private static final double SLOW_FSYNC_MS = 2;
+
     boolean appliesTo(Product product) {
         return workload.appliesTo(product) && !((stage == Stage.TLS || stage.inPod()) && product == Product.ETCD);
     }
 
     boolean appliesTo(Side side) {
         return appliesTo(side.product()) && side.runs(stage.inPod());
+    }
+
+    /** Throws if a write was faster than the delays of the stage allow. */
+    void checkDelays(double value) throws IOException {
+        if (stage == Stage.SLOW_FSYNC && figure == Figure.P50 && value < SLOW_FSYNC_MS) {
+            throw new IOException("A write took only " + Results.number(value) + " ms, so it waited for no fsync.");
+        }
+        double roundTripMs = 2.0 * Contenders.ZONE_DELAY.toMillis();
+        if (stage == Stage.ZONES && figure == Figure.P50 && value < SLOW_FSYNC_MS + roundTripMs) {
+            throw new IOException(
+                    "A write took only " + Results.number(value) + " ms, less than a round trip and an fsync.");
+        }
     }
 
     /** Returns all rows in the order of the table, for a tree of this many znodes. */

@@ -12,6 +12,7 @@ import dev.quorate.bench.client.StaleReads;
  *
  * @param value a rate per second, a time in ms, a size or a count, depending on the workload
  * @param memberCpuMicros the CPU time of all members per operation
+ * @param allocatedBytes the bytes that all members allocated on their heaps per operation
  * @param generatorShare the generator's share, from 0 to 1, of the CPU time that it and the members used
  * @param disconnects the number of established connections to followers that broke during leader changes
  * @param idleMillicores the CPU use of an idle member, in thousandths of a CPU
@@ -20,6 +21,7 @@ record Sample(
         double value,
         Latencies latencies,
         double memberCpuMicros,
+        double allocatedBytes,
         double generatorShare,
         double disconnects,
         double idleMillicores,
@@ -29,19 +31,19 @@ record Sample(
     }
 
     static Sample of(double value, Latencies latencies) {
-        return new Sample(value, latencies, NaN, NaN, NaN, NaN, NOT_MEASURED);
+        return new Sample(value, latencies, NaN, NaN, NaN, NaN, NaN, NOT_MEASURED);
     }
 
     static Sample ofGap(double gapMs, double disconnects) {
-        return new Sample(gapMs, Latencies.NONE, NaN, NaN, disconnects, NaN, NOT_MEASURED);
+        return new Sample(gapMs, Latencies.NONE, NaN, NaN, NaN, disconnects, NaN, NOT_MEASURED);
     }
 
     static Sample ofIdle(double residentMiB, double millicores) {
-        return new Sample(residentMiB, Latencies.NONE, NaN, NaN, NaN, millicores, NOT_MEASURED);
+        return new Sample(residentMiB, Latencies.NONE, NaN, NaN, NaN, NaN, millicores, NOT_MEASURED);
     }
 
     static Sample of(StaleReads staleReads) {
-        return new Sample(NaN, Latencies.NONE, NaN, NaN, NaN, NaN, staleReads);
+        return new Sample(NaN, Latencies.NONE, NaN, NaN, NaN, NaN, NaN, staleReads);
     }
 
     /** Combines the flood's rate with the latencies of the client beside it. */
@@ -56,6 +58,7 @@ record Sample(
                 measurement.operationsPerSecond(),
                 Latencies.of(measurement.latencies()),
                 measurement.memberCpuMicros(),
+                measurement.allocatedBytes(),
                 measurement.generatorShare(),
                 NaN,
                 NaN,

@@ -78,8 +78,7 @@ final class SideOptions {
         }
         var sides = new ArrayList<Side>();
         if (only.contains("ours")) {
-            String classPath = Build.quorateClassPath();
-            sides.add(new Side("Quorate", Product.QUORATE, classPath, inPods ? Image.build(classPath, true) : null));
+            sides.add(thisBuild("Quorate", inPods));
         }
         if (only.contains("zookeeper")) {
             sides.add(zooKeeper("ZooKeeper"));
@@ -104,6 +103,11 @@ final class SideOptions {
         return sides;
     }
 
+    static Side thisBuild(String title, boolean withImage) throws IOException {
+        String classPath = Build.quorateClassPath();
+        return new Side(title, Product.QUORATE, classPath, withImage ? Image.build(classPath, true) : null);
+    }
+
     /** The column is named after the file and its directory, which is the version in a folder of releases. */
     private static Side unpack(Path tar, Function<String, RuntimeException> usage) throws InterruptedException {
         try {
@@ -125,7 +129,7 @@ final class SideOptions {
         return new Side(title, Product.ZOOKEEPER, Build.zooKeeperClassPath());
     }
 
-    private static List<String> jars(Path directory) throws IOException {
+    static List<String> jars(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
             return List.of();
         }

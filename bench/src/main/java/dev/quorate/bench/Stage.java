@@ -1,5 +1,7 @@
 package dev.quorate.bench;
 
+import java.util.Locale;
+
 /**
  * A phase of the benchmark with its own ensemble setup, such as TLS or a big tree. The rows of one stage share one
  * ensemble of each compared product. The stages run in this order.
@@ -21,6 +23,10 @@ enum Stage {
     TREE,
     /** Ten times the znodes of {@link #TREE}. The sides run one after the other, to fit into memory. */
     LARGE_TREE;
+
+    String title() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
 
     boolean hasSlowFsync() {
         return this == SLOW_FSYNC || this == ZONES;

@@ -130,11 +130,11 @@ final class Tables {
     }
 
     /** The first two columns are text, and the others are numbers. */
-    private static String heading(List<String> titles) {
+    static String heading(List<String> titles) {
         return line(titles) + "|---|---|" + "---:|".repeat(titles.size() - 2) + "\n";
     }
 
-    private static String line(List<String> cells) {
+    static String line(List<String> cells) {
         return "| " + String.join(" | ", cells) + " |\n";
     }
 }

@@ -4,6 +4,7 @@ import dev.quorate.bench.client.Generator;
 import dev.quorate.bench.client.Load;
 import dev.quorate.bench.client.PacedWriters;
 import dev.quorate.bench.client.Target;
+import dev.quorate.bench.client.Usage;
 import dev.quorate.bench.client.Znodes;
 import dev.quorate.bench.server.LiveHeap;
 import dev.quorate.bench.server.MemberProcess;
@@ -78,7 +79,12 @@ final class TreeContender implements Contender {
         Map<MemberProcess, Set<String>> old = new HashMap<>();
         members.processes().forEach(member -> old.put(member, member.data().snapshots()));
         var target = new Target(
-                members.clients(), Target.Protocol.ZOOKEEPER, null, () -> 0, Duration.ZERO, Duration.ofSeconds(1));
+                members.clients(),
+                Target.Protocol.ZOOKEEPER,
+                null,
+                Usage.Meter.NONE,
+                Duration.ZERO,
+                Duration.ofSeconds(1));
         long startNanos = System.nanoTime();
         while (old.entrySet().stream()
                 .anyMatch(entry ->

@@ -35,6 +35,12 @@ class OptionsTest {
             --pod-cpus 0            | at least --pod-memory 192 and --pod-cpus 0.1
             --pod-memory 1          | at least --pod-memory 192
             --rows reads --image a  | --image applies only to the rows in Pods
+            --compare a --candidate missing     | a directory with the server's jars, but missing has none
+            --compare a --candidate src | but src has none
+            --compare a --starts 1  | at least --starts 2
+            --compare a --runs 5    | --runs does not apply to --compare
+            --compare a --rows stale-reads | cannot run the row 'stale-reads'
+            --turns 4               | --turns needs --compare
             --large --znodes 100000000 | MiB. Lower --znodes
             """)
     void invalidOptionExitsWithTwo(String arguments, String message) {

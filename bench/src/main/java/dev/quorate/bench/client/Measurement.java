@@ -8,10 +8,10 @@ import org.HdrHistogram.Histogram;
  * @param operations the number of answered requests
  * @param latencies the latencies of those requests, in ns
  * @param generatorCpuNanos the CPU time of this whole process in the window
- * @param memberCpuNanos the CPU time of all members in the window
+ * @param members what all members used in the window
  */
 public record Measurement(
-        long operations, long windowNanos, Histogram latencies, long generatorCpuNanos, long memberCpuNanos) {
+        long operations, long windowNanos, Histogram latencies, long generatorCpuNanos, Usage members) {
     /** The number of significant digits of recorded latencies. */
     public static final int LATENCY_DIGITS = 3;
 
@@ -24,11 +24,16 @@ public record Measurement(
 
     /** Returns the CPU time of all members per request. */
     public double memberCpuMicros() {
-        return memberCpuNanos / NANOS_PER_MICRO / operations;
+        return members.cpuNanos() / NANOS_PER_MICRO / operations;
+    }
+
+    /** Returns the bytes that all members allocated per request, or NaN. */
+    public double allocatedBytes() {
+        return members.allocatedBytes() / operations;
     }
 
     /** Returns the generator's share, from 0 to 1, of the CPU time that it and the members used. */
     public double generatorShare() {
-        return (double) generatorCpuNanos / (generatorCpuNanos + memberCpuNanos);
+        return (double) generatorCpuNanos / (generatorCpuNanos + members.cpuNanos());
     }
 }

@@ -3,7 +3,6 @@ package dev.quorate.bench.client;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.LongSupplier;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +11,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param members their client addresses
  * @param tls the context for connections of the {@link Generator}, or null for plain text
- * @param cpuNanos returns the CPU time that the members have used so far
  * @param warmUp the time under load before the window
  * @param window the measured time
  */
@@ -20,7 +18,7 @@ public record Target(
         List<InetSocketAddress> members,
         Protocol protocol,
         @Nullable SSLContext tls,
-        LongSupplier cpuNanos,
+        Usage.Meter meter,
         Duration warmUp,
         Duration window) {
     /** The client protocol of the members. */
@@ -31,12 +29,12 @@ public record Target(
 
     /** Returns a copy with other durations. */
     public Target lasting(Duration otherWarmUp, Duration otherWindow) {
-        return new Target(members, protocol, tls, cpuNanos, otherWarmUp, otherWindow);
+        return new Target(members, protocol, tls, meter, otherWarmUp, otherWindow);
     }
 
     /** Returns a copy whose clients connect to one member only. */
     public Target only(InetSocketAddress member) {
-        return new Target(List.of(member), protocol, tls, cpuNanos, warmUp, window);
+        return new Target(List.of(member), protocol, tls, meter, warmUp, window);
     }
 
     /** Returns the member for the client with this number, so that clients are spread evenly. */

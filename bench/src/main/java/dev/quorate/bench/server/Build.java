@@ -42,6 +42,19 @@ public final class Build {
         return String.join(File.pathSeparator, entries);
     }
 
+    /** Builds the releases unless they are cached, and returns the folder that has a subfolder for each version. */
+    public static Path releases() throws IOException, InterruptedException {
+        Process script = new ProcessBuilder(
+                        SOURCES.resolve(".ci/build-releases").toString())
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        String folder = new String(script.getInputStream().readAllBytes(), UTF_8).strip();
+        if (script.waitFor() != 0) {
+            throw new IOException(".ci/build-releases has failed.");
+        }
+        return Path.of(folder);
+    }
+
     public static String zooKeeperClassPath() throws IOException {
         return Files.readString(TARGET.resolve("zookeeper.classpath")).strip();
     }

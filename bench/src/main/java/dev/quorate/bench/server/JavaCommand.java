@@ -46,6 +46,9 @@ final class JavaCommand {
         if (settings.recordings() != null) {
             flags.addAll(Profile.flags());
         }
+        if (settings.agent() != null) {
+            flags.add(settings.agent().flag());
+        }
         Image image = settings.pod() == null ? null : side.image();
         var command = new ArrayList<>(image == null ? onJdk(side, settings, flags) : image.command(flags));
         command.add(Files.write(folder.resolve("zoo.cfg"), config).toString());

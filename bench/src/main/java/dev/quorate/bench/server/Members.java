@@ -16,6 +16,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An ensemble of processes on the loopback address, each with a new directory. Closing it stops the processes and
@@ -41,11 +42,13 @@ public final class Members implements AutoCloseable {
     private static volatile boolean exiting;
 
     private final Path root;
+    private final @Nullable AllocationAgent agent;
     private final List<MemberProcess> processes = new CopyOnWriteArrayList<>();
     private final List<Cgroups.Group> groups = new CopyOnWriteArrayList<>();
     private final List<DelayingRelay> relays = new CopyOnWriteArrayList<>();
 
-    private Members(Path root) {
+    private Members(Path root, @Nullable AllocationAgent agent) {
+        this.agent = agent;
         this.root = root;
         LIVE.add(this);
     }
@@ -79,8 +82,10 @@ public final class Members implements AutoCloseable {
     public static Members launch(Side side, int count, ProcessSettings settings) throws IOException {
         checkNotExiting();
         Files.createDirectories(settings.dataRoot());
-        var members = new Members(Files.createTempDirectory(
-                settings.dataRoot(), side.product().name().toLowerCase(Locale.ROOT)));
+        var members = new Members(
+                Files.createTempDirectory(
+                        settings.dataRoot(), side.product().name().toLowerCase(Locale.ROOT)),
+                settings.agent());
         try {
             members.startAll(side, count, settings);
             return members;
@@ -164,6 +169,18 @@ public final class Members implements AutoCloseable {
     /** CPU time that the running processes have used so far, ns. */
     public long cpuNanos() {
         return processes.stream().mapToLong(MemberProcess::cpuNanos).sum();
+    }
+
+    /** Returns the bytes that the members have allocated on their heaps so far, or NaN if they have no agent. */
+    public double allocatedBytes() throws IOException {
+        if (agent == null) {
+            return Double.NaN;
+        }
+        long bytes = 0;
+        for (MemberProcess member : processes) {
+            bytes += agent.allocatedBytes(member.pid());
+        }
+        return (double) bytes;
     }
 
     /** Waits at most 5 s for snapshots and compilations to finish, which would slow down the next measurement. */

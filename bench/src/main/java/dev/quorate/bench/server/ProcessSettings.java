@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param launcher a program that runs each member's command, or null for none
  * @param pod the limits of each member, from which its heap then follows, or null for none
  * @param peerDelay the delay between two members in one direction, or null for direct links
+ * @param agent counts the allocations of each member, or null for none
  */
 public record ProcessSettings(
         Path dataRoot,
@@ -29,42 +30,50 @@ public record ProcessSettings(
         @Nullable Credential certificate,
         @Nullable Path launcher,
         @Nullable Pod pod,
-        @Nullable Duration peerDelay) {
+        @Nullable Duration peerDelay,
+        @Nullable AllocationAgent agent) {
     /** Returns settings without recordings, TLS and limits. */
     public static ProcessSettings of(Path dataRoot, String heap, List<String> jvmFlags) {
-        return new ProcessSettings(dataRoot, heap, jvmFlags, null, null, null, null, null);
+        return new ProcessSettings(dataRoot, heap, jvmFlags, null, null, null, null, null, null);
     }
 
     public ProcessSettings withPod(Pod limits) {
-        return new ProcessSettings(dataRoot, heap, jvmFlags, recordings, certificate, launcher, limits, peerDelay);
+        return new ProcessSettings(
+                dataRoot, heap, jvmFlags, recordings, certificate, launcher, limits, peerDelay, agent);
     }
 
     public ProcessSettings withHeap(String otherHeap) {
-        return new ProcessSettings(dataRoot, otherHeap, jvmFlags, recordings, certificate, launcher, pod, peerDelay);
+        return new ProcessSettings(
+                dataRoot, otherHeap, jvmFlags, recordings, certificate, launcher, pod, peerDelay, agent);
     }
 
     /** Returns a copy with one more JVM flag. */
     public ProcessSettings withFlag(String flag) {
         List<String> flags = Stream.concat(jvmFlags.stream(), Stream.of(flag)).toList();
-        return new ProcessSettings(dataRoot, heap, flags, recordings, certificate, launcher, pod, peerDelay);
+        return new ProcessSettings(dataRoot, heap, flags, recordings, certificate, launcher, pod, peerDelay, agent);
     }
 
     /** Returns a copy with a new certificate. */
     public ProcessSettings withTls() {
         Credential issued = new TestCa("benchmark").issue("CN=member", Members.HOST, "localhost");
-        return new ProcessSettings(dataRoot, heap, jvmFlags, recordings, issued, launcher, pod, peerDelay);
+        return new ProcessSettings(dataRoot, heap, jvmFlags, recordings, issued, launcher, pod, peerDelay, agent);
     }
 
     public ProcessSettings withLauncher(Path program) {
-        return new ProcessSettings(dataRoot, heap, jvmFlags, recordings, certificate, program, pod, peerDelay);
+        return new ProcessSettings(dataRoot, heap, jvmFlags, recordings, certificate, program, pod, peerDelay, agent);
     }
 
     public ProcessSettings withoutRecordings() {
-        return new ProcessSettings(dataRoot, heap, jvmFlags, null, certificate, launcher, pod, peerDelay);
+        return new ProcessSettings(dataRoot, heap, jvmFlags, null, certificate, launcher, pod, peerDelay, agent);
     }
 
     public ProcessSettings withPeerDelay(Duration delay) {
-        return new ProcessSettings(dataRoot, heap, jvmFlags, recordings, certificate, launcher, pod, delay);
+        return new ProcessSettings(dataRoot, heap, jvmFlags, recordings, certificate, launcher, pod, delay, agent);
+    }
+
+    public ProcessSettings withAgent(@Nullable AllocationAgent counter) {
+        return new ProcessSettings(
+                dataRoot, heap, jvmFlags, recordings, certificate, launcher, pod, peerDelay, counter);
     }
 
     /** Returns the host at which a member reaches the others. */

@@ -41,7 +41,7 @@ class LoadTest {
                 List.of(member),
                 Target.Protocol.ZOOKEEPER,
                 null,
-                () -> 0,
+                Usage.Meter.NONE,
                 Duration.ofMillis(50),
                 Duration.ofMillis(200));
         Znodes.prepare(target.members(), 100);
