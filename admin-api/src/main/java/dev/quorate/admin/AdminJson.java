@@ -22,6 +22,7 @@ import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -107,6 +108,17 @@ public final class AdminJson {
             throw new MalformedBodyException("Field " + fieldName(e) + " is required", e);
         } catch (IOException e) {
             throw new MalformedBodyException("The body is not valid JSON: expected an object with fields " + fields, e);
+        }
+    }
+
+    /** Returns whether a request has this top-level field, or is invalid JSON that tries to set it, as in {@code to=2}. */
+    public static boolean namesField(String body, String field) {
+        try {
+            return MAPPER.readTree(body).has(field);
+        } catch (JsonProcessingException invalid) {
+            return Pattern.compile("\\b" + Pattern.quote(field) + "[\\\\\"'\\s]*[:=]")
+                    .matcher(body)
+                    .find();
         }
     }
 

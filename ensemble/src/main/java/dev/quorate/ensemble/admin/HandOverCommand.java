@@ -41,12 +41,12 @@ public final class HandOverCommand {
         return handedOverEpoch;
     }
 
-    /** Parses a {@link HandOverRequest}, or an empty body. */
+    /** Parses a {@link HandOverRequest}. A body without {@code to} is ignored, as every body is by release 0.2.0. */
     public AdminCommands.Action handOver(String body) {
         try {
-            Long to = body.isBlank()
-                    ? null
-                    : AdminJson.readRequest(body, HandOverRequest.class).to();
+            Long to = AdminJson.namesField(body, "to")
+                    ? AdminJson.readRequest(body, HandOverRequest.class).to()
+                    : null;
             return view -> start(view, to).completed();
         } catch (MalformedBodyException e) {
             return view -> CommandResult.badArguments(e.getMessage()).completed();

@@ -25,6 +25,10 @@ final class JaasFile {
     /** A reference to a system property. Double braces are literal text. */
     private static final Pattern PROPERTY = Pattern.compile("(?s)\\$\\{\\{.*?(?:}}|\\z)|\\$\\{([^}]*)}");
 
+    private static final String PUNCTUATION = ",`'";
+    private static final String VALUE = "a value in double quotes";
+    private static final String SINGLE_QUOTES = ", but found single quotes";
+
     /** One login module of a section. */
     record Module(String className, Map<String, String> options) {}
 
@@ -37,10 +41,10 @@ final class JaasFile {
         tokens.resetSyntax();
         tokens.wordChars('!', 0xFF);
         tokens.whitespaceChars(0, ' ');
-        "{};=/,`".chars().forEach(tokens::ordinaryChar);
+        "{};=/".chars().forEach(tokens::ordinaryChar);
         tokens.commentChar('/');
         tokens.quoteChar('"');
-        tokens.quoteChar('\'');
+        treatPunctuationAsSyntax();
         tokens.slashSlashComments(true);
         tokens.slashStarComments(true);
     }
@@ -81,9 +85,26 @@ final class JaasFile {
         while (!skip(';')) {
             String key = text("an option or ;");
             expect('=');
-            options.put(key, expand(text("a value in double quotes")));
+            options.put(key, expand(value()));
         }
         return new Module(className, Map.copyOf(options));
+    }
+
+    /** In a value without quotes, a leading quote or a trailing comma is meant as syntax. Elsewhere they are text. */
+    private String value() throws IOException {
+        PUNCTUATION.chars().forEach(character -> tokens.wordChars(character, character));
+        String value = text(VALUE);
+        treatPunctuationAsSyntax();
+        if (tokens.ttype == StreamTokenizer.TT_WORD
+                && (PUNCTUATION.indexOf(value.charAt(0)) >= 0 || value.endsWith(","))) {
+            throw malformed(VALUE + (value.startsWith("'") ? SINGLE_QUOTES : ""));
+        }
+        return value;
+    }
+
+    private void treatPunctuationAsSyntax() {
+        PUNCTUATION.chars().forEach(tokens::ordinaryChar);
+        tokens.quoteChar('\'');
     }
 
     private String expand(String value) throws IOException {
@@ -132,6 +153,6 @@ final class JaasFile {
 
     private IOException malformed(String expected) {
         return new IOException("line " + tokens.lineno() + ": expected " + expected
-                + (tokens.ttype == '\'' ? ", but found single quotes" : ""));
+                + (tokens.ttype == '\'' ? SINGLE_QUOTES : ""));
     }
 }

@@ -87,7 +87,6 @@ class AdminCommandsTest {
         assertThat(handOver(true, "{\"to\": 1}")).contains("409", "Member 1 is already the leader");
         assertThat(handOver(true, "{\"to\": 4294967298}")).contains("409", "is not a voter. The voters are [1, 2]");
         assertThat(handOver(false, "{\"to\": 2}")).contains("409", "Member 2 is not in sync");
-        assertThat(handOver(true, "{\"too\": 2}")).contains("400", "Unknown field too");
         lowOnSpace = true;
         assertThat(handOver(true, "{\"to\": 2}")).contains("409", "Member 2 is low on disk space");
         lowOnSpace = false;
@@ -101,6 +100,24 @@ class AdminCommandsTest {
         assertThat(handOver.handedOverEpoch()).isEqualTo(2);
         assertThat(handOver(true, "{}")).startsWith("202 ");
         assertThat(handedOver).containsExactly("to 2", "requested through the admin API");
+    }
+
+    @Test
+    void handOverIgnoresABodyThatNamesNoSuccessor() throws Exception {
+        var bodies = List.of("{\"reason\": \"move to: rack 2\"}", "{\"a\": {\"to\": 2}}", "[]", "null", "going to reboot");
+        for (String body : bodies) {
+            assertThat(handOver(true, body)).as(body).startsWith("202 ");
+        }
+        assertThat(handedOver).hasSameSizeAs(bodies).containsOnly("requested through the admin API");
+    }
+
+    @Test
+    void handOverRefusesAMalformedSuccessor() throws Exception {
+        for (String body : List.of(
+                "{\"to\": \"two\"}", "{\"to\": null}", "{\"to\": 2, \"now\": 1}", "{\"to\": 2", "{to: 2}", "to=2")) {
+            assertThat(handOver(true, body)).as(body).startsWith("400 ");
+        }
+        assertThat(handedOver).isEmpty();
     }
 
     private String handOver(boolean voterInSync, String body) throws Exception {

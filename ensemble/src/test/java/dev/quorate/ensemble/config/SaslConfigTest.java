@@ -69,7 +69,7 @@ class SaslConfigTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"'hunter2'", "`hunter2`", "hunter2,", "\"hunter2\","})
+    @ValueSource(strings = {"'hunter2'", "`hunter2`", "hunter2,", "\"hunter2\",", "hunter2, user_b=c", "hunter2,user_b=c"})
     void punctuationThatTheJdkRefusesIsNotPartOfAPassword(String value) {
         assertThatThrownBy(() -> load("Server {\n" + MODULE + " required\nuser_a=" + value + ";\n};", ""))
                 .hasMessageContaining("line 3")
@@ -94,6 +94,16 @@ class SaslConfigTest {
         assertThat(passwords.find("a"))
                 .isEqualTo(
                         jdk.getAppConfigurationEntry("Server")[0].getOptions().get("user_a"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a,b", "it's", "a`b"})
+    void punctuationInsideAnUnquotedPasswordIsPartOfIt(String password) throws Exception {
+        String text = "Server { " + MODULE + " required user_a=" + password + " user_b=c; }; 'Other' { };";
+        var passwords = Objects.requireNonNull(sasl(load(text, "")).passwords());
+
+        assertThat(passwords.find("a")).isEqualTo(password);
+        assertThat(passwords.find("b")).isEqualTo("c");
     }
 
     @Test
