@@ -29,8 +29,23 @@ public record Release(String version) {
         }
     }
 
-    public static List<Release> withLevelTwo() throws IOException {
-        return all().stream().filter(release -> !release.equals(V0_1_0)).toList();
+    public static Release last() throws IOException {
+        return all().getLast();
+    }
+
+    /** Returns the releases for a slow test: all with {@code quorate.full}, and otherwise the last. */
+    public static List<Release> ofThisTier() throws IOException {
+        return Boolean.getBoolean("quorate.full") ? all() : List.of(last());
+    }
+
+    /** Returns the highest feature level that it supports. */
+    public int featureLevel() {
+        return switch (version) {
+            case "0.1.0" -> 1;
+            case "0.2.0" -> 2;
+            case "0.3.0" -> 3;
+            default -> throw new IllegalStateException("Add the feature level of release " + version);
+        };
     }
 
     public Path folder() {

@@ -32,7 +32,7 @@ class OperatorUpgradeTest {
     private static final int CLIENTS = 4;
 
     @ParameterizedTest
-    @MethodSource("dev.quorate.e2e.Release#all")
+    @MethodSource("dev.quorate.e2e.Release#ofThisTier")
     void chartUpgradeRestartsNoMember(Release release, @TempDir Path folder) throws Exception {
         try (var cluster = Clusters.open(folder);
                 var ensemble = new LoadedEnsemble(cluster, "zk")) {

@@ -1,38 +1,29 @@
 package dev.quorate.e2e.release;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.awaitility.Awaitility.await;
+import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.admin.AdminClient;
+import dev.quorate.admin.RuntimeSettings;
 import dev.quorate.e2e.Release;
 import dev.quorate.e2e.process.DataFolders;
 import dev.quorate.e2e.process.EnsembleProcesses;
 import dev.quorate.e2e.process.MemberProcess;
-import dev.quorate.e2e.process.ServerKind;
 import java.io.IOException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import org.apache.zookeeper.CreateMode;
-import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooKeeper;
-import org.apache.zookeeper.admin.ZooKeeperAdmin;
-import org.apache.zookeeper.server.auth.DigestAuthenticationProvider;
 
 /**
- * Writes a fixture for {@link ReleasedDataTest} with the server of a {@link Release}. It runs once for each
- * released feature level; an existing fixture is never written again. The stored configuration fixes the member's
- * ports, so {@code -Dquorate.test.firstPort=2000} must keep them apart from those of other tests.
+ * Writes a fixture for {@link DataAndBackupsTest} with the server and the tool of a {@link Release}. It runs once for
+ * each released feature level; an existing fixture is never written again.
  *
- * <p>The fixture is member 1's data directory after a SIGKILL. {@code /in-snapshot} is covered by a snapshot, and
- * {@code /in-log} is only in the log. A reconfig before the snapshot removes member 3, and one after it member 2.
+ * <p>What has {@code in-snapshot} in its name is covered by the snapshot, and what has {@code in-log} is only in the log.
  */
 final class DataFixtureWriter {
-    private static final Duration LIMIT = Duration.ofMinutes(1);
-    private static final String SUPER_USER = "super:secret";
     private static final String SNAPSHOT = "snapshot-";
 
     private DataFixtureWriter() {}
@@ -40,52 +31,59 @@ final class DataFixtureWriter {
     /** @param args the zip file to write, and the release */
     public static void main(String[] args) throws Exception {
         Path work = Files.createTempDirectory("fixture");
-        var options = new EnsembleProcesses.Options(ServerKind.QUORATE, work, 3)
-                .with(Map.of(
-                        "snapCount",
-                        "200",
-                        "reconfigEnabled",
-                        "true",
-                        "DigestAuthenticationProvider.superDigest",
-                        DigestAuthenticationProvider.generateDigest(SUPER_USER)));
-        try (var ensemble = EnsembleProcesses.start(options.runFrom(new Release(args[1]).serverClassPath()));
+        var release = new Release(args[1]);
+        var options = DataAndBackupsTest.options(work, "members").runFrom(release.serverClassPath());
+        try (var ensemble = EnsembleProcesses.start(options);
                 var zip = FileSystems.newFileSystem(Path.of(args[0]), Map.of("create", "true"))) {
             MemberProcess member = ensemble.member(1);
             Path data = member.folder().resolve("data");
-            var client = new ZooKeeperAdmin(member.clientAddress(), SampleData.SESSION_TIMEOUT_MS, event -> {});
-            SampleData.authenticated(client).addAuthInfo("digest", SUPER_USER.getBytes(UTF_8));
+            ZooKeeper client = SampleData.connect(member.clientAddress());
 
             SampleData.write(client, "/in-snapshot");
-            DataFolders.awaitPeerWatermark(data, 2, 1);
-            client.reconfigure(null, "3", null, -1, null);
-            long sampleZxid = awaitWrite(client, "/in-snapshot");
+            SampleTenants.write(member, "tenant-in-snapshot");
+            long sampleZxid = member.assertStatus().appliedZxid();
+            setSettings(member, Map.of("snapCount", "100"));
             while (newestSnapshotZxid(data) < sampleZxid) {
                 client.setData("/in-snapshot", new byte[0], -1);
             }
+            setSettings(member, Map.of());
+            long lastZxidBeforeLog = member.assertStatus().appliedZxid();
             SampleData.write(client, "/in-log");
-            try (ZooKeeper closed = SampleData.connect(member.clientAddress())) {
-                SampleData.create(closed, "/in-log/of-a-closed-session", CreateMode.EPHEMERAL);
-            }
-            client.reconfigure(null, "2", null, -1, null);
-            awaitWrite(client, "/in-log");
+            SampleTenants.write(member, "tenant-in-log");
 
-            Files.write(zip.getPath("tree.txt"), SampleData.dump(client, "/"));
+            Files.write(zip.getPath("tree.txt"), SampleData.dump(SampleData.asSuperuser(client), "/"));
+            Files.write(zip.getPath("tenants.txt"), SampleTenants.dump(member));
             Files.write(
                     zip.getPath("session.txt"),
                     List.of(Long.toString(client.getSessionId()), HexFormat.of().formatHex(client.getSessionPasswd())));
+            backUp(release, member, work, zip.getPath("/"));
             Files.writeString(zip.getPath("status.json"), member.status().orElseThrow());
             member.kill();
+            assertThat(newestSnapshotZxid(data)).isLessThanOrEqualTo(lastZxidBeforeLog);
             DataFolders.copy(data, zip.getPath("data"));
         } finally {
             DataFolders.delete(work);
         }
     }
 
-    /** Retries a write across the hand-over that a reconfig can cause, and returns its zxid. */
-    private static long awaitWrite(ZooKeeper client, String path) {
-        return await().atMost(LIMIT)
-                .ignoreExceptionsInstanceOf(KeeperException.class)
-                .until(() -> client.setData(path, new byte[0], -1).getMzxid(), zxid -> zxid > 0);
+    private static void setSettings(MemberProcess member, Map<String, String> settings) {
+        try (var admin = new AdminClient()) {
+            admin.setSettings(member.adminAddress(), SampleTenants.TOKEN, new RuntimeSettings(settings))
+                    .join();
+        }
+    }
+
+    private static void backUp(Release release, MemberProcess member, Path work, Path fixture) throws Exception {
+        Path key = Files.writeString(work.resolve("backup.key"), "key-of-the-backup-of-the-fixture");
+        Path plain = work.resolve("plain.qbk");
+        Path encrypted = work.resolve("encrypted.qbk");
+        String endpoint = "--endpoints=" + member.adminAddress().getAuthority();
+        String token = "--token-file=" + work.resolve("token");
+        DataAndBackupsTest.runOf(release, "backup", plain, endpoint, token);
+        DataAndBackupsTest.runOf(release, "backup", encrypted, endpoint, token, "--key-file", key);
+        for (Path file : List.of(key, plain, encrypted)) {
+            Files.copy(file, fixture.resolve(file.getFileName().toString()));
+        }
     }
 
     private static long newestSnapshotZxid(Path data) throws IOException {

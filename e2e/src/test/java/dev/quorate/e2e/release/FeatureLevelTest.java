@@ -31,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Tests the feature levels beside earlier releases: 0.1.0 supports level 1, and 0.2.0 level 2. The level cannot be raised
+ * Tests the feature levels beside earlier releases: see {@link Release#featureLevel}. The level cannot be raised
  * while a member runs a release that lacks the next one. Started in an ensemble at a higher level, a release exits and
  * damages no data.
  */
@@ -72,6 +72,7 @@ class FeatureLevelTest {
     }
 
     @Test
+    @Tag("full")
     void requestOfLevelTwoIsUnimplementedUntilTheLevelIsRaised() throws Exception {
         last.runFrom(Release.V0_1_0.serverClassPath());
         startAll(1);
@@ -96,6 +97,7 @@ class FeatureLevelTest {
     }
 
     @Test
+    @Tag("full")
     void rollbackToTheReleaseOfLevelTwoWorksUntilLevelThreeIsRaised() throws Exception {
         last.runFrom(Release.V0_2_0.serverClassPath());
         startAll(2);
@@ -119,7 +121,7 @@ class FeatureLevelTest {
 
     @Test
     @Tag("full")
-    void newEnsembleStartsAtLevelThreeWhichNoEarlierReleaseCanJoin() throws Exception {
+    void newEnsembleStartsAtLevelThreeWhichReleasesWithoutItCannotJoin() throws Exception {
         startAll(3);
         try (ZooKeeper client = SampleData.connect(first.clientAddress())) {
             createWithTtl(client);
@@ -131,7 +133,8 @@ class FeatureLevelTest {
     }
 
     @Test
-    void newEnsembleStartsAtLevelTwoWhichThePreviousReleaseCannotJoin() throws Exception {
+    @Tag("full")
+    void newEnsembleStartsAtLevelTwoWhichTheFirstReleaseCannotJoin() throws Exception {
         last.runFrom(Release.V0_2_0.serverClassPath());
         startAll(2);
         try (ZooKeeper client = SampleData.connect(first.clientAddress())) {
@@ -142,14 +145,18 @@ class FeatureLevelTest {
     }
 
     @ParameterizedTest
-    @MethodSource("dev.quorate.e2e.Release#withLevelTwo")
-    void newEnsembleStartsAtLevelTwoWithAReleaseThatSupportsIt(Release release) throws Exception {
+    @MethodSource("dev.quorate.e2e.Release#ofThisTier")
+    void newEnsembleStartsAtTheHighestLevelOfItsOldestMember(Release release) throws Exception {
         last.runFrom(release.serverClassPath());
-        startAll(2);
+        int level = release.featureLevel();
+        startAll(level);
         try (ZooKeeper client = SampleData.connect(last.clientAddress())) {
-            createWithTtl(client);
+            SampleData.write(client, "/sample");
+            if (level >= 2) {
+                createWithTtl(client);
+            }
         }
-        awaitAgreement(2);
+        awaitAgreement(level);
     }
 
     private void emptyDiskOfLast() throws Exception {

@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @EnabledIfSystemProperty(named = Release.PROPERTY, matches = ".+", disabledReason = "see .ci/build-releases")
 @ParameterizedClass
-@MethodSource("dev.quorate.e2e.Release#all")
+@MethodSource("dev.quorate.e2e.Release#ofThisTier")
 class MixedVersionsTest {
     private static final Duration LIMIT = Duration.ofSeconds(90);
     private static final int CLIENTS = 4;
@@ -51,6 +51,8 @@ class MixedVersionsTest {
     /** The dump of each sample subtree, taken when it was written. */
     private final Map<String, List<String>> samples = new LinkedHashMap<>();
 
+    private final List<String> tenants = new ArrayList<>();
+
     private EnsembleProcesses ensemble;
     private ZooKeeper sampleOwner;
 
@@ -61,7 +63,11 @@ class MixedVersionsTest {
     @BeforeEach
     void startRelease() throws Exception {
         ensemble = EnsembleProcesses.start(new EnsembleProcesses.Options(ServerKind.QUORATE, folder, 3)
-                .with(Map.of("snapCount", Integer.toString(SNAP_COUNT)))
+                .with(Map.of(
+                        "snapCount", Integer.toString(SNAP_COUNT),
+                        "quorate.adminTokenFile",
+                                Files.writeString(folder.resolve("token"), SampleTenants.TOKEN)
+                                        .toString()))
                 .runFrom(release.serverClassPath()));
         sampleOwner = SampleData.connect(ensemble.connectString());
         List<InetSocketAddress> addresses = ensemble.members().stream()
@@ -147,7 +153,15 @@ class MixedVersionsTest {
             sampleOwner.setData(root, new byte[i], i);
         }
         samples.put(root, SampleData.dump(sampleOwner, root));
+        if (release.featureLevel() >= 3) {
+            tenants.add("tenant-" + samples.size());
+            SampleTenants.write(ensemble.member(1), tenants.getLast());
+        }
         for (MemberProcess member : ensemble.members()) {
+            if (!tenants.isEmpty()) {
+                SampleTenants.assertEnforced(member, tenants.getFirst());
+                SampleTenants.assertEnforced(member, tenants.getLast());
+            }
             try (ZooKeeper reader = SampleData.connect(member.clientAddress())) {
                 reader.sync("/");
                 for (var sample : samples.entrySet()) {

@@ -27,7 +27,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** This build opens a data directory that release 0.1.0 wrote, and loses nothing. See {@link DataFixtureWriter}. */
+/**
+ * This build opens a data directory that release 0.1.0 wrote, and loses nothing. The fixture is member 1's directory
+ * after a SIGKILL. A reconfig before its snapshot removes member 3, and one after it member 2.
+ */
 @Tag("smoke")
 class ReleasedDataTest {
     static final Path FIXTURES = Path.of("src", "test", "fixtures");

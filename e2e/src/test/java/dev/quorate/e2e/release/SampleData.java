@@ -24,6 +24,9 @@ import org.apache.zookeeper.data.Stat;
 final class SampleData {
     static final int SESSION_TIMEOUT_MS = 40_000;
 
+    /** The setting for {@link #asSuperuser}. */
+    static final String SUPER_DIGEST = "super:lK75jTNcA+U9vtVEw5vB51mj/w4=";
+
     private SampleData() {}
 
     /** Opens a session that may read all of the sample data. */
@@ -34,6 +37,12 @@ final class SampleData {
     static ZooKeeper authenticated(ZooKeeper client) {
         client.addAuthInfo("digest", bytes("owner:secret"));
         await().atMost(Duration.ofMinutes(1)).until(() -> client.getState().isConnected());
+        return client;
+    }
+
+    /** Lets the session read the subtrees of tenants too. */
+    static ZooKeeper asSuperuser(ZooKeeper client) {
+        client.addAuthInfo("digest", bytes("super:secret"));
         return client;
     }
 

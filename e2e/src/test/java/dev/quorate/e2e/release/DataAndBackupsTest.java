@@ -2,6 +2,7 @@ package dev.quorate.e2e.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -30,79 +31,100 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests that this build reads the data and the backups of release 0.2.0: feature level 2 and backup format 1.
+ * Tests that this build reads the released data and backups of each feature level from 2.
  *
- * <p>The fixture is a single member's data directory after a SIGKILL, and two backups of it. The snapshot was taken
- * during an import and has every record of feature level 2. The log after it has every command of that level. Its
- * writer is {@code LevelTwoFixtureWriter} in release 0.2.0.
+ * <p>A fixture is a single member's data directory after a SIGKILL, and two backups of it. Its snapshot has every record
+ * that the feature level adds, and the log after it every command. The writer for level 2 is
+ * {@code LevelTwoFixtureWriter} in release 0.2.0, and that for level 3 is {@link DataFixtureWriter}.
  */
 @Tag("smoke")
-class LevelTwoDataTest {
-    /** With another limit than the fixture's, the member would announce it, and so change the digest. */
-    private static final long TREE_BYTES_LIMIT = 10_000_000;
-
-    private static final Path FIXTURE = ReleasedDataTest.FIXTURES.resolve("feature-level-2.zip");
+@ParameterizedClass(name = "feature level {0}")
+@ValueSource(ints = {2, 3})
+class DataAndBackupsTest {
     private static final Duration LIMIT = Duration.ofMinutes(1);
+    private static final Map<String, String> PATIENT = Map.of("QUORATE_TIMEOUT", "60s");
     private static final ObjectMapper JSON = new ObjectMapper();
 
     @TempDir
     Path folder;
 
+    private final int level;
+    private final Path zip;
+
+    DataAndBackupsTest(int level) {
+        this.level = level;
+        zip = ReleasedDataTest.FIXTURES.resolve("feature-level-" + level + ".zip");
+    }
+
     /** Runs the command-line tool, which must succeed. */
     private static void run(Object... arguments) {
         var output = new ByteArrayOutputStream();
         var pipes = new Terminal.Devices(Terminal.Device.PIPE, Terminal.Device.PIPE, Terminal.Device.PIPE);
-        var terminal = new Terminal(InputStream.nullInputStream(), output, output, pipes, Map.of());
+        var terminal = new Terminal(InputStream.nullInputStream(), output, output, pipes, PATIENT);
         int exitCode = Main.run(
                 terminal, false, Stream.of(arguments).map(String::valueOf).toArray(String[]::new));
         assertThat(exitCode).as(output.toString(StandardCharsets.UTF_8)).isZero();
     }
 
     /** Runs a release's command-line tool, which must succeed. */
-    private static void runOf(Release release, Object... arguments) throws Exception {
+    static void runOf(Release release, Object... arguments) throws Exception {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         var command = Stream.concat(
                 Stream.of(java, "-XX:TieredStopAtLevel=1", "-cp", release.classPath("cli"), "dev.quorate.cli.Main"),
                 Stream.of(arguments).map(String::valueOf));
-        Process tool =
-                new ProcessBuilder(command.toList()).redirectErrorStream(true).start();
+        var builder = new ProcessBuilder(command.toList()).redirectErrorStream(true);
+        builder.environment().putAll(PATIENT);
+        Process tool = builder.start();
         String output = new String(tool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(tool.waitFor()).as(output).isZero();
     }
 
     private EnsembleProcesses.Options options(String name) throws IOException {
-        Path token = Files.writeString(folder.resolve("token"), "the token of this ensemble");
+        return options(folder, name);
+    }
+
+    /** With another size limit than the fixture's, the member would announce it, and so change the digest. */
+    static EnsembleProcesses.Options options(Path folder, String name) throws IOException {
+        Path token = Files.writeString(folder.resolve("token"), SampleTenants.TOKEN);
         return new EnsembleProcesses.Options(ServerKind.QUORATE, folder.resolve(name), 1)
                 .with(Map.of(
-                        "quorate.adminTokenFile", token.toString(),
-                        "quorate.containerCheckMs", "100",
-                        "quorate.treeBytesLimit", Long.toString(TREE_BYTES_LIMIT)));
+                        "quorate.adminTokenFile",
+                        token.toString(),
+                        "DigestAuthenticationProvider.superDigest",
+                        SampleData.SUPER_DIGEST,
+                        "quorate.containerCheckMs",
+                        "100",
+                        "quorate.treeBytesLimit",
+                        "10000000"));
     }
 
     @Test
     void dataDirectoryOpensWithAllItsData() throws Exception {
-        try (var fixture = FileSystems.newFileSystem(FIXTURE);
+        try (var fixture = FileSystems.newFileSystem(zip);
                 var ensemble = EnsembleProcesses.prepare(options("opened"))) {
             MemberProcess member = startWithData(fixture, ensemble);
 
             try (ZooKeeper resumed = ReleasedDataTest.resumeSession(fixture, member.clientAddress())) {
-                assertThat(SampleData.dump(resumed, "/")).isEqualTo(Files.readAllLines(fixture.getPath("tree.txt")));
+                assertThat(SampleData.dump(SampleData.asSuperuser(resumed), "/"))
+                        .isEqualTo(Files.readAllLines(fixture.getPath("tree.txt")));
             }
             try (var anonymous = new ZooKeeper(member.clientAddress(), SampleData.SESSION_TIMEOUT_MS, event -> {})) {
                 ReleasedDataTest.assertHiddenStateSurvived(anonymous, "/in-log");
             }
+            assertTenants(fixture, member);
         }
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"plain.qbk", "encrypted.qbk"})
     void backupRestores(String name) throws Exception {
-        try (var fixture = FileSystems.newFileSystem(FIXTURE);
+        try (var fixture = FileSystems.newFileSystem(zip);
                 var ensemble = EnsembleProcesses.prepare(options("restored"))) {
             Path backup = Files.copy(fixture.getPath(name), folder.resolve(name));
             var restore = new ArrayList<Object>(List.of("restore", backup, "--data-dir", data(ensemble)));
@@ -118,10 +140,11 @@ class LevelTwoDataTest {
 
     /** The release's server opens the fixture. Each version of the tool restores the other's backup of it. */
     @ParameterizedTest
-    @MethodSource("dev.quorate.e2e.Release#withLevelTwo")
+    @MethodSource("dev.quorate.e2e.Release#ofThisTier")
     @EnabledIfSystemProperty(named = Release.PROPERTY, matches = ".+", disabledReason = "see .ci/build-releases")
     void releaseAndThisBuildRestoreEachOthersBackups(Release release) throws Exception {
-        try (var fixture = FileSystems.newFileSystem(FIXTURE);
+        assumeTrue(release.featureLevel() >= level, "the release lacks this feature level");
+        try (var fixture = FileSystems.newFileSystem(zip);
                 var source = EnsembleProcesses.prepare(options("source").runFrom(release.serverClassPath()));
                 var upgraded = EnsembleProcesses.prepare(options("upgraded"));
                 var rolledBack = EnsembleProcesses.prepare(options("back").runFrom(release.serverClassPath()))) {
@@ -154,17 +177,27 @@ class LevelTwoDataTest {
         return member;
     }
 
-    private static void assertRestored(FileSystem fixture, EnsembleProcesses ensemble) throws Exception {
+    private void assertRestored(FileSystem fixture, EnsembleProcesses ensemble) throws Exception {
         ensemble.member(1).start();
         ensemble.awaitServing(LIMIT);
         try (ZooKeeper client = SampleData.connect(ensemble.connectString())) {
             // A restore deletes the ephemeral znodes and replaces the configuration, which changes these lines.
-            String changed = "(/zookeeper/config|/imported|/in-log|/in-log/queue|.*/ephemeral|.*/item-0+1) .*";
-            assertThat(SampleData.dump(client, "/").stream().filter(line -> !line.matches(changed)))
+            String changed = "(/zookeeper/config|/imported|/in-(log|snapshot)(/queue)?|.*/ephemeral|.*/item-0+1) .*";
+            assertThat(SampleData.dump(SampleData.asSuperuser(client), "/").stream()
+                            .filter(line -> !line.matches(changed)))
                     .hasSizeGreaterThan(20)
                     .containsExactlyElementsOf(Files.readAllLines(fixture.getPath("tree.txt")).stream()
                             .filter(line -> !line.matches(changed))
                             .toList());
+        }
+        assertTenants(fixture, ensemble.member(1));
+    }
+
+    private void assertTenants(FileSystem fixture, MemberProcess member) throws Exception {
+        if (level >= 3) {
+            assertThat(SampleTenants.dump(member)).isEqualTo(Files.readAllLines(fixture.getPath("tenants.txt")));
+            SampleTenants.assertEnforced(member, "tenant-in-snapshot");
+            SampleTenants.assertEnforced(member, "tenant-in-log");
         }
     }
 }
