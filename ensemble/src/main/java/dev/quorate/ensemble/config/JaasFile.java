@@ -152,7 +152,7 @@ final class JaasFile {
     }
 
     private IOException malformed(String expected) {
-        return new IOException("line " + tokens.lineno() + ": expected " + expected
-                + (tokens.ttype == '\'' ? SINGLE_QUOTES : ""));
+        return new IOException(
+                "line " + tokens.lineno() + ": expected " + expected + (tokens.ttype == '\'' ? SINGLE_QUOTES : ""));
     }
 }

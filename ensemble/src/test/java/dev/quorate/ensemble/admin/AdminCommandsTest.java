@@ -104,7 +104,8 @@ class AdminCommandsTest {
 
     @Test
     void handOverIgnoresABodyThatNamesNoSuccessor() throws Exception {
-        var bodies = List.of("{\"reason\": \"move to: rack 2\"}", "{\"a\": {\"to\": 2}}", "[]", "null", "going to reboot");
+        var bodies =
+                List.of("{\"reason\": \"move to: rack 2\"}", "{\"a\": {\"to\": 2}}", "[]", "null", "going to reboot");
         for (String body : bodies) {
             assertThat(handOver(true, body)).as(body).startsWith("202 ");
         }

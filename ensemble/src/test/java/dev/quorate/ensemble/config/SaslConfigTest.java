@@ -69,7 +69,8 @@ class SaslConfigTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"'hunter2'", "`hunter2`", "hunter2,", "\"hunter2\",", "hunter2, user_b=c", "hunter2,user_b=c"})
+    @ValueSource(
+            strings = {"'hunter2'", "`hunter2`", "hunter2,", "\"hunter2\",", "hunter2, user_b=c", "hunter2,user_b=c"})
     void punctuationThatTheJdkRefusesIsNotPartOfAPassword(String value) {
         assertThatThrownBy(() -> load("Server {\n" + MODULE + " required\nuser_a=" + value + ";\n};", ""))
                 .hasMessageContaining("line 3")
