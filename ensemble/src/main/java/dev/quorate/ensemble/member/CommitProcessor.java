@@ -11,6 +11,8 @@ import dev.quorate.ensemble.tree.model.Refusal;
 import dev.quorate.ensemble.tree.model.Txn;
 import dev.quorate.ensemble.zab.Effect;
 import dev.quorate.ensemble.zab.Entry;
+import dev.quorate.ensemble.zab.PeerView;
+import dev.quorate.ensemble.zab.Zxid;
 
 /** Applies committed transactions to the data tree, and reports each outcome. */
 final class CommitProcessor {
@@ -66,10 +68,18 @@ final class CommitProcessor {
 
     /** Continues the snapshot in progress, which is exact only between transactions. */
     void endBatch() {
-        history.snapshots().step(roles.view().inSync());
+        history.snapshots().step(roles.view().inSync() || leadsWithCommittedTree());
         if (!replica.isLoading()) {
             migrationLog.observe(replica.tree());
         }
+    }
+
+    /** A leader may need a new snapshot to synchronize the learner without which it cannot be activated. */
+    private boolean leadsWithCommittedTree() {
+        long appliedZxid = replica.tree().lastZxid();
+        return roles.view().role() == PeerView.RoleName.LEADING
+                && appliedZxid != Zxid.NONE
+                && appliedZxid <= roles.view().committedZxid();
     }
 
     /** Forgets the reconfigs in progress, because the snapshot may contain their outcomes. */

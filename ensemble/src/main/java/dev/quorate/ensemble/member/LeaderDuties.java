@@ -120,6 +120,7 @@ final class LeaderDuties implements RoleDuties {
     @Override
     public void onTouch(int peer, long link, MemberMessage.Touch touch) {
         leadership.onTouch(peer, link, touch, clock.monotonicMs());
+        driver.step(new Event.LearnerServes(peer));
     }
 
     @Override

@@ -30,6 +30,9 @@ final class RoleManager {
     private final SessionExpiryLog expiryLog;
 
     private PeerView view;
+    /** The last view in which this member was in sync. */
+    private PeerView lastInSync;
+
     private RoleDuties duties;
     private long nextReportMs;
 
@@ -55,6 +58,7 @@ final class RoleManager {
         proposals = new ProposalMetrics(context.clock(), context.latencies().commit);
         expiryLog = new SessionExpiryLog(context.log());
         view = driver.view();
+        lastInSync = view;
         duties = learnerDuties;
     }
 
@@ -75,7 +79,7 @@ final class RoleManager {
 
     /** Reports the active sessions once per heartbeat, and logs those that have expired. */
     void tickSessions(long nowMs) {
-        if (nowMs >= nextReportMs) {
+        if (nowMs >= nextReportMs || clients.isReportUrgent()) {
             nextReportMs = nowMs + context.settings().heartbeatMs();
             duties.reportSessions(nowMs);
         }
@@ -107,7 +111,12 @@ final class RoleManager {
             duties = learnerDuties;
             catchUp.stop();
         }
+        clients.lease()
+                .setHasNewLeader(next.leader() != 0
+                        && (next.leader() != lastInSync.leader() || next.epoch() != lastInSync.epoch()));
         if (next.inSync()) {
+            lastInSync = next;
+            nextReportMs = Long.MIN_VALUE; // the leader learns from the first report that this member has a tree
             requests.skipCommitted();
         }
         if (!hasSamePathToLeader(previous, next)) {

@@ -42,7 +42,12 @@ public final class ReconfigParser {
     }
 
     private static void checkNewId(int id, int highestId) throws InvalidServerLineException {
-        if (id <= highestId || id - highestId > MAX_IDS_SKIPPED) {
+        if (id <= highestId) {
+            throw new InvalidServerLineException(ServerLine.key(id) + " cannot join: a new id must exceed " + highestId
+                    + ". To add a removed server again, start it with an empty data directory as "
+                    + ServerLine.key(highestId + 1));
+        }
+        if (id - highestId > MAX_IDS_SKIPPED) {
             throw new InvalidServerLineException(ServerLine.key(id) + " cannot join: a new id must exceed " + highestId
                     + ", the highest id ever assigned, by 1 to " + MAX_IDS_SKIPPED);
         }

@@ -111,6 +111,9 @@ public sealed interface Event {
         }
     }
 
+    /** A learner has reported its sessions. It does so only while it serves clients, so it has loaded its tree. */
+    record LearnerServes(int peer) implements Event {}
+
     /**
      * Forces a recovery with this member as the only voter. Allowed only directly after {@link
      * Peer#evaluateForcedRecovery} has returned {@link ForcedRecoveryResult.Possible}.

@@ -44,10 +44,14 @@ final class HandOver {
         return new HandOver(context, learners, epoch, false, newExceptTo, deadlineMs);
     }
 
-    /** Returns whether a learner is an eligible, in-sync voter that keeps its vote after any change in progress. */
+    /**
+     * Returns whether a learner is an eligible, in-sync voter that keeps its vote after any change in progress. One that
+     * is loading its tree would decline. One that has only just synchronized could not report its tree yet.
+     */
     boolean isEligibleSuccessor(Learner learner) {
         return !exceptTo.contains(learner.id())
                 && learner.isSynced()
+                && !learner.isLoadingSince(context.nowMs() - context.settings().peerTimeoutMs() / 2)
                 && learner.countsIn(epoch)
                 && context.configuration()
                         .remainsVoter(learner.id(), learner.link().info().incarnation());

@@ -345,7 +345,7 @@ final class Leading implements Role {
         if (learner.state() != Learner.State.STREAMING || !learner.recordAck(zxid)) {
             return rejectLearner(learner, "it acknowledged a NEWLEADER that was not sent");
         }
-        learner.state(Learner.State.SYNCED);
+        learner.markSynced(context.nowMs());
         if (phase instanceof Synchronization syncing) {
             return activateIfSynchronized(syncing);
         }
@@ -426,6 +426,15 @@ final class Leading implements Role {
             return broadcast.beginHandOver(exceptTo) ? completeHandOverIfReady() : Next.STAY;
         }
         return stepDown(null, 0);
+    }
+
+    @Override
+    public Next onLearnerServes(int peer) {
+        Learner learner = learners.get(peer);
+        if (learner != null && learner.isSynced()) {
+            learner.markServing();
+        }
+        return completeHandOverIfReady();
     }
 
     /** Requested when a learner that has promised a later epoch is about to become a voter, and by an import. */

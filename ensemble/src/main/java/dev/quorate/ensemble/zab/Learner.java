@@ -35,6 +35,10 @@ final class Learner {
     private long leaderAckZxid;
     private long answeredRound;
     private int diskRounds;
+    private long syncedMs;
+    /** A learner drops its tree only while it synchronizes, so this holds until it joins again. */
+    private boolean serving;
+
     private long electableMs = Long.MIN_VALUE / 2;
 
     /** @param acceptedEpoch the highest epoch that it had promised when it joined */
@@ -85,6 +89,25 @@ final class Learner {
 
     boolean isSynced() {
         return state == State.SYNCED;
+    }
+
+    void markSynced(long nowMs) {
+        state = State.SYNCED;
+        syncedMs = nowMs;
+    }
+
+    void markServing() {
+        serving = true;
+    }
+
+    /** Returns whether it is known to have loaded its tree. */
+    boolean isServing() {
+        return serving;
+    }
+
+    /** Returns whether it has been synchronized since before this time, and still does not serve clients. */
+    boolean isLoadingSince(long timeMs) {
+        return !serving && syncedMs < timeMs;
     }
 
     /** Returns whether it is sent commits, which requires that its history is a prefix of the leader's. */

@@ -152,7 +152,8 @@ final class Learners {
                     context.membership().isVoter(learner.link()),
                     learner.isSynced(),
                     learner.countsIn(epoch),
-                    learner.ackedZxid()));
+                    learner.ackedZxid(),
+                    learner.isServing()));
         }
         return views;
     }

@@ -261,6 +261,7 @@ public final class Peer {
             case Event.Submitted e -> role.onSubmitted(e.payloads(), e.timeMs());
             case Event.SyncRequested e -> role.onSyncRequested(e.token());
             case Event.HandOver e -> role.onHandOverRequested(e.exceptTo());
+            case Event.LearnerServes e -> role.onLearnerServes(e.peer());
             case Event.NewEpochWanted e -> role.onNewEpochWanted(e.floorEpoch());
             case Event.Appended e -> isCurrent(e.generation()) ? role.onAppended(e.zxid()) : Next.STAY;
             case Event.EpochsSaved e -> isCurrent(e.generation()) ? role.onEpochsSaved() : Next.STAY;

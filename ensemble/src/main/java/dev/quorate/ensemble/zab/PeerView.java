@@ -80,7 +80,21 @@ public record PeerView(
      * @param inSync whether it has acknowledged NEWLEADER and takes part in the broadcast
      * @param counts whether its acknowledgments would count as a voter's; false if it has promised a later epoch
      * @param ackedZxid the last zxid that it has acknowledged
+     * @param serving whether it is known to have loaded its tree
      */
     public record LearnerView(
-            int id, long incarnation, int level, boolean voter, boolean inSync, boolean counts, long ackedZxid) {}
+            int id,
+            long incarnation,
+            int level,
+            boolean voter,
+            boolean inSync,
+            boolean counts,
+            long ackedZxid,
+            boolean serving) {
+        /** Describes a learner that has its tree as soon as it is in sync. */
+        public LearnerView(
+                int id, long incarnation, int level, boolean voter, boolean inSync, boolean counts, long ackedZxid) {
+            this(id, incarnation, level, voter, inSync, counts, ackedZxid, inSync);
+        }
+    }
 }

@@ -125,6 +125,10 @@ interface Role {
         return Zxid.NONE;
     }
 
+    default Next onLearnerServes(int peer) {
+        return Next.STAY;
+    }
+
     default Next onNewEpochWanted(long floorEpoch) {
         return Next.STAY;
     }

@@ -43,6 +43,7 @@ import dev.quorate.ensemble.zab.PeerSettings;
 import dev.quorate.ensemble.zab.PeerView;
 import dev.quorate.ensemble.zab.Zxid;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -335,6 +336,11 @@ class MemberTest {
 
     /** Makes the member the leader of members 2 and 3, in epoch 2. */
     private void lead() {
+        lead(List.of(2, 3));
+    }
+
+    /** @param withTree the followers that report their sessions; the others are loading their trees */
+    private void lead(List<Integer> withTree) {
         follow(initialMembers(2, 3, ID), bootstrap(2, 3, ID));
         link(3, 1);
         receive(2, 1, new Message.HandOver(1, ID));
@@ -343,6 +349,9 @@ class MemberTest {
         }
         for (int peer : List.of(2, 3)) {
             receive(peer, 1, new Message.AckNewLeader(2, FIRST));
+        }
+        for (int peer : withTree) {
+            receive(peer, 1, new MemberMessage.Touch(0, false, new long[0]));
         }
         advanceWithHeartbeats();
         assertThat(member.status().peer().role()).isEqualTo(PeerView.RoleName.LEADING);
@@ -367,6 +376,91 @@ class MemberTest {
 
     private boolean handedOver() {
         return transport.sent.stream().anyMatch(sent -> sent.message() instanceof Message.HandOver);
+    }
+
+    @Test
+    void followerThatIsLoadingItsTreeIsNoSuccessor() {
+        lead(List.of(2));
+        advanceWithHeartbeats(1_000);
+
+        member.handOver("shutting down");
+
+        assertThat(sentTo(3)).contains(new Message.HandOver(2, 2));
+    }
+
+    @Test
+    void leaderStaysUntilAFollowerHasLoadedItsTree() {
+        lead(List.of());
+        advanceWithHeartbeats(1_000);
+
+        member.handOver("the disk is slow");
+        assertThat(member.status().peer().inSync()).isTrue();
+
+        receive(3, 1, new MemberMessage.Touch(1, false, new long[0]));
+        member.handOver("the disk is slow");
+        assertThat(sentTo(3)).contains(new Message.HandOver(2, 3));
+    }
+
+    @Test
+    void leaderThatIsNotActivatedReplacesItsDamagedSnapshot() throws IOException, MalformedPacketException {
+        Payload bootstrap = bootstrap(2, 3, ID);
+        link(2, 1);
+        receive(
+                2,
+                1,
+                initialMembers(2, 3, ID),
+                new Message.Lead(1, true, 1, FIRST),
+                new Message.NewEpoch(1),
+                new Message.Snap(1),
+                new MemberMessage.SnapshotChunk(FIRST, 0, snapshotOf(bootstrap), true),
+                new Message.Diff(1, FIRST),
+                new Message.NewLeader(1, FIRST),
+                new Message.UpToDate(1, FIRST));
+        try (Stream<Path> files = Files.walk(folder)) {
+            Path snapshot = files.filter(
+                            file -> file.getFileName().toString().startsWith("snap") && Files.isRegularFile(file))
+                    .findAny()
+                    .orElseThrow();
+            byte[] bytes = Files.readAllBytes(snapshot);
+            bytes[bytes.length / 2] ^= 1;
+            Files.write(snapshot, bytes);
+        }
+
+        // Member 3 is down, and member 2 needs a snapshot before the two are a quorum.
+        transport.allowsDisconnects = true;
+        receive(2, 1, new Message.HandOver(1, ID), new Message.LearnerInfo(1), new Message.AckEpoch(2, true, 0, 0));
+        assertThat(sentTo(2)).noneMatch(MemberMessage.SnapshotChunk.class::isInstance);
+        unlink(2, 1);
+        link(2, 2);
+        receive(2, 2, new Message.LearnerInfo(2), new Message.AckEpoch(2, false, 0, 0));
+
+        assertThat(sentTo(2)).anyMatch(MemberMessage.SnapshotChunk.class::isInstance);
+    }
+
+    @Test
+    void idleClientStaysConnectedWhileItsMemberSynchronizesWithANewLeaderOnly() {
+        follow(initialMembers(2, 3, ID), bootstrap(2, 3, ID));
+        RecordedConnection client = connect();
+        receive(2, 1, propose(1, SECOND, lastForwarded()), new Message.Commit(1, SECOND));
+        for (int i = 0; i < 33; i++) {
+            clock.nowMs += 100;
+            member.tick();
+            receive(2, 1, new MemberMessage.TouchAck(Long.MAX_VALUE, false));
+        }
+        unlink(2, 1);
+        link(3, 2);
+        receive(3, 2, new Message.Lead(2, true, 2, SECOND), new Message.NewEpoch(2));
+
+        for (int i = 0; i < 40; i++) {
+            clock.nowMs += 100;
+            receive(3, 2, new Message.Heartbeat(2, i));
+            member.tick();
+        }
+        assertThat(client.closed).isFalse();
+
+        unlink(3, 2);
+        member.tick();
+        assertThat(client.closed).isTrue();
     }
 
     @Test
@@ -458,6 +552,7 @@ class MemberTest {
     @Test
     void reportOfASessionWhoseExpiryIsProposedIsAcknowledgedAfterTheCommit() {
         long[] expiring = {connectAndTimeOut().sessionId};
+        transport.sent.removeIf(sent -> sent.message() instanceof MemberMessage.TouchAck);
         receive(2, 1, new MemberMessage.Touch(1, false, expiring), new MemberMessage.Touch(2, false, new long[0]));
         receive(3, 1, new MemberMessage.Touch(1, false, new long[0]));
         advanceWithHeartbeats(1_000);
@@ -745,6 +840,7 @@ class MemberTest {
     private static final class RecordingTransport implements Transport {
         final List<Sent> sent = new ArrayList<>();
         long queuedBytes;
+        boolean allowsDisconnects;
         LocalInfo self = new LocalInfo(ID, "", new PeerInfo(INCARNATION, 1, false, 1));
 
         private @Nullable Listener listener;
@@ -782,7 +878,9 @@ class MemberTest {
 
         @Override
         public void disconnect(int peer, long link, String reason) {
-            throw new IllegalStateException(reason);
+            if (!allowsDisconnects) {
+                throw new IllegalStateException(reason);
+            }
         }
     }
 }

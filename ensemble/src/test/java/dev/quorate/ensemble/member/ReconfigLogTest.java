@@ -62,6 +62,7 @@ class ReconfigLogTest {
     @CsvSource(delimiter = '|', textBlock = """
             BAD_ARGUMENTS        | server.6=0.0.0.0:1:2;3 | other members cannot connect to 0.0.0.0
             BAD_ARGUMENTS        | server.4=b:1:2;3       | server.4 cannot join: a new id must exceed 5
+            BAD_ARGUMENTS        | server.4=b:1:2;3       | start it with an empty data directory as server.6
             BAD_ARGUMENTS        | server.6=b:1:2         | has no client port
             BAD_VERSION          | server.6=b:1:2;3       | expects configuration version 0x7, but the current one is 0x8
             RECONFIG_IN_PROGRESS | server.6=b:1:2;3       | another change has not finished

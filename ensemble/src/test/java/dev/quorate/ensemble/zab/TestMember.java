@@ -117,6 +117,10 @@ final class TestMember {
         if (peer != null) {
             perform(peer.step(event, network.nowMs()));
         }
+        // A load takes no time here, so a learner has its tree whenever it answers.
+        if (event instanceof Event.Received received && received.message() instanceof Message.HeartbeatAck) {
+            step(new Event.LearnerServes(received.peer()));
+        }
     }
 
     /** Runs an action now, or queues it in order while the member is paused. */

@@ -23,6 +23,7 @@ public final class Client {
     private @Nullable TenantShare tenant;
     private boolean closed;
     private boolean readOnly;
+    private boolean resuming;
     private AuthGate.@Nullable Negotiation negotiation;
     /** True once the client has read the feature flags of {@link KeeperZnodes}. */
     private boolean keeperDialect;
@@ -135,6 +136,17 @@ public final class Client {
 
     void switchToKeeperDialect() {
         keeperDialect = true;
+    }
+
+    /** Records what the client's connect request asks for. */
+    void beginHandshake(boolean resumesSession, int timeoutMs) {
+        resuming = resumesSession;
+        lease.setTimeoutMs(timeoutMs);
+    }
+
+    /** Whether the connect request named an existing session. */
+    boolean isResuming() {
+        return resuming;
     }
 
     void attachSession(long sessionId, int timeoutMs) {

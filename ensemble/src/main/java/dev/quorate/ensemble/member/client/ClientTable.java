@@ -148,6 +148,7 @@ public final class ClientTable implements ClientListener {
             return;
         }
         Client client = newClient(connection);
+        client.beginHandshake(sessionId != 0, settings.negotiate(timeoutMs));
         byConnection.put(connection, client);
         if (readOnly.isActive()) {
             handshake.startReadOnly(client, lastZxidSeen, timeoutMs, sessionId, password, readOnly);
@@ -304,6 +305,11 @@ public final class ClientTable implements ClientListener {
         liveness.onLeaderLinkChanged(bySession.values());
     }
 
+    /** Whether the next report should not wait for the heartbeat. */
+    public boolean isReportUrgent() {
+        return liveness.isReportUrgent();
+    }
+
     /** Returns the message that reports to a remote leader the sessions active since the last report. */
     public MemberMessage.Touch takeReport(long nowMs) {
         return liveness.takeReport(diskPressure.isLow(), nowMs);
@@ -374,12 +380,33 @@ public final class ClientTable implements ClientListener {
             refusals.onLeaseLapsed(client);
             close(client);
         }
+        if (!serving.isServing()) {
+            closeOverdueHandshakes(nowMs);
+        }
         if (replica.tree().migration().phase() == Migration.Phase.EXPORTING
                 && serving.isServing()
                 && nowMs - lastExportRoundMs >= EXPORT_ROUND_MS) {
             lastExportRoundMs = nowMs;
             disconnectForExport();
         }
+    }
+
+    private void closeOverdueHandshakes(long nowMs) {
+        for (Client client : byConnection.values().stream()
+                .filter(each -> each.sessionId() == 0 && isHandshakeOverdue(each, nowMs))
+                .toList()) {
+            refusals.onHandshakeWithoutQuorum(client);
+            close(client);
+        }
+    }
+
+    /** A handshake may outlast an election. A session that is being resumed is already running out of time. */
+    private boolean isHandshakeOverdue(Client client, long nowMs) {
+        long waitedMs = nowMs - client.lease().connectedMs();
+        int timeoutMs = client.lease().timeoutMs();
+        return client.isResuming()
+                ? waitedMs > timeoutMs / 3 || lease().isCutOff(nowMs)
+                : waitedMs > timeoutMs * 2L / 3;
     }
 
     /** A client gets ZooKeeper's password when it resumes its session, so it is disconnected only once. */
@@ -468,6 +495,10 @@ public final class ClientTable implements ClientListener {
             } else {
                 refusals.onNotServing(connection, sessionId);
             }
+            return false;
+        }
+        if (sessionId != 0 && !serving.isServing() && lease().isCutOff(clock.monotonicMs())) {
+            refusals.onHandshakeWithoutQuorum(connection, sessionId);
             return false;
         }
         if (forwarder.size() >= settings.maxUnapplied()) {

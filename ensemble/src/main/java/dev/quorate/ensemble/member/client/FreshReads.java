@@ -39,6 +39,9 @@ final class FreshReads {
     private final LogTail log;
     private final PriorityQueue<Waiter> waiters = new PriorityQueue<>(Comparator.comparingLong(Waiter::zxid));
 
+    /** Counts the times that the member has stopped serving. A zxid from before may have been truncated. */
+    private int term;
+
     FreshReads(MemberSettings settings, Replica replica, LogTail log) {
         this.settings = settings;
         this.replica = replica;
@@ -67,9 +70,13 @@ final class FreshReads {
         }
     }
 
+    int term() {
+        return term;
+    }
+
     /** Returns true if the read must wait, in which case it is told when the wait has ended. */
-    boolean await(WaitingRead read, long zxid, long arrivedMs, long nowMs) {
-        if (zxid <= replica.tree().lastZxid()) {
+    boolean await(WaitingRead read, long zxid, int arrivedTerm, long arrivedMs, long nowMs) {
+        if (arrivedTerm != term || zxid <= replica.tree().lastZxid()) {
             return false;
         }
         // Only the leader guarantees fresh reads, so it waits as long as it would trust a silent follower.
@@ -91,6 +98,7 @@ final class FreshReads {
 
     /** The awaited transactions may never commit. */
     void onStoppedServing() {
+        term++;
         release(waiter -> true);
     }
 

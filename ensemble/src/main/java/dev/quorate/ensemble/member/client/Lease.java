@@ -9,10 +9,15 @@ import java.util.List;
  *
  * <p>The member reports its active sessions to the leader, which acknowledges each report. The leader cannot expire a
  * session until the session timeout has passed since this member <em>sent</em> the last acknowledged report of it.
- * Pings are answered for two thirds of that timeout. Later pings wait for the next acknowledgment. If no leader has
- * acknowledged any report for that long, the connection is closed.
+ * Pings are answered for two thirds of that timeout. Later pings wait for the next acknowledgment.
+ *
+ * <p>A member without acknowledgments cannot tell an election from being cut off. It closes each connection while the
+ * client still has time to resume its session on another member: see {@link #mustDisconnect}.
  */
 public final class Lease {
+    /** The time within which a member normally finds the next leader, including the default peer timeout. */
+    private static final long ELECTION_MS = 2_000;
+
     private record Report(long round, long sentAtMs, List<SessionLease> sessions) {}
 
     /** Reports that the leader has not acknowledged yet, oldest first. */
@@ -21,6 +26,9 @@ public final class Lease {
     private long lastRound;
     /** The send time of the last report, or on a leader the last heartbeat, that was acknowledged. */
     private long renewedMs;
+
+    /** True from when this member finds another leader until that leader acknowledges a report. */
+    private boolean hasNewLeader;
 
     Lease(long nowMs) {
         this.renewedMs = nowMs;
@@ -37,7 +45,7 @@ public final class Lease {
         for (Report report = reports.peek(); report != null && report.round() <= ackedRound; report = reports.peek()) {
             reports.poll();
             long sentAtMs = report.sentAtMs();
-            renewedMs = Math.max(renewedMs, sentAtMs);
+            renew(sentAtMs);
             report.sessions().forEach(session -> session.confirm(sentAtMs));
         }
     }
@@ -55,6 +63,36 @@ public final class Lease {
     /** Renews the lease on a leader whose heartbeat, sent at {@code sentAtMs}, was answered by a quorum. */
     public void renew(long sentAtMs) {
         renewedMs = Math.max(renewedMs, sentAtMs);
+        hasNewLeader = false;
+    }
+
+    /** Sets whether this member has found a leader other than the one with which it was last in sync. */
+    public void setHasNewLeader(boolean found) {
+        hasNewLeader = found;
+    }
+
+    /** Whether this member has been without a leader for longer than an election takes. */
+    boolean isCutOff(long nowMs) {
+        return !hasNewLeader && nowMs - renewedMs > ELECTION_MS;
+    }
+
+    /** Whether acknowledgments are so late that a session with this timeout may have to be disconnected. */
+    boolean isLate(int timeoutMs, long nowMs) {
+        return nowMs - renewedMs > timeoutMs / 6;
+    }
+
+    /**
+     * Whether the client must look for another member. The old leader counts from the session's own confirmed activity,
+     * which for an idle client is up to a third of the timeout older than the last acknowledgment. The client keeps a
+     * third of its timeout to reconnect. A short timeout keeps at least a sixth, so that it outlasts an election.
+     */
+    boolean mustDisconnect(SessionLease session, long nowMs) {
+        int timeoutMs = session.timeoutMs();
+
+        long limitMs = Math.clamp(timeoutMs / 3 + ELECTION_MS, timeoutMs * 2L / 3, timeoutMs * 5L / 6);
+        return hasLapsed(session.connectedMs(), timeoutMs, nowMs)
+                // A new leader grants every session its full timeout.
+                || (!hasNewLeader && isLate(timeoutMs, nowMs) && nowMs - confirmedMs(session) > limitMs);
     }
 
     /** Whether leader contact is so old that any session with this connect time and timeout may have expired. */
@@ -64,7 +102,11 @@ public final class Lease {
 
     /** Whether this session may have expired without this member's knowledge. */
     boolean hasLapsed(SessionLease session, int timeoutMs, long nowMs) {
-        return isTooOld(Math.max(Math.min(renewedMs, session.confirmedMs()), session.connectedMs()), timeoutMs, nowMs);
+        return isTooOld(confirmedMs(session), timeoutMs, nowMs);
+    }
+
+    private long confirmedMs(SessionLease session) {
+        return Math.max(Math.min(renewedMs, session.confirmedMs()), session.connectedMs());
     }
 
     private static boolean isTooOld(long confirmedMs, int timeoutMs, long nowMs) {

@@ -38,6 +38,7 @@ final class RefusalLog {
         RESUME_IN_READ_ONLY_MODE,
         READ_ONLY_TIMEOUT,
         NO_QUORUM,
+        HANDSHAKE_WITHOUT_QUORUM,
         LEASE_LAPSED,
         IDENTITIES,
         BAD_AUTH,
@@ -72,6 +73,8 @@ final class RefusalLog {
         SKIP_ACL
     }
 
+    private static final String TRY_ANOTHER_MEMBER =
+            "this member has no quorum, so the client must try another member (fixed limit)";
     private static final String REFUSED_CONNECTION = "Refused a connection from";
     private static final String REFUSED_REQUEST = "Refused a request from";
     private static final String DISCONNECTED = "Disconnected";
@@ -219,13 +222,21 @@ final class RefusalLog {
                         + " ms (quorate.noQuorumLimitMs)");
     }
 
+    void onHandshakeWithoutQuorum(ClientConnection connection, long sessionId) {
+        warn(Cause.HANDSHAKE_WITHOUT_QUORUM, REFUSED_CONNECTION, connection, sessionId, TRY_ANOTHER_MEMBER);
+    }
+
+    void onHandshakeWithoutQuorum(Client client) {
+        warn(Cause.HANDSHAKE_WITHOUT_QUORUM, REFUSED_CONNECTION, client, TRY_ANOTHER_MEMBER);
+    }
+
     void onLeaseLapsed(Client client) {
         warn(
                 Cause.LEASE_LAPSED,
                 DISCONNECTED,
                 client,
-                "this member has had no contact with a leader for two thirds" + " of the session timeout of "
-                        + client.lease().timeoutMs() + " ms (fixed limit)");
+                "this member has had no contact with a leader, and the session is unconfirmed for two thirds"
+                        + " of the session timeout of " + client.lease().timeoutMs() + " ms (fixed limit)");
     }
 
     void onAuthFailed(Client client, Request.Auth auth) {

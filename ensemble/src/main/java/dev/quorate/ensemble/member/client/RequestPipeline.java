@@ -111,6 +111,8 @@ final class RequestPipeline {
         /** When the member chose {@link #awaitedZxid}. */
         private long awaitedSinceMs;
 
+        private int awaitedTerm;
+
         /** The estimated reply size of a read that a later write may be submitted behind; otherwise 0. */
         private long replyBytes;
 
@@ -214,6 +216,7 @@ final class RequestPipeline {
                 Pending pending = enqueue(xid, request);
                 pending.awaitedZxid = services.freshReads().zxidToAwait(read);
                 pending.awaitedSinceMs = services.slow().nowMs();
+                pending.awaitedTerm = services.freshReads().term();
             }
             case Request.Unknown unknown -> enqueue(xid, request);
             case Request.Malformed malformed -> enqueue(xid, request);
@@ -554,8 +557,8 @@ final class RequestPipeline {
     private boolean beginsFreshWait(Pending pending, Request.Read read) {
         long nowMs = services.slow().nowMs();
         awaitsFreshState = pending.awaitedZxid != Zxid.NONE
-                && services.serving().isServing()
-                && services.freshReads().await(pending, pending.awaitedZxid, pending.awaitedSinceMs, nowMs);
+                && services.freshReads()
+                        .await(pending, pending.awaitedZxid, pending.awaitedTerm, pending.awaitedSinceMs, nowMs);
         if (awaitsFreshState) {
             pending.submittedMs = Math.min(pending.submittedMs, nowMs);
             reserveReply(pending, read);

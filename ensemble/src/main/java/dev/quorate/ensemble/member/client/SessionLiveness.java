@@ -21,6 +21,8 @@ final class SessionLiveness {
     /** One element for each ping that waits until the leader confirms its session. */
     private List<Client> deferredPings = new ArrayList<>();
 
+    private boolean reportUrgent;
+
     SessionLiveness(Clock clock, Replica replica) {
         this.clock = clock;
         this.replica = replica;
@@ -46,7 +48,17 @@ final class SessionLiveness {
             deferredPings.add(client);
         } else {
             client.output().reply(PING_XID, replica.tree().lastZxid(), Response.Done.DONE);
+            reportUrgent |= clock.monotonicMs() - client.lease().confirmedMs()
+                    > client.lease().timeoutMs() / 4;
         }
+    }
+
+    /**
+     * Whether an idle client's ping was answered since the last report. If this member failed before reporting it, the
+     * client would wait for further answers until its session has expired.
+     */
+    boolean isReportUrgent() {
+        return reportUrgent;
     }
 
     void retryDeferredPings() {
@@ -59,14 +71,13 @@ final class SessionLiveness {
         }
     }
 
-    /** Returns the clients whose sessions may have expired because this member has had no contact with a leader. */
+    /** Returns the clients whose sessions may soon expire because this member has had no contact with a leader. */
     List<Client> findLapsed(Collection<Client> clients, int minTimeoutMs, long nowMs) {
-        if (!lease.hasLapsed(0, minTimeoutMs, nowMs)) {
+        if (!lease.isLate(minTimeoutMs, nowMs)) {
             return List.of();
         }
         return clients.stream()
-                .filter(client -> lease.hasLapsed(
-                        client.lease().connectedMs(), client.lease().timeoutMs(), nowMs))
+                .filter(client -> lease.mustDisconnect(client.lease(), nowMs))
                 .toList();
     }
 
@@ -110,6 +121,7 @@ final class SessionLiveness {
             sessionIds[i] = touched.get(i).sessionId();
         }
         touched.clear();
+        reportUrgent = false;
         return sessionIds;
     }
 }

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  * <li>A joint configuration is replaced by the final one.
- * <li>An accepted reconfig starts when all its new voters are in sync, or is abandoned after a timeout.
+ * <li>An accepted reconfig starts when all its new voters are in sync and one voter has a tree, or is abandoned after
+ * a timeout.
  * <li>A higher feature level is committed if all members support it, or is abandoned after a timeout.
  * <li>A voter that returned with another disk is readmitted once it is in sync. The old quorum does not count its new
  * disk; the new quorum does.
@@ -127,7 +128,9 @@ final class ReconfigDriver {
                 next.add(wanted.withIncarnation(learner == null ? 0 : learner.incarnation()));
             }
         }
-        ready = ready && Configuration.initial(next).isQuorum((voter, disk) -> isInSync(view, voter, disk));
+        ready = ready
+                && Configuration.initial(next).isQuorum((voter, disk) -> isInSync(view, voter, disk))
+                && next.stream().anyMatch(member -> member.voter() && canLead(view, member.id()));
         return ready ? new Command.Joint(change.zxid(), current.joint(next)) : abandonIfTimedOut(change, nowMs);
     }
 
@@ -164,6 +167,12 @@ final class ReconfigDriver {
             }
         }
         return null;
+    }
+
+    /** A voter that is loading its tree counts in a quorum, but no client is served unless another one leads. */
+    private boolean canLead(PeerView view, int voter) {
+        LearnerView learner = findInSync(view, voter);
+        return voter == id || (learner != null && learner.serving());
     }
 
     private boolean isInSync(PeerView view, int voter, long disk) {

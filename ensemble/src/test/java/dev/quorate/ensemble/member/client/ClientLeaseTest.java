@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.ensemble.tree.model.Request;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Tests that a member defers a client's pings, or disconnects the client, when the leader has not acknowledged the
@@ -43,6 +45,100 @@ class ClientLeaseTest extends ClientRig {
         clock.nowMs += 1;
         clients.tick();
         assertThat(connection.closed).isTrue();
+    }
+
+    /** Returns a client whose last ping is a third of its timeout older than the member's last acknowledged report. */
+    private RecordedConnection idleClientThatLosesTheLeader(int timeoutMs) {
+        var connection = new RecordedConnection();
+        clients.onConnect(connection, 0, timeoutMs, 0, new byte[16]);
+        commitNext();
+        clients.lease().onAcknowledged(clients.takeReport(clock.nowMs).round());
+        clock.nowMs += timeoutMs / 3;
+        clients.lease().onAcknowledged(clients.takeReport(clock.nowMs).round());
+        clients.setServing(false);
+        return connection;
+    }
+
+    private void assertClosedAfter(RecordedConnection connection, long durationMs) {
+        clock.nowMs += durationMs;
+        clients.tick();
+        assertThat(connection.closed).as("too early").isFalse();
+        clock.nowMs += 1;
+        clients.tick();
+        assertThat(connection.closed).isTrue();
+    }
+
+    /** The leader expires the session two thirds of the timeout after the loss of contact. */
+    @ParameterizedTest
+    @CsvSource({"4000, 2000", "6000, 2000", "12000, 4000"})
+    void idleClientOutlastsAnElectionAndIsDisconnectedWithTimeToReconnect(int timeoutMs, int keptMs) {
+        assertClosedAfter(idleClientThatLosesTheLeader(timeoutMs), keptMs);
+    }
+
+    @Test
+    void clientIsKeptLongerWhileTheMemberSynchronizesWithANewLeader() {
+        RecordedConnection connection = idleClientThatLosesTheLeader(TIMEOUT_MS);
+        clients.lease().setHasNewLeader(true);
+
+        assertClosedAfter(connection, TIMEOUT_MS * 2 / 3);
+    }
+
+    @Test
+    void silentClientOfAHealthyMemberStaysConnected() {
+        RecordedConnection connection = connect();
+        clock.nowMs += TIMEOUT_MS - 1;
+        clients.lease().renew(clock.nowMs - 200);
+
+        clients.tick();
+
+        assertThat(connection.closed).isFalse();
+    }
+
+    @Test
+    void pingOfAnIdleClientIsReportedWithoutWaitingForTheHeartbeat() {
+        RecordedConnection connection = connect();
+        send(connection, new Request.Ping());
+        assertThat(clients.isReportUrgent()).isFalse();
+
+        clock.nowMs += TIMEOUT_MS / 3;
+        send(connection, new Request.Ping());
+        assertThat(clients.isReportUrgent()).isTrue();
+        clients.takeReport(clock.nowMs);
+        assertThat(clients.isReportUrgent()).isFalse();
+    }
+
+    private RecordedConnection beginHandshake(long sessionId, byte[] password) {
+        var connection = new RecordedConnection();
+        clients.onConnect(connection, 0, TIMEOUT_MS, sessionId, password);
+        return connection;
+    }
+
+    @Test
+    void resumeWaitsOnlyAsLongAsAnElectionTakes() {
+        RecordedConnection first = connect();
+        clients.setServing(false);
+        clock.nowMs += 1_500;
+
+        RecordedConnection waiting = beginHandshake(first.sessionId, first.password);
+        assertClosedAfter(waiting, 500);
+
+        assertThat(waiting.timeoutMs)
+                .as("the client is not told that its session has expired")
+                .isEqualTo(-1);
+        assertThat(beginHandshake(first.sessionId, first.password).closed).isTrue();
+        assertThat(log.lines()).anyMatch(line -> line.contains("must try another member"));
+    }
+
+    @Test
+    void noHandshakeWaitsForAsLongAsItsSessionLasts() {
+        RecordedConnection first = connect();
+        clients.setServing(false);
+        clients.lease().setHasNewLeader(true);
+        RecordedConnection resuming = beginHandshake(first.sessionId, first.password);
+        RecordedConnection fresh = beginHandshake(0, new byte[16]);
+
+        assertClosedAfter(resuming, TIMEOUT_MS / 3);
+        assertClosedAfter(fresh, TIMEOUT_MS / 3 - 1);
     }
 
     @Test

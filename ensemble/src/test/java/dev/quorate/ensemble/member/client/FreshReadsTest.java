@@ -148,6 +148,23 @@ class FreshReadsTest extends ClientRig {
     }
 
     @Test
+    void readDoesNotWaitForATransactionThatTheNextLeaderDropped() {
+        RecordedConnection connection = connect();
+        logCreate("/a");
+        connection.full = true;
+        send(connection, exists("/a"), create("/a"));
+        clients.setServing(false);
+        tail.entries.clear();
+        clients.setServing(true);
+
+        connection.full = false;
+        clients.onDrained(connection);
+        commitNext();
+
+        assertThat(responses(connection)).containsExactly(NO_NODE, new Response.Created("/a"));
+    }
+
+    @Test
     void eventPrecedesTheReplyAndTheNewWatchDoesNotFire() {
         RecordedConnection connection = connect();
         send(connection, new Request.Exists("/a", true));

@@ -67,6 +67,16 @@ class ReconfigDriverTest {
     }
 
     @Test
+    void reconfigWaitsUntilOneOfItsVotersHasATree() {
+        var loading = new LearnerView(4, 14, 1, false, true, true, 0, false);
+        Membership toTheLoadingOne = pending(requested(4, true));
+        assertThat(next(toTheLoadingOne, view(learner(2), loading), 0)).isNull();
+
+        Membership besideAnother = pending(requested(2, true), requested(4, true));
+        assertThat(next(besideAnother, view(learner(2), loading), 0)).isInstanceOf(Command.Joint.class);
+    }
+
+    @Test
     void nothingIsProposedWithoutAReconfig() {
         assertThat(next(new Membership(CURRENT, 0, null), view(learner(2), learner(3)), 0))
                 .isNull();
