@@ -19,6 +19,7 @@ import dev.quorate.sim.client.TenantAdmin;
 import dev.quorate.sim.fault.Fault;
 import dev.quorate.sim.fault.FaultCounts;
 import dev.quorate.sim.history.Call;
+import dev.quorate.sim.inject.CutOffScenario;
 import dev.quorate.sim.inject.DiskFaults;
 import dev.quorate.sim.inject.FaultInjector;
 import dev.quorate.sim.inject.MigrationDriver;
@@ -92,6 +93,7 @@ public final class Simulation {
     private final SimNetwork network;
     private final FaultInjector faults;
     private final SimRandom phases;
+    private final CutOffScenario cutOff;
 
     /** Null if the run has no migration. */
     private final @Nullable MigrationDriver migration;
@@ -101,6 +103,7 @@ public final class Simulation {
      *
      * @param virtualNs duration in virtual time
      * @param followerCommits the commits that a follower made before its leader
+     * @param readsBehindFollower the checked reads on a leader that arrived while a follower was ahead of it
      * @param traceHash equal for identical runs
      * @param faults the injected faults
      * @param voters the voter counts of all committed configurations
@@ -114,6 +117,7 @@ public final class Simulation {
             int operations,
             int commits,
             int followerCommits,
+            int readsBehindFollower,
             long traceHash,
             FaultCounts faults,
             Set<Integer> voters,
@@ -174,6 +178,9 @@ public final class Simulation {
             clients.forEach(client -> client.useTenants(tenantRandom.split()));
             new TenantAdmin(context, members, clients.size(), faults::isFaultPhase, tenantRandom).start();
         }
+        SimRandom readBackRandom = root.split();
+        clients.forEach(client -> client.readBackThrough(clients, readBackRandom));
+        cutOff = new CutOffScenario(context, members, clients, options.clients().timeoutMs(), root.split());
     }
 
     /** A migration needs feature level 2 from the start and an empty tree, so it replaces the upgrade and tenants. */
@@ -237,6 +244,7 @@ public final class Simulation {
                 history.size(),
                 invariants.committed().size(),
                 invariants.followerCommits(),
+                invariants.leaderReads().checked(),
                 trace.hash(),
                 faultCounts,
                 invariants.voterCounts(),
@@ -329,6 +337,10 @@ public final class Simulation {
         if (options.faults().has(Fault.DISK_ROLLBACK)) {
             checkDiskRollback();
         }
+        if (options.faults().has(Fault.CUT_OFF) && scheduler.nowNs() >= durationNs) {
+            checkCutOff(false);
+            checkCutOff(true);
+        }
         if (faults.disks().damagesWhenQuiet() || options.faults().has(Fault.RUIN)) {
             settle();
             if (faults.disks().scatter()) {
@@ -344,6 +356,20 @@ public final class Simulation {
             faults.disks().damageAtRest();
         }
         clients.forEach(client -> client.paused(false));
+    }
+
+    private void checkCutOff(boolean ofLeader) {
+        await(
+                "pauses, stalls and network delays to end",
+                scheduler.nowNs() + QUIET_LIMIT_NS,
+                () -> members.stream().noneMatch(each -> each.isPaused() || each.isLogStalled())
+                        && !network.isClogged());
+        awaitASecondInSync();
+        cutOff.run(ofLeader);
+        await(
+                "members to converge",
+                scheduler.nowNs() + QUIET_LIMIT_NS,
+                () -> hasConverged() && clients.stream().allMatch(SimClient::isIdle));
     }
 
     /** Reverts a disk to the backup of an earlier quiet phase, if there is one, and takes the next backup. */

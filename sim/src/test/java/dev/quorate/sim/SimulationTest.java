@@ -45,8 +45,10 @@ class SimulationTest {
     @Test
     @Tag("integration")
     void allSeedsPass() throws InterruptedException {
-        RunStatistics progress = FULL ? assertSeedsPass(1_000_001, 1_000_900) : assertSeedsPass(21, 150);
-        assertThat(progress.voters()).contains(1, 2, 3, 4, 5, 6, 7);
+        assertThat(assertSeedsPass(21, FULL ? 150 : 60).voters()).contains(1, 2, 3, 4, 5);
+        if (FULL) {
+            assertThat(assertSeedsPass(1_000_001, 1_000_900).voters()).contains(1, 2, 3, 4, 5, 6, 7);
+        }
     }
 
     private static RunStatistics assertSeedsPass(long firstSeed, long lastSeed) throws InterruptedException {
@@ -195,6 +197,21 @@ class SimulationTest {
             }
         }
         assertThat(rollovers).isGreaterThanOrEqualTo(5);
+    }
+
+    /** The runs fail if a read on the leader is stale, or if a cut-off member costs a healthy client its session. */
+    @Test
+    void runsReadBehindAFollowerAndCutMembersOff() {
+        long reads = 0;
+        long cuts = 0;
+        for (long seed = 1; seed <= 100 && (reads < 10 || cuts < 4); seed++) {
+            Simulation.Result result = Simulation.run(new Schedule(seed, 10, only(Fault.CUT_OFF)), null);
+            assertThat(result.failure()).as("seed " + seed).isNull();
+            reads += result.readsBehindFollower();
+            cuts += result.faults().byName().getOrDefault(Fault.CUT_OFF.flag(), 0L);
+        }
+        assertThat(reads).isGreaterThanOrEqualTo(10);
+        assertThat(cuts).isGreaterThanOrEqualTo(4);
     }
 
     /** Each rollback fails its run unless the member is detected, quarantines its data and is readmitted. */

@@ -40,6 +40,8 @@ public final class Invariants {
 
     private final MigrationCheck migration = new MigrationCheck();
 
+    private final LogMatchingCheck proposals = new LogMatchingCheck();
+    private final LeaderReadCheck leaderReads = new LeaderReadCheck(committed);
     private long starts;
     private int followerCommits;
 
@@ -62,7 +64,7 @@ public final class Invariants {
         this.ledgers = new DurabilityLedger[members + 1];
         this.processes = new ProcessState[members + 1];
         this.watermarks = new DiskWatermark[members + 1];
-        LogMatchingCheck proposals = new LogMatchingCheck();
+
         for (int id = 1; id <= members; id++) {
             ledgers[id] = new DurabilityLedger(id, proposals);
             processes[id] = new ProcessState();
@@ -79,6 +81,10 @@ public final class Invariants {
 
     public MigrationCheck migration() {
         return migration;
+    }
+
+    public LeaderReadCheck leaderReads() {
+        return leaderReads;
     }
 
     public DurabilityLedger ledger(int member) {
@@ -140,8 +146,11 @@ public final class Invariants {
         if (view.committedZxid() != process.committedZxid) {
             int known = committed.size();
             checkCommitted(member, process, view.committedZxid());
-            if (view.leaderLink() != 0) {
-                committed.subList(known, committed.size()).forEach(entry -> checkFollowerCommit(member, entry.zxid()));
+            for (Entry entry : committed.subList(known, committed.size())) {
+                if (view.leaderLink() != 0) {
+                    checkFollowerCommit(member, entry.zxid());
+                }
+                checkOnQuorum(member, entry.zxid());
             }
         }
         if (status.tree().appliedZxid() != process.appliedZxid) {
@@ -171,7 +180,6 @@ public final class Invariants {
     private void checkFollowerCommit(int member, long zxid) {
         followerCommits++;
         ledgers[member].checkCounts(zxid);
-        checkOnQuorum(member, zxid);
     }
 
     /** The number of transactions that a follower committed before its leader. */
@@ -318,54 +326,33 @@ public final class Invariants {
     }
 
     /**
-     * Checks that a transaction that a member treats as committed is durable on a quorum. The quorum may be of the
-     * configuration in force at its zxid, or of one that took effect at the leader before the write committed.
+     * Checks that a transaction is durable on a quorum when the first member commits it. The quorum may be of the
+     * configuration in force at its zxid, or of one that follows it in that member's own log.
      */
-    public void checkOnQuorum(int member, long zxid) {
+    void checkOnQuorum(int member, long zxid) {
         Configuration inForce = null;
         for (ConfigurationAt each : configurations) {
-            boolean before = each.zxid() <= zxid;
-            if (!before && inForce != null && isDurable(inForce, zxid)) {
-                return;
-            }
-            inForce = each.configuration();
+            inForce = each.zxid() <= zxid ? each.configuration() : inForce;
         }
         if (inForce != null && isDurable(inForce, zxid)) {
             return;
         }
-        for (Entry entry : newerThan(
-                configurations.isEmpty() ? 0 : configurations.getLast().zxid())) {
-            if (inForce != null && isDurable(inForce, zxid)) {
+        for (Entry entry : ledgers[member].log().reversed()) {
+            Configuration later = TxnCodec.configuration(entry);
+            if (later != null && isDurable(later, zxid)) {
                 return;
             }
-            Configuration uncommitted = TxnCodec.configuration(entry);
-            inForce = uncommitted == null ? inForce : uncommitted;
-        }
-        Configuration last = inForce;
-        InvariantViolation.unless(
-                last == null || isDurable(last, zxid),
-                () -> "Member %d has committed %s, which is not on a quorum of %s"
-                        .formatted(member, Zxid.text(zxid), last));
-    }
-
-    /** Returns the configuration entries after this zxid in all logs. */
-    private List<Entry> newerThan(long zxid) {
-        List<Entry> entries = new ArrayList<>();
-        for (int id = 1; id < ledgers.length; id++) {
-            List<Entry> log = ledgers[id].log();
-            for (int i = log.size() - 1; i >= 0 && log.get(i).zxid() > zxid; i--) {
-                if (TxnCodec.configuration(log.get(i)) != null) {
-                    entries.add(log.get(i));
-                }
+            if (later != null && entry.zxid() <= zxid) {
+                break;
             }
         }
-        return entries;
+        throw new InvariantViolation("Member %d has committed %s, which is not on a quorum of %s"
+                .formatted(member, Zxid.text(zxid), inForce));
     }
 
     private boolean isDurable(Configuration configuration, long zxid) {
-        return configuration.isQuorum((id, incarnation) -> processes[id].incarnation == incarnation
-                ? ledgers[id].durableEnd() >= zxid || ledgers[id].formerEnd() >= zxid
-                : ledgers[id].formerEnd() >= zxid);
+        return configuration.isQuorum((id, incarnation) -> proposals.contains(ledgers[id].formerEnd(), zxid)
+                || (processes[id].incarnation == incarnation && proposals.contains(ledgers[id].durableEnd(), zxid)));
     }
 
     /** The incarnation of a member's last start. */

@@ -20,6 +20,19 @@ final class LogMatchingCheck {
         return !entries.containsKey(entry.zxid());
     }
 
+    /** Whether a history that ends at {@code endZxid} has this zxid, as far as the appends have shown. */
+    boolean contains(long endZxid, long zxid) {
+        long end = endZxid;
+        while (Zxid.epoch(end) > Zxid.epoch(zxid)) {
+            Long before = beforeEpochs.get(Zxid.epoch(end));
+            if (before == null) {
+                return true; // that epoch was only ever appended directly after a snapshot
+            }
+            end = before;
+        }
+        return end >= zxid;
+    }
+
     /** Checks entries that a member appends to its log. */
     void appended(int member, List<Entry> before, List<Entry> appended) {
         Entry last = before.isEmpty() ? null : before.getLast();

@@ -128,6 +128,10 @@ public final class SessionCheck {
         return Collections.unmodifiableSet(timeoutMs.keySet());
     }
 
+    public boolean hasExpired(long session) {
+        return expired.contains(session);
+    }
+
     /** Records an answered ping. */
     public void onPing(int member, long session, long nowNs) {
         InvariantViolation.unless(

@@ -22,6 +22,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,9 +31,11 @@ import org.jspecify.annotations.Nullable;
  * opens a new session if the old one has expired.
  */
 public final class SimClient implements SimClientConnection.Inbound {
+    private static final double READ_BACK_SHARE = 0.3;
     private static final int AUTH_XID = -4;
     private static final int SET_WATCHES_XID = -8;
     private static final long RETRY_NS = 100_000_000;
+    private static final long JAVA_BACKOFF_NS = 1_000_000_000;
 
     private final SimContext context;
     private final List<SimMember> members;
@@ -52,6 +55,11 @@ public final class SimClient implements SimClientConnection.Inbound {
     private boolean established;
     private boolean paused;
     private boolean silent;
+    /** Whether it pings and reconnects as an idle Java client does. */
+    private boolean idleJava;
+
+    private boolean skipsNextPing;
+    private Consumer<String> onWritten = path -> {};
     private int dropped;
     private long sessionId;
     private byte[] password = new byte[16];
@@ -100,6 +108,33 @@ public final class SimClient implements SimClientConnection.Inbound {
     public void useTenants(SimRandom stream) {
         user = stream.chance(0.1) ? AclEntry.SUPERUSER : Workload.user(number);
         workload.addTenants(stream);
+    }
+
+    /** After some of its writes, another client reads the znode or its parent at once, without a sync. */
+    public void readBackThrough(List<SimClient> others, SimRandom stream) {
+        onWritten = path -> {
+            SimClient reader = stream.pick(others);
+            int lastSlash = path.lastIndexOf('/');
+            if (stream.chance(READ_BACK_SHARE) && lastSlash > 0 && reader.maySend() && !reader.paused) {
+                reader.send(
+                        stream.chance(0.5)
+                                ? new Call.GetData(path, false)
+                                : new Call.GetChildren(path.substring(0, lastSlash), false));
+            }
+        };
+    }
+
+    /**
+     * Makes it as slow as the Java client: it pings after a third of its timeout, and waits for up to a second before it
+     * tries another member. Like other clients, it may first try the same member again.
+     */
+    public void behaveLikeIdleJavaClient(boolean now) {
+        idleJava = now;
+    }
+
+    /** The process that serves its session; null while it is disconnected. */
+    public @Nullable SimProcess servedBy() {
+        return established && connection != null ? connection.process() : null;
     }
 
     /** Starts with a session that it opened on another system. */
@@ -201,7 +236,24 @@ public final class SimClient implements SimClientConnection.Inbound {
     }
 
     private void connect() {
-        SimProcess process = random.pick(members).process();
+        connectTo(random.pick(members).process());
+    }
+
+    private void reconnectSlowly(SimClientConnection lost, boolean wasEstablished) {
+        if (wasEstablished && random.chance(0.5)) {
+            soon(0, () -> connectTo(lost.process()));
+            return;
+        }
+        context.scheduler().after(random.between(0, JAVA_BACKOFF_NS), () -> {
+            List<SimMember> others = members.stream()
+                    .filter(member ->
+                            member.isMember() && member.id() != lost.process().id())
+                    .toList();
+            connectTo(random.pick(others).process());
+        });
+    }
+
+    private void connectTo(@Nullable SimProcess process) {
         if (connection != null) {
             return;
         }
@@ -217,7 +269,7 @@ public final class SimClient implements SimClientConnection.Inbound {
 
     private void scheduleRequest() {
         soon(options.thinkMeanNs(), () -> {
-            if (established && !silent && waiting.size() < options.inFlight() && !isClosing()) {
+            if (maySend()) {
                 Call scripted = script.poll();
                 if (scripted != null) {
                     send(scripted);
@@ -227,6 +279,10 @@ public final class SimClient implements SimClientConnection.Inbound {
             }
             scheduleRequest();
         });
+    }
+
+    private boolean maySend() {
+        return established && !silent && waiting.size() < options.inFlight() && !isClosing();
     }
 
     private boolean memberHasLevelTwo() {
@@ -257,7 +313,10 @@ public final class SimClient implements SimClientConnection.Inbound {
             if (!silent && context.scheduler().nowNs() - heardNs > limitNs) {
                 cut();
             }
-            ping();
+            skipsNextPing = idleJava && !skipsNextPing;
+            if (!skipsNextPing) {
+                ping();
+            }
             schedulePing();
         });
     }
@@ -339,6 +398,8 @@ public final class SimClient implements SimClientConnection.Inbound {
         learn(first.call, error, result);
         if (first.call instanceof Call.CloseSession) {
             forgetSession();
+        } else if (first.call instanceof Call.Step step && error == 0) {
+            onWritten.accept(result instanceof Result.Created created ? created.path() : step.path());
         }
     }
 
@@ -416,6 +477,7 @@ public final class SimClient implements SimClientConnection.Inbound {
         if (connection != from) {
             return;
         }
+        boolean wasEstablished = established;
         connection = null;
         established = false;
         if (watchesPersistently()) {
@@ -427,6 +489,10 @@ public final class SimClient implements SimClientConnection.Inbound {
             }
         }
         waiting.clear();
-        soon(RETRY_NS, this::connect);
+        if (idleJava) {
+            reconnectSlowly(from, wasEstablished);
+        } else {
+            soon(RETRY_NS, this::connect);
+        }
     }
 }

@@ -30,7 +30,7 @@ final class SimClientConnection implements ClientConnection {
     private final SimContext context;
     private final SimProcess process;
     private final Inbound client;
-    private final Set<Integer> writes = new HashSet<>();
+
     /** Xids of closeSession requests, which are answered even if the session has moved to another connection. */
     private final Set<Integer> closeXids = new HashSet<>();
 
@@ -77,14 +77,23 @@ final class SimClientConnection implements ClientConnection {
     }
 
     void send(int xid, Request request) {
-        boolean ordered = request instanceof Request.Write || request instanceof Request.WriteMulti;
-        if (ordered) {
-            writes.add(xid);
-        }
+
         if (request instanceof Request.CloseSession) {
             closeXids.add(xid);
         }
-        toMember("request", xid, () -> process.clients().onRequests(this, List.of(new ClientRequest(xid, request))));
+        toMember("request", xid, () -> {
+            if (request instanceof Request.ReadOp read) {
+                context.invariants()
+                        .leaderReads()
+                        .onRead(
+                                process.status(),
+                                this,
+                                xid,
+                                read,
+                                context.settings().peerTimeoutMs());
+            }
+            process.clients().onRequests(this, List.of(new ClientRequest(xid, request)));
+        });
     }
 
     /** Sends the requests that authenticate the client, as one batch. */
@@ -132,9 +141,7 @@ final class SimClientConnection implements ClientConnection {
 
     @Override
     public void reply(int xid, long zxid, Response response) {
-        if (writes.remove(xid) && CallTranslator.error(response) == 0) {
-            context.invariants().checkOnQuorum(process.id(), zxid);
-        }
+        context.invariants().leaderReads().onReply(process.id(), this, xid, zxid, response, process::status);
         context.invariants().migration().onAnswer(zxid);
         if (xid == PING_XID) {
             context.sessions().onPing(process.id(), session, scheduler.nowNs());

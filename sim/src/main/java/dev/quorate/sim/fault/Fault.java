@@ -88,7 +88,9 @@ public enum Fault {
     /** A client stays connected but sends nothing, and pings again at about the time when its session expires. */
     SILENT_CLIENT(Timing.PERIODIC),
     /** Tenants are created, changed and deleted from feature level 3, and the clients join and leave them. */
-    TENANTS(Timing.OWN_SCHEDULE);
+    TENANTS(Timing.OWN_SCHEDULE),
+    /** In the last quiet phase a learner, and then the leader, loses all its links while the clients are idle. */
+    CUT_OFF(Timing.AFTER_FAULTS);
 
     /** When a kind of fault applies. */
     public enum Timing {

@@ -359,10 +359,12 @@ public final class SimProcess implements NetworkHost {
         if (tickPending) {
             tickPending = false;
             running.tick();
+            context.invariants().leaderReads().afterInput(id(), running::status);
         }
         for (Input input = inputs.poll(); input != null; input = inputs.poll()) {
             context.trace().event(nowNs, id(), input.what, input.number, input.detail);
             input.action.run();
+            context.invariants().leaderReads().afterInput(id(), running::status);
         }
         running.endBatch();
         Status status = running.status();
