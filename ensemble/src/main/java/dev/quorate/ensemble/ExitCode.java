@@ -17,7 +17,9 @@ enum ExitCode {
     /** A bug in the server. */
     INTERNAL(12),
     /** The ensemble uses a feature level that this build does not support. */
-    BUILD_TOO_OLD(13);
+    BUILD_TOO_OLD(13),
+    /** A listen address does not resolve, or is not assigned to this machine. At boot, this passes by itself. */
+    ADDRESS_UNAVAILABLE(14);
 
     private final int code;
 

@@ -6,6 +6,7 @@ import dev.quorate.ensemble.config.ContainerConfig;
 import dev.quorate.ensemble.config.ScriptFlags;
 import dev.quorate.ensemble.container.MissingFileGuard;
 import dev.quorate.ensemble.logging.Logging;
+import dev.quorate.ensemble.net.BindFailure;
 import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.storage.UnusableDataDirException;
 import java.io.IOException;
@@ -65,8 +66,7 @@ public final class Main {
 
     /** A signal exits at once, because there is no data to save and no member to hand over to. */
     private static void runThrowaway() {
-        Runtime.getRuntime()
-                .addShutdownHook(new Thread(() -> Runtime.getRuntime().halt(ExitCode.CLEAN.code()), "shutdown"));
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> halt(ExitCode.CLEAN), "shutdown"));
         runOrExit(() -> Throwaway.run(Main::fatal));
         exit(ExitCode.CLEAN, "Exiting, because the process that started this throwaway member has exited");
     }
@@ -83,6 +83,7 @@ public final class Main {
             config = Config.load(Path.of(argument), System.getenv(), bind, System.getProperties());
         }
         Logging.configure(config.get(Settings.LOG_LEVEL), config.get(Settings.LOG_FORMAT));
+        Logging.queueOutputs();
         boolean mayHaveGrown = config.get(Settings.RECONFIG_ENABLED)
                 || !config.secrets().adminTokens().isEmpty();
         if (config.dropIn() && config.servers().size() > 1 && !mayHaveGrown) {
@@ -106,11 +107,12 @@ public final class Main {
         try {
             start.run();
         } catch (ConfigException bad) {
-            exit(ExitCode.USAGE, bad.getMessage());
+            exit(bad.isOnlyUnresolved() ? ExitCode.ADDRESS_UNAVAILABLE : ExitCode.USAGE, bad.getMessage());
         } catch (UnusableDataDirException refused) {
             exit(ExitCode.DATA_REFUSED, refused.getMessage());
-        } catch (Server.BindFailedException taken) {
-            exit(ExitCode.USAGE, taken.getMessage());
+        } catch (Server.BindFailedException failed) {
+            boolean unavailable = failed.getCause() instanceof BindFailure.AddressUnavailableException;
+            exit(unavailable ? ExitCode.ADDRESS_UNAVAILABLE : ExitCode.USAGE, failed.getMessage());
         } catch (IOException failed) {
             fatal(ExitCode.STORAGE_FAULT, "Disk failure while opening the data directory", failed);
         }
@@ -172,20 +174,28 @@ public final class Main {
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         } finally {
-            Runtime.getRuntime().halt(ExitCode.CLEAN.code()); // the JVM would otherwise exit with 128 + signal
+            halt(ExitCode.CLEAN); // the JVM would otherwise exit with 128 + signal
         }
     }
 
     /** Prints the reason without log formatting and exits. */
     private static void exit(ExitCode code, @Nullable String why) {
         System.err.println(why);
-        Runtime.getRuntime().halt(code.code());
+        halt(code);
     }
 
     /** Exits at once, without a graceful shutdown, because the state in memory can no longer be trusted. */
     private static void fatal(ExitCode code, String what, Throwable cause) {
         try {
             log().error("{}; exiting with code {}", what, code.code(), cause);
+        } finally {
+            halt(code);
+        }
+    }
+
+    private static void halt(ExitCode code) {
+        try {
+            Logging.finish();
         } finally {
             Runtime.getRuntime().halt(code.code());
         }

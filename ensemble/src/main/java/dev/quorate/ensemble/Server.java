@@ -39,6 +39,7 @@ import dev.quorate.ensemble.member.rollback.DiskWatermark;
 import dev.quorate.ensemble.member.rollback.ReplicationState;
 import dev.quorate.ensemble.metrics.ClientMetrics;
 import dev.quorate.ensemble.metrics.Latencies;
+import dev.quorate.ensemble.net.DescriptorBudget;
 import dev.quorate.ensemble.net.Network;
 import dev.quorate.ensemble.net.client.ClientServer;
 import dev.quorate.ensemble.net.http.HttpServer;
@@ -64,12 +65,14 @@ import dev.quorate.ensemble.zab.PeerView;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -215,6 +218,7 @@ public final class Server implements AutoCloseable {
             LOG.info("These ZooKeeper settings have no effect here: {}", String.join(", ", config.ignoredKeys()));
         }
         var server = new Server(config, disk, fatal);
+        server.divideDescriptors(config);
         server.listen(config);
         boolean adminListens = server.listenForAdmin(config);
         server.security.start();
@@ -265,6 +269,23 @@ public final class Server implements AutoCloseable {
             storage.close();
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    private void divideDescriptors(Config config) {
+        long otherPorts = Stream.of(
+                        config.peers().listen(),
+                        config.ports().admin(),
+                        config.ports().metrics())
+                .filter(Objects::nonNull)
+                .count();
+        var budget = DescriptorBudget.ofProcess(config.servers().size(), (int) otherPorts);
+        clients.limitDescriptors(budget.clients());
+        http.limitDescriptors(budget.perOtherPort());
+        metricsHttp.limitDescriptors(budget.perOtherPort());
+        transport.limitDescriptors(budget.perOtherPort());
+        if (budget.clients() < config.get(Settings.MAX_CNXNS)) {
+            LOG.info("The limit on open files allows {} client connections, fewer than maxCnxns", budget.clients());
         }
     }
 

@@ -31,6 +31,7 @@ final class Throwaway {
         var temporaryDir = Path.of(System.getProperty("java.io.tmpdir")).toAbsolutePath();
         var config = Config.forThrowaway(temporaryDir, System.getenv(), System.getProperties());
         Logging.configure(config.get(Settings.LOG_LEVEL), config.get(Settings.LOG_FORMAT));
+        Logging.queueOutputs();
         var server = Server.start(config, unusedFsyncListener -> new ThrowawayDisk(temporaryDir), fatal);
         await(SERVING_POLL, () -> isServing(server) || parentPid() != parentPid);
         System.out.println(server.clientAddress(config));

@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.admin;
 
+import dev.quorate.ensemble.logging.Logging;
 import dev.quorate.ensemble.member.client.TenantStatus;
 import dev.quorate.ensemble.metrics.Histogram;
 import dev.quorate.ensemble.metrics.Latencies;
@@ -285,6 +286,10 @@ public final class MetricsPage {
     private static void addTrafficMetrics(MemberView.Traffic traffic, List<MetricFamilySamples> families) {
         var latency = traffic.latencyNs();
         long count = latency.count();
+        families.add(counter(
+                "log_lines_dropped",
+                "Number of log lines that were not written, because the output was stalled or failed.",
+                Logging.droppedLines()));
         families.add(gauge("num_alive_connections", "Number of open client connections.", traffic.connections()));
         families.add(gauge(
                 "outstanding_requests", "Number of client requests that have no reply yet.", traffic.outstanding()));

@@ -21,14 +21,9 @@ public final class ComponentSettings {
 
     public static StorageSettings storage(Config config, RandomSource random) {
         var identity = config.identity();
-        var defaults = StorageSettings.Limits.DEFAULT;
-        var limits = new StorageSettings.Limits(
-                defaults.segmentBytes(),
-                defaults.allocateBytes(),
-                defaults.sectorBytes(),
-                defaults.batchBytes(),
+        var volume = VolumeSize.of(config.get(Settings.DATA_DIR), config.get(Settings.DATA_LOG_DIR));
+        var limits = volume.limits(
                 config.get(Settings.SNAP_RETAIN_COUNT),
-                defaults.logKeptBytes(),
                 config.get(Settings.DISK_RESERVE_BYTES),
                 TimeUnit.MINUTES.toMillis(config.get(Settings.LOG_RETENTION_MINUTES)));
         return new StorageSettings(

@@ -41,6 +41,8 @@ final class ConfigFile {
     /** Sets, so that a finding that is detected twice is reported once. */
     private final Set<String> problems = new LinkedHashSet<>();
 
+    private final List<String> unresolved = new ArrayList<>();
+
     private final Set<String> warnings = new LinkedHashSet<>();
     private final Set<String> ignoredKeys = new TreeSet<>();
     /** Warnings that are also reported with the problems, because a misspelled key may be their cause. */
@@ -255,6 +257,12 @@ final class ConfigFile {
         problems.add(problem);
     }
 
+    /** Records a problem that passes once DNS knows a name. */
+    void unresolved(String problem) {
+        problem(problem);
+        unresolved.add(problem);
+    }
+
     void warning(String warning) {
         warnings.add(warning);
     }
@@ -281,7 +289,8 @@ final class ConfigFile {
     void throwProblems() throws ConfigException {
         if (!problems.isEmpty()) {
             throw new ConfigException(
-                    Stream.concat(problems.stream(), spellingHints.stream()).toList());
+                    Stream.concat(problems.stream(), spellingHints.stream()).toList(),
+                    unresolved.containsAll(problems));
         }
     }
 

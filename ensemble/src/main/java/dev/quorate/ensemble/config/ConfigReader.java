@@ -169,6 +169,8 @@ final class ConfigReader {
         resolved = unlessPositive(resolved, Settings.MIN_SESSION_TIMEOUT_MS, 2 * tickMs);
         resolved = unlessPositive(resolved, Settings.MAX_SESSION_TIMEOUT_MS, 20 * tickMs);
         resolved = unlessPositive(resolved, Settings.NETWORK_THREADS, threads);
+        var volume = VolumeSize.of(dataDir, resolved.get(Settings.DATA_LOG_DIR));
+        resolved = unlessSet(resolved, Settings.DISK_RESERVE_BYTES, volume.reserveBytes());
         var budget = MemoryBudget.ofProcess().withMaxRequestBytes(parsed.get(Settings.JUTE_MAXBUFFER));
         resolved = unlessSet(resolved, Settings.TREE_BYTES, budget.treeBytes(FeatureLevels.SUPPORTED.highest()));
         resolved = unlessSet(resolved, Settings.MEMBER_WATCH_BYTES, budget.watchBytes());
@@ -442,7 +444,7 @@ final class ConfigReader {
         var listenOn = bind == null ? host : bind;
         var address = listenOn == null ? new InetSocketAddress(port) : new InetSocketAddress(listenOn, port);
         if (address.isUnresolved()) {
-            file.problem("Cannot resolve the listen address " + listenOn + ": use an address of this machine");
+            file.unresolved("Cannot resolve the listen address " + listenOn + ": use an address of this machine");
         }
         return address;
     }

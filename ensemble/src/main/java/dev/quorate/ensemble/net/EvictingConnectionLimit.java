@@ -11,12 +11,23 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // nothing waits for the close to complete
 public final class EvictingConnectionLimit {
-    private final int maxConnections;
+    private volatile int maxConnections;
     /** The least recently active channel comes first. */
     private final SequencedSet<Channel> channels = new LinkedHashSet<>();
 
     public EvictingConnectionLimit(int maxConnections) {
         this.maxConnections = maxConnections;
+    }
+
+    public int max() {
+        return maxConnections;
+    }
+
+    /** Lowers the limit if it is higher. Must be called before the first connection. */
+    public void lowerTo(int connections) {
+        if (connections < maxConnections) {
+            maxConnections = connections;
+        }
     }
 
     /**

@@ -47,10 +47,7 @@ public final class ListeningPort {
     public InetSocketAddress listen(InetSocketAddress address) throws IOException {
         var bound = bootstrap.bind(address).awaitUninterruptibly();
         if (!bound.isSuccess()) {
-            throw new IOException(
-                    "Cannot listen for " + audience + " on " + address + ": "
-                            + bound.cause().getMessage(),
-                    bound.cause());
+            throw BindFailure.of(audience, address, bound.cause());
         }
         listening = bound.channel();
         var local = (InetSocketAddress) bound.channel().localAddress();

@@ -364,7 +364,7 @@ public final class Settings {
             number(0, 1L << 50, "bytes"),
             "67108864",
             "A leader with less free space hands over. Unless a quorum has this much, writes that add data "
-                    + "fail with `SystemError`. 0 for no reserve.");
+                    + "fail with `SystemError`. 0 for no reserve. The default is at most a quarter of the volume.");
 
     // Peers.
     public static final Setting<Path> DYNAMIC_CONFIG_FILE = optional(

@@ -15,6 +15,8 @@ final class SnapshotSchedule {
     private static final int ZNODES_PER_ENTRY = 2;
     /** Limits the log since the last snapshot to a fraction of the free space, because several such logs are kept. */
     private static final int FREE_SPACE_DIVISOR = 16;
+    /** A log of this fraction of the free space is due however few its transactions are, or it would fill the disk. */
+    private static final int URGENT_DIVISOR = 8;
     /** The most that a batch adds to the log besides its transactions: sector padding and a durability mark. */
     private static final int BATCH_OVERHEAD_BYTES = 8 << 10;
 
@@ -59,7 +61,7 @@ final class SnapshotSchedule {
     }
 
     boolean isDue(int znodes) {
-        if (requested) {
+        if (requested || (!diskLow && bytes > usableBytes / URGENT_DIVISOR)) {
             return true;
         }
         int minEntries = snapCount.getAsInt();

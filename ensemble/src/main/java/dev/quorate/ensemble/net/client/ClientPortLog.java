@@ -15,6 +15,7 @@ final class ClientPortLog {
     /** A limit or rule of the client port. */
     enum Cause {
         TOTAL_CONNECTIONS(REFUSED, "maxCnxns"),
+        DESCRIPTORS(REFUSED, "limit on open files: ulimit -n, or LimitNOFILE"),
         CONNECTIONS_PER_ADDRESS(REFUSED, "maxClientCnxns"),
         CONNECTION_OUTSTANDING(THROTTLING, "quorate.connectionOutstandingLimit"),
         GLOBAL_OUTSTANDING(THROTTLING, "globalOutstandingLimit"),

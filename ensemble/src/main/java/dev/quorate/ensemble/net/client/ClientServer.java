@@ -3,6 +3,7 @@ package dev.quorate.ensemble.net.client;
 import dev.quorate.ensemble.member.port.ClientListener;
 import dev.quorate.ensemble.metrics.ClientMetrics;
 import dev.quorate.ensemble.metrics.Histogram;
+import dev.quorate.ensemble.net.AcceptLimit;
 import dev.quorate.ensemble.net.ListeningPort;
 import dev.quorate.ensemble.net.Network;
 import dev.quorate.ensemble.net.client.ClientPortLog.Cause;
@@ -43,6 +44,7 @@ public final class ClientServer implements AutoCloseable {
     private final WordAnswers wordAnswers;
     private final Map<InetAddress, Integer> perAddress = new ConcurrentHashMap<>();
     private volatile int connectionsPerAddress;
+    private final AcceptLimit descriptors = new AcceptLimit(this::onOutOfDescriptors);
     private final ListeningPort port;
     private final ListeningPort securePort;
 
@@ -112,6 +114,7 @@ public final class ClientServer implements AutoCloseable {
                         .group(network.clients())
                         .channel(network.serverChannel())
                         .option(ChannelOption.SO_BACKLOG, BACKLOG)
+                        .handler(descriptors)
                         .childOption(ChannelOption.TCP_NODELAY, true)
                         .childOption(ChannelOption.SO_KEEPALIVE, true)
                         .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARKS)
@@ -158,6 +161,20 @@ public final class ClientServer implements AutoCloseable {
      */
     public void setConnectionsPerAddress(int limit) {
         connectionsPerAddress = limit;
+    }
+
+    /** Limits the connections to the file descriptors that clients may use, whatever the settings allow. */
+    public void limitDescriptors(int connections) {
+        descriptors.setMax(connections);
+    }
+
+    private void onOutOfDescriptors(InetSocketAddress from) {
+        traffic.rejected.increment();
+        log.warn(
+                Cause.DESCRIPTORS,
+                Acceptor.withoutZone(from.getAddress()),
+                0,
+                "the process has file descriptors for only " + descriptors.max() + " connections");
     }
 
     public ClientPortCounters traffic() {

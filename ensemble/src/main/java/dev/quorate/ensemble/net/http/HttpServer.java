@@ -1,6 +1,9 @@
 package dev.quorate.ensemble.net.http;
 
 import dev.quorate.ensemble.logging.RateLimitedLog;
+import dev.quorate.ensemble.net.AcceptLimit;
+import dev.quorate.ensemble.net.BindFailure;
+import dev.quorate.ensemble.net.DescriptorBudget;
 import dev.quorate.ensemble.net.EvictingConnectionLimit;
 import dev.quorate.ensemble.net.Network;
 import dev.quorate.ensemble.net.tls.PortMode;
@@ -47,8 +50,8 @@ import org.slf4j.LoggerFactory;
 /**
  * A small HTTP server that passes GET, HEAD and POST requests to a {@link Handler}, one at a time per connection.
  *
- * <p>It never refuses a new connection, because an unanswered liveness probe gets the member killed. At the connection
- * limit it closes the connection that has been idle longest.
+ * <p>At the connection limit it closes the connection that has been idle longest, because a refused liveness probe gets
+ * the member killed. It refuses new connections only while they arrive faster than old ones are closed.
  */
 public final class HttpServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
@@ -66,6 +69,7 @@ public final class HttpServer implements AutoCloseable {
     /** The fixed limits of the port. Warnings are rate-limited for each. */
     private enum Limit {
         CONNECTIONS("it was idle longest among more than " + MAX_CONNECTIONS + " connections"),
+        DESCRIPTORS("the port has used its share of the limit on open files"),
         REQUEST_LINE("its request line exceeds " + MAX_LINE_BYTES + " bytes"),
         HEADERS("its headers exceed " + MAX_HEADER_BYTES + " bytes"),
         BODY("its request body exceeds " + MAX_BODY_BYTES + " bytes"),
@@ -86,6 +90,7 @@ public final class HttpServer implements AutoCloseable {
     private final boolean requiresTls;
     private final Set<String> plainPaths;
     private final EvictingConnectionLimit connections = new EvictingConnectionLimit(MAX_CONNECTIONS);
+    private final AcceptLimit descriptors = new AcceptLimit(from -> warn(Limit.DESCRIPTORS, from));
     private @Nullable Channel listening;
 
     /** Produces the responses. */
@@ -145,6 +150,12 @@ public final class HttpServer implements AutoCloseable {
         this.handler = handler;
     }
 
+    /** Keeps the port within its {@link DescriptorBudget}. Must be called before {@link #listen}. */
+    public void limitDescriptors(int maxConnections) {
+        connections.lowerTo(maxConnections);
+        descriptors.setMax(maxConnections + DescriptorBudget.ACCEPT_BURST);
+    }
+
     /**
      * Binds the port.
      *
@@ -157,14 +168,12 @@ public final class HttpServer implements AutoCloseable {
                 .group(network.clients())
                 .channel(network.serverChannel())
                 .option(ChannelOption.SO_REUSEADDR, true)
+                .handler(descriptors)
                 .childHandler(new Initializer())
                 .bind(address)
                 .awaitUninterruptibly();
         if (!bound.isSuccess()) {
-            throw new IOException(
-                    "Cannot listen for HTTP on " + address + ": "
-                            + bound.cause().getMessage(),
-                    bound.cause());
+            throw BindFailure.of("HTTP", address, bound.cause());
         }
         listening = bound.channel();
         return (InetSocketAddress) bound.channel().localAddress();
@@ -244,7 +253,7 @@ public final class HttpServer implements AutoCloseable {
         protected void initChannel(Channel channel) {
             var evicted = connections.add(channel);
             if (evicted != null) {
-                warn(Limit.CONNECTIONS, evicted);
+                warn(connections.max() < MAX_CONNECTIONS ? Limit.DESCRIPTORS : Limit.CONNECTIONS, evicted);
             }
             tls.accept(channel, reason -> warnOfTls(channel.remoteAddress(), reason));
             var limits = new HttpDecoderConfig()

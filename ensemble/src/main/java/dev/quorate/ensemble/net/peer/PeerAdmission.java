@@ -115,6 +115,10 @@ final class PeerAdmission {
         return null;
     }
 
+    void limitUnauthenticated(int connections) {
+        unauthenticated.lowerTo(connections);
+    }
+
     /** Counts the channel as unauthenticated, and closes the oldest such channel if there are too many. */
     void onAccepted(Channel channel) {
         var evicted = unauthenticated.add(channel);
@@ -123,7 +127,7 @@ final class PeerAdmission {
                     Refusal.TOO_MANY_UNAUTHENTICATED,
                     PeerConnection.ACCEPTED,
                     evicted,
-                    "more than " + MAX_UNAUTHENTICATED_CONNECTIONS
+                    "more than " + unauthenticated.max()
                             + " connections are unauthenticated (fixed limit), and this is the oldest");
         }
     }

@@ -82,6 +82,11 @@ public final class PeerTransport implements Transport, WatermarkSender, AutoClos
                 loop);
     }
 
+    /** Limits the unauthenticated connections to the port's share of the file descriptors. Call it before listening. */
+    public void limitDescriptors(int connections) {
+        admission.limitUnauthenticated(connections);
+    }
+
     /**
      * Binds the peer port. Connections that arrive before {@link #start} are closed.
      *

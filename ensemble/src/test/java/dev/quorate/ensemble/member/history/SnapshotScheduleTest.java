@@ -41,8 +41,12 @@ class SnapshotScheduleTest {
         assertThat(until(schedule, 100_000)).as("each takes 8 KiB of 64 MiB").isBetween(8000, 8192);
         schedule.onFreeSpace(8 << 20, false);
         assertThat(until(schedule, 10)).as("however small the tree is").isBetween(62, 64);
-        schedule.onFreeSpace(1 << 20, false);
+        schedule.onFreeSpace(6 << 20, false);
         assertThat(until(schedule, 100_000)).isEqualTo(1000 / 16);
+        schedule.onFreeSpace(1 << 20, false);
+        assertThat(until(schedule, 100_000))
+                .as("before the kept logs fill the disk")
+                .isEqualTo(16);
     }
 
     @Test
