@@ -82,6 +82,7 @@ public final class Main {
                         Boolean.parseBoolean(options.get("reproducible")))
                 .stage(product, jars(product), target.output().resolve(product.id()));
         Files.copy(built(product, "bom.json"), staged.root().resolve(Staged.QUORATE + "/sbom.json"));
+        addLicenses(staged.root(), licenses(product));
         if (product.equals(Product.SERVER)) {
             ContainerFiles.addTo(staged);
         }
@@ -118,7 +119,18 @@ public final class Main {
         files.addCommands(path("root").resolve("images/src/main/drop-in"));
         var shellJars = Staged.sorted(path("root").resolve("images/target/shell"));
         files.addJars(server, jars(Product.TOOLS), built(Product.TOOLS, "bom.json"), shellJars);
+        addLicenses(files.root(), licenses(Product.TOOLS));
+        addLicenses(files.root(), path("root").resolve("images/src/main/drop-in/zkCli.txt"));
         return files;
+    }
+
+    private Path licenses(Product product) {
+        return built(product, "licenses/" + product.module() + ".txt");
+    }
+
+    private static void addLicenses(Path imageRoot, Path list) throws IOException {
+        var folder = Files.createDirectories(imageRoot.resolve(Staged.QUORATE + "/licenses"));
+        Files.copy(list, folder.resolve(list.getFileName()));
     }
 
     private interface TarWriter {
