@@ -166,6 +166,7 @@ class LoopNeverBlocksTest {
     }
 
     @Test
+    @Tag("full")
     void longCatchUpUnderLoadDoesNotDisturbOthers() throws Exception {
         try (var ensemble = new TestEnsemble(folder, 3, PEER_TIMEOUT)) {
             int leader = ensemble.leader();

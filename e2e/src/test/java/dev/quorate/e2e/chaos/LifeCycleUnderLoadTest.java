@@ -97,6 +97,7 @@ class LifeCycleUnderLoadTest {
     /** The autoscaler's bounds need no metrics server. */
     @Test
     @Order(4)
+    @Tag("full")
     void horizontalPodAutoscalerScalesTheEnsemble() {
         assumeTrue(cluster.client().hasApiGroup("autoscaling", false), "skipped: this cluster has no autoscalers");
         var autoscaler = cluster.client()
@@ -215,6 +216,7 @@ class LifeCycleUnderLoadTest {
 
     @Test
     @Order(10)
+    @Tag("full")
     void expandsVolumes() {
         assumeTrue(
                 Boolean.TRUE.equals(StorageClasses.defaultOne(cluster.client()).getAllowVolumeExpansion()),

@@ -21,6 +21,7 @@ import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.retry.RetryNTimes;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the recipes in docs/examples as their page describes. */
 @ExtendWith(SharedEnsemble.class)
+@Tag("full")
 class RecipesTest {
     private static final Path EXAMPLES = Path.of("../docs/examples");
     private static final Path CLASSES = Path.of("target/recipes");

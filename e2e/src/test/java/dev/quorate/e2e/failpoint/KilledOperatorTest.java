@@ -6,12 +6,14 @@ import static org.awaitility.Awaitility.await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** The long failpoint tests kill hundreds of operators in one JVM, so a killed one must leave no thread behind. */
 @Isolated
+@Tag("full")
 class KilledOperatorTest {
     @Test
     void killedOperatorsLeaveNoThread(@TempDir Path folder) throws Exception {

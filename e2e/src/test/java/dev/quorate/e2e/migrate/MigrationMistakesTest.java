@@ -16,6 +16,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * one whose import another run takes over. Each exits with its own code. The first asks for no action, and the second
  * does not ask to start ZooKeeper again. They share one pair of ensembles.
  */
+@Tag("full")
 class MigrationMistakesTest {
     @TempDir
     Path folder;

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Test;
 class PlannerPropertyTest {
     private static final boolean FULL = Boolean.getBoolean("quorate.full");
     private static final int SEEDS = FULL ? 1_250 : 70;
+    private static final int VARIANT_SEEDS = FULL ? SEEDS : 20;
     /** Permanent quorum loss is rare. One of the first seeds from here on produces it. */
     private static final int FIRST_SEED = 200;
 
@@ -68,7 +69,7 @@ class PlannerPropertyTest {
     /** Three members in three zones leave no place for a fourth Pod. Half of the seeds start from an older operator. */
     @Test
     void replacementsFinishUnderRequiredAntiAffinity() {
-        Seeds.playAll(0, SEEDS / 5, seed -> playOnePerZone(new Random(seed)));
+        Seeds.playAll(0, VARIANT_SEEDS / 5, seed -> playOnePerZone(new Random(seed)));
     }
 
     private void playOnePerZone(Random random) {
@@ -126,7 +127,7 @@ class PlannerPropertyTest {
 
     @Test
     void stepsAreSafeAndConvergeWhileOptionalFieldsChange() {
-        Seeds.playAll(0, SEEDS / 2, seed -> play(new Random(seed), SpecOptions::change));
+        Seeds.playAll(0, VARIANT_SEEDS / 2, seed -> play(new Random(seed), SpecOptions::change));
     }
 
     private void play(Random random) {
