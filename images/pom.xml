@@ -11,6 +11,11 @@
   <artifactId>images</artifactId>
   <description>The container images of server, operator and command-line tool: mvn -Pimages package.</description>
 
+  <properties>
+    <!-- Whenever the images are built, the smoke tests run them. -->
+    <images.tier>images &amp; smoke</images.tier>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>com.google.cloud.tools</groupId>
@@ -66,9 +71,9 @@
             <phase>integration-test</phase>
             <goals><goal>test</goal></goals>
             <configuration>
-              <skipTests>${quorate.images.again.skip}</skipTests>
+              <skipTests>${quorate.images.skip}</skipTests>
               <excludedGroups combine.self="override"/>
-              <groups>images</groups>
+              <groups>${images.tier}</groups>
               <reportNameSuffix>images</reportNameSuffix>
               <systemPropertyVariables>
                 <quorate.base>${BASE}</quorate.base>
@@ -152,6 +157,12 @@
       </activation>
       <properties>
         <DROP_IN_BASE>docker.io/library/buildpack-deps:trixie-curl</DROP_IN_BASE>
+      </properties>
+    </profile>
+    <profile>
+      <id>images</id>
+      <properties>
+        <images.tier>images</images.tier>
       </properties>
     </profile>
   </profiles>

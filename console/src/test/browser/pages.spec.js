@@ -22,7 +22,7 @@ test('find a znode by its gzipped data, and walk the tree by keyboard', async ({
   await expect(page.getByRole('heading', { name: '1 change' })).toBeVisible();
 });
 
-test('edit a znode, see a conflict, and go back to an earlier value', async ({ page, context, writable }) => {
+test('edit a znode, see a conflict, and go back to an earlier value @smoke', async ({ page, context, writable }) => {
   await open(page, writable, '/tree/app/motd');
   await press(page, 'Edit');
   await page.getByRole('textbox', { name: 'Data' }).fill('Mine');

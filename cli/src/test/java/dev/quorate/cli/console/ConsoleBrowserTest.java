@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.cli.Main;
 import dev.quorate.ensemble.InProcessEnsemble;
 import dev.quorate.testkit.ChildProcess;
+import dev.quorate.testkit.Durations;
+import dev.quorate.testkit.Durations.Limit;
 import dev.quorate.testkit.Jvm;
 import dev.quorate.testkit.Tether;
 import java.io.IOException;
@@ -16,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.zookeeper.server.ServerCnxnFactory;
 import org.apache.zookeeper.server.ZooKeeperServer;
@@ -23,9 +26,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Starts the servers for the browser tests in {@code console/src/test/browser}. It needs Chromium and {@code npm ci}. */
-@Tag("full")
+/**
+ * Starts the servers for the browser tests in {@code console/src/test/browser}. It needs Chromium and {@code npm ci}.
+ * Without {@code -Dquorate.full=true}, only the browser tests with the tag {@code @smoke} run.
+ */
+@Tag("integration")
 class ConsoleBrowserTest {
+    private static final boolean FULL = Boolean.getBoolean("quorate.full");
+    private static final Pattern TIMED = Pattern.compile("Timed (.+): (\\d+) ms");
     private static final Path MODULE = Path.of("..", "console").toAbsolutePath();
 
     @Test
@@ -43,13 +51,19 @@ class ConsoleBrowserTest {
             application.writeMarkup();
             application.startClients();
             application.startSlowClient(ensemble.socketAddress(2));
-            runInBrowser(folder, ensemble, Map.of("TEST_ZOOKEEPER", zooKeeperAddress), "(pages|safety).spec", "pages");
+            runInBrowser(
+                    folder,
+                    ensemble,
+                    Map.of("TEST_ZOOKEEPER", zooKeeperAddress),
+                    FULL ? "(pages|safety).spec" : "--grep=@smoke",
+                    "pages");
         } finally {
             zooKeeper.shutdown();
         }
     }
 
     @Test
+    @Tag("full")
     void millionChildrenStayQuick(@TempDir Path folder) throws Exception {
         try (var ensemble = new InProcessEnsemble(folder, 1);
                 var application = new ExampleApplication(ensemble.clientAddress(1))) {
@@ -60,11 +74,24 @@ class ConsoleBrowserTest {
                     1_000_000,
                     i -> "%010x".formatted(i * 0x9e3779b97L % (1L << 40)),
                     0);
-            runInBrowser(folder, ensemble, Map.of(), "large.spec", "large");
+            String output = runInBrowser(folder, ensemble, Map.of(), "large.spec", "large");
+            List<Duration> reloads = timed(output, "reload");
+            Durations.compare("first page", timed(output, "first page"), Limit.of(Duration.ofSeconds(1), 1, reloads));
+            Durations.compare(
+                    "1,000,000 children", timed(output, "children"), Limit.of(Duration.ofSeconds(3), 3, reloads));
         }
     }
 
-    private static void runInBrowser(
+    private static List<Duration> timed(String output, String what) {
+        return TIMED.matcher(output)
+                .results()
+                .filter(line -> line.group(1).equals(what))
+                .map(line -> Duration.ofMillis(Long.parseLong(line.group(2))))
+                .toList();
+    }
+
+    /** Returns Playwright's output, and fails unless its tests pass. */
+    private static String runInBrowser(
             Path folder, InProcessEnsemble ensemble, Map<String, String> more, String specs, String output)
             throws IOException {
         // The optimizing compiler is on, as in bin/quorate.
@@ -81,7 +108,6 @@ class ConsoleBrowserTest {
                 .environment()
                 .putAll(Map.of(
                         "TEST_COMMAND", Job.JSON.writeValueAsString(quorate),
-                        "TEST_DURATIONS", Boolean.toString(Boolean.getBoolean("quorate.full")),
                         "QUORATE_SERVER", join(ensemble, ensemble::clientAddress),
                         "QUORATE_ENDPOINTS", join(ensemble, ensemble::adminAddress),
                         "QUORATE_TIMEOUT", "60s",
@@ -89,8 +115,10 @@ class ConsoleBrowserTest {
         Path log = folder.resolve("playwright.log");
         try (var run = new ChildProcess(playwright, log)) {
             run.awaitExit(Duration.ofMinutes(20));
-            System.out.println(Files.readString(log));
-            assertThat(run.exitCode()).as(Files.readString(log)).isZero();
+            String printed = Files.readString(log);
+            System.out.println(printed);
+            assertThat(run.exitCode()).as(printed).isZero();
+            return printed;
         }
     }
 

@@ -38,7 +38,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Takes the EnsembleTenants of two namespaces through their lives, and checks each stage with ZooKeeper's client. */
 @Tag("cluster")
-@Tag("full")
 class SharedEnsembleTest {
     private static final int SESSION_TIMEOUT_MS = 40_000;
 
@@ -66,6 +65,19 @@ class SharedEnsembleTest {
     }
 
     @Test
+    void tenantsSecretOpensItsOwnSubtreeAndNoOther() throws Exception {
+        start(1);
+        allow(shop, search);
+        shop.createTenant(spec -> spec);
+        search.createTenant(spec -> spec);
+        shop.awaitReason("Active");
+        search.awaitReason("Active");
+
+        checkIsolationAndLimits();
+    }
+
+    @Test
+    @Tag("full")
     void twoNamespacesGoThroughCreationRotationAndDeletion() throws Exception {
         start(3);
         List<String> pods = ensemble.uids();
@@ -190,6 +202,7 @@ class SharedEnsembleTest {
     /** On Kubernetes, a new namespace would also need the operator's Role again. */
     @Test
     @DisabledIfSystemProperty(named = "quorate.cluster", matches = "kubernetes")
+    @Tag("full")
     void accessFollowsTheGrantTheNamespaceAndTheSecret() throws Exception {
         start(1);
         allow(shop, search);

@@ -34,34 +34,48 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the operator and {@code kubectl quorate} with a rollout of simulated members. */
-@Tag("full")
 class RolloutTest {
     private static final Duration LIMIT = Duration.ofMinutes(5);
     private static final List<String> DEFINITIONS =
             List.of(Ensemble.definitionYaml(), EnsembleRollout.definitionYaml(), EnsembleBackup.definitionYaml());
 
     @Test
+    void imageReachesTheCanaryAndThenTheApprovedWave(@TempDir Path folder) throws Exception {
+        try (var api = BareApiServer.start(folder, DEFINITIONS);
+                var members = new StandInFleet(api.client(), "127.71");
+                var unused = startOperator(api)) {
+            KubernetesClient client = api.client();
+            Rollout rollout = createFleet(client, 1);
+
+            rollout.setImage("model:2");
+            rollout.awaitStatus(status -> Set.of("AwaitingApproval", "Complete")
+                    .contains(Rollout.ready(status).reason()));
+            assertThat(podImages(client, "canary")).containsOnly("model:2");
+            assertThat(podImages(client, "prod")).containsOnly("model:1");
+
+            plugin(api, ExitCode.OK, "approve", "main", "prod");
+            assertThat(rollout.awaitComplete(2).completedImage()).isEqualTo("model:2");
+            assertThat(podImages(client, "prod")).containsOnly("model:2");
+            assertThat(rollout.warnings()).isEmpty();
+        }
+    }
+
+    @Test
+    @Tag("full")
     void wavesHaltRetryApprovalAndLevels(@TempDir Path folder) throws Exception {
         try (var api = BareApiServer.start(folder, DEFINITIONS);
                 var members = new StandInFleet(api.client(), "127.74")) {
             KubernetesClient client = api.client();
             var rollout = new Rollout(client, "default");
             try (var unused = startOperator(api)) {
-                rollout.create(EnsembleRolloutSpec.of("model:1").toBuilder()
-                        .waves(List.of(
-                                Rollout.wave("canary", 3600).build(),
-                                Rollout.wave("prod", 1).requireApproval(true).build()))
-                        .build());
-                List.of("canary", "prod")
-                        .forEach(name -> client.resource(StandInFleet.ensemble(name, name))
-                                .create());
-                rollout.awaitComplete(2);
+                createFleet(client, 3600);
                 awaitReady(client, "prod", "LevelSettling");
                 assertThat(plugin(api, ExitCode.OK, "plan", "main", "--image", "model:2"))
                         .containsPattern("canary +default/canary +model:1 +update")
@@ -136,6 +150,7 @@ class RolloutTest {
     }
 
     @Test
+    @Tag("full")
     void levelWaitsForItsBackup(@TempDir Path folder) throws Exception {
         try (var api = BareApiServer.start(folder, DEFINITIONS);
                 var members = new StandInFleet(api.client(), "127.72");
@@ -177,6 +192,7 @@ class RolloutTest {
     }
 
     @Test
+    @Tag("full")
     void operatorRunsWithoutTheCrd(@TempDir Path folder) throws Exception {
         try (var api = BareApiServer.start(folder, List.of(Ensemble.definitionYaml()));
                 var members = new StandInFleet(api.client(), "127.73");
@@ -198,6 +214,21 @@ class RolloutTest {
             assertThat(podUids(client, "zk")).isEqualTo(before);
             assertThat(members.members("zk").level()).isOne();
         }
+    }
+
+    /** Creates the Ensembles "canary" and "prod" with the first image. Each has a wave, and prod needs an approval. */
+    private static Rollout createFleet(KubernetesClient client, int canarySoakSeconds) {
+        var rollout = new Rollout(client, "default");
+        rollout.create(EnsembleRolloutSpec.of("model:1").toBuilder()
+                .waves(List.of(
+                        Rollout.wave("canary", canarySoakSeconds).build(),
+                        Rollout.wave("prod", 1).requireApproval(true).build()))
+                .build());
+        List.of("canary", "prod")
+                .forEach(name ->
+                        client.resource(StandInFleet.ensemble(name, name)).create());
+        rollout.awaitComplete(2);
+        return rollout;
     }
 
     private static Operator startOperator(BareApiServer api) {
@@ -247,6 +278,12 @@ class RolloutTest {
 
     private static Ensemble ensemble(KubernetesClient client, String name) {
         return client.resources(Ensemble.class).withName(name).require();
+    }
+
+    private static List<String> podImages(KubernetesClient client, String name) {
+        return client.pods().withLabel(Labels.ENSEMBLE, name).list().getItems().stream()
+                .map(pod -> pod.getSpec().getContainers().getFirst().getImage())
+                .toList();
     }
 
     private static List<String> podUids(KubernetesClient client, String name) {

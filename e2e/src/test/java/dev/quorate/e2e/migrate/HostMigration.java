@@ -224,8 +224,10 @@ final class HostMigration implements AutoCloseable {
 
     /** Returns the last zxid of ZooKeeper in the committed copy. */
     long migratedZxid() {
-        return Objects.requireNonNull(quorate.member(1).assertStatus().migration())
-                .sourceZxid();
+        var status = await().atMost(LIMIT)
+                .ignoreExceptionsInstanceOf(AssertionError.class)
+                .until(quorate.member(1)::assertStatus, Objects::nonNull);
+        return Objects.requireNonNull(status.migration()).sourceZxid();
     }
 
     private boolean askIsCommitted() {

@@ -30,7 +30,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Moves three real ZooKeeper servers to Quorate while clients write, watch and hold locks. The history of the clients
  * must be that of one service, and no session may expire, whatever fails at whichever step.
  */
-@Tag("full")
 class LiveMigrationTest {
     private static final boolean FULL = Boolean.getBoolean("quorate.full");
     private static final int CLIENTS = 4;
@@ -146,6 +145,7 @@ class LiveMigrationTest {
     /** A migration that aborts leaves both systems for the next step's fault. */
     @ParameterizedTest
     @MethodSource("faults")
+    @Tag("full")
     void faultAtAnyStepEndsInACommitOrAWholeZooKeeper(Fault fault) throws Exception {
         var steps = new ArrayDeque<>(
                 FULL ? IntStream.rangeClosed(1, LAST_STEP).boxed().toList() : List.of(4));
