@@ -39,6 +39,7 @@ import dev.quorate.ensemble.member.rollback.DiskWatermark;
 import dev.quorate.ensemble.member.rollback.ReplicationState;
 import dev.quorate.ensemble.metrics.ClientMetrics;
 import dev.quorate.ensemble.metrics.Latencies;
+import dev.quorate.ensemble.net.BindFailure;
 import dev.quorate.ensemble.net.DescriptorBudget;
 import dev.quorate.ensemble.net.Network;
 import dev.quorate.ensemble.net.client.ClientServer;
@@ -317,6 +318,8 @@ public final class Server implements AutoCloseable {
         try {
             http.listen(admin);
             return true;
+        } catch (BindFailure.AddressUnavailableException unavailable) {
+            throw new BindFailedException(unavailable);
         } catch (IOException taken) {
             var problem = taken.getMessage() + ". Choose another port with " + Settings.ADMIN_PORT
                     + ", or in an image with ZOO_ADMIN_SERVER_PORT_NUMBER";

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 
 /** Tests a member process on a host with a stalled log reader, few file descriptors, or an address that is missing. */
@@ -67,11 +67,13 @@ class HostFaultsTest {
 
     private List<String> command(Class<?> main, String... lines) throws IOException {
         var config = new ArrayList<>(List.of(
-                "dataDir=" + folder.resolve("data"),
-                "clientPort=" + clientPort,
-                "admin.serverAddress=127.0.0.1",
-                "admin.serverPort=" + adminPort));
+                "dataDir=" + folder.resolve("data"), "clientPort=" + clientPort, "admin.serverPort=" + adminPort));
         config.addAll(List.of(lines));
+        for (String key : List.of("clientPortAddress=", "admin.serverAddress=")) {
+            if (config.stream().noneMatch(line -> line.startsWith(key))) {
+                config.add(key + "127.0.0.1");
+            }
+        }
         var command = Jvm.running(
                 main.getName(), Files.write(folder.resolve("zoo.cfg"), config).toString());
         command.add(1, "-Djdk.net.hosts.file=" + Files.writeString(folder.resolve("hosts"), "127.0.0.1 localhost"));
@@ -108,7 +110,7 @@ class HostFaultsTest {
 
     @Test
     void memberServesWhileNothingReadsItsOutput() throws Exception {
-        Process member = start(new ProcessBuilder(command(TalkativeMember.class, "clientPortAddress=127.0.0.1")));
+        Process member = start(new ProcessBuilder(command(TalkativeMember.class)));
         ZooKeeper client = connect();
         await().atMost(LIMIT).until(() -> metric("log_lines_dropped") > 0);
         assertThat(client.setData("/a", new byte[1], 0).getVersion()).isEqualTo(1);
@@ -127,7 +129,6 @@ class HostFaultsTest {
         int descriptors = 400;
         var command = command(
                 Main.class,
-                "clientPortAddress=127.0.0.1",
                 "maxClientCnxns=0",
                 "snapCount=10",
                 "quorate.handshakeTimeoutMs=600000",
@@ -152,12 +153,11 @@ class HostFaultsTest {
         assertThat(log).content().contains("fewer than maxCnxns", "ulimit -n").doesNotContain("Too many open files");
     }
 
-    /** The first is an address for documentation, which no interface has. */
+    /** 192.0.2.1 is an address for documentation, which no interface has. */
     @ParameterizedTest
-    @ValueSource(strings = {"192.0.2.1", "not-yet.invalid"})
-    void missingListenAddressExitsWithACodeThatTheUnitRestarts(String host) throws Exception {
-        Process member =
-                start(new ProcessBuilder(command(Main.class, "clientPortAddress=" + host)).redirectErrorStream(true));
+    @CsvSource({"clientPortAddress, 192.0.2.1", "admin.serverAddress, 192.0.2.1", "clientPortAddress, not-yet.invalid"})
+    void missingListenAddressExitsWithACodeThatTheUnitRestarts(String key, String host) throws Exception {
+        Process member = start(new ProcessBuilder(command(Main.class, key + "=" + host)).redirectErrorStream(true));
 
         assertThat(member.getInputStream()).asString(UTF_8).contains(host);
         assertThat(member.waitFor()).isEqualTo(14);
@@ -169,8 +169,7 @@ class HostFaultsTest {
     @Test
     void portInUseStaysAConfigurationError() throws Exception {
         open.add(new ServerSocket(clientPort, 1, LOOPBACK));
-        Process member =
-                start(new ProcessBuilder(command(Main.class, "clientPortAddress=127.0.0.1")).redirectErrorStream(true));
+        Process member = start(new ProcessBuilder(command(Main.class)).redirectErrorStream(true));
 
         assertThat(member.getInputStream()).asString(UTF_8).contains("Cannot listen for clients");
         assertThat(member.waitFor()).isEqualTo(2);
