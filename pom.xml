@@ -70,7 +70,6 @@
     <!-- -Pimages builds the images. BASE is any base image with glibc, preferably without a shell:
          a name in a registry, or docker://NAME for the local Docker engine. -->
     <quorate.images.skip>true</quorate.images.skip>
-    <quorate.images.again.skip>true</quorate.images.again.skip>
     <BASE>gcr.io/distroless/base-nossl-debian13:nonroot</BASE>
     <!-- The base of the drop-in image needs glibc, bash, coreutils and util-linux, and users' health checks call curl
          and wget. images/pom.xml has the default. Without a registry, images/build-test-base builds one. -->
@@ -699,7 +698,6 @@
       <id>images</id>
       <properties>
         <quorate.images.skip>false</quorate.images.skip>
-        <quorate.images.again.skip>false</quorate.images.again.skip>
       </properties>
     </profile>
     <profile>

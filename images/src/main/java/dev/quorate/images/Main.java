@@ -158,7 +158,7 @@ public final class Main {
         var file = path("root").resolve(product.module()).resolve("target").resolve(name);
         if (!Files.exists(file)) {
             throw new IllegalStateException(
-                    "Missing " + file + ": run mvn -Pimages package, without --offline, which skips bom.json");
+                    "Missing " + file + ": run bin/maven -Pimages package, without --offline, which skips bom.json");
         }
         return file;
     }

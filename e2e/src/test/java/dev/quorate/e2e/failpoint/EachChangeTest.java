@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.operator.Operator;
+import dev.quorate.testkit.Durations;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
@@ -44,7 +46,10 @@ class EachChangeTest {
                 var operator = Operator.start(connection, ModelCluster.SETTINGS, lost -> {})) {
             assertThat(operator.httpPort()).isEmpty();
             new LifecycleScenarios(cluster).runAll((what, isDone) -> reach(proxy, failure, what, isDone));
-            assertThat(proxy.slowestStatusRetry()).isLessThan(SOON);
+            Durations.compare(
+                    "slowest retry of a status update",
+                    List.of(proxy.slowestStatusRetry()),
+                    new Durations.Limit(SOON, 0, Duration.ZERO));
             assertThat(proxy.slowestStatusRetry().isPositive())
                     .isEqualTo(failure != FaultInjectingProxy.Failure.UNREADABLE);
         }
