@@ -150,7 +150,9 @@ class HostFaultsTest {
             return metric("snapshottime_count") > snapshots + 1;
         });
         assertThat(member.isAlive()).isTrue();
-        assertThat(log).content().contains("fewer than maxCnxns", "ulimit -n").doesNotContain("Too many open files");
+        await().atMost(LIMIT)
+                .untilAsserted(() -> assertThat(log).content().contains("fewer than maxCnxns", "ulimit -n"));
+        assertThat(log).content().doesNotContain("Too many open files");
     }
 
     /** 192.0.2.1 is an address for documentation, which no interface has. */

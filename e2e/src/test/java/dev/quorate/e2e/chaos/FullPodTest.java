@@ -284,7 +284,9 @@ class FullPodTest {
             MemberStatus status = cluster.memberStatus(name(behind));
             return status.inSync() && status.appliedZxid() >= zxid;
         });
-        assertThat(ensemble.pod(name(behind)).getLog()).contains("(SNAP)");
+        awaitWhileAllRun(
+                "the follower logs the snapshot",
+                () -> ensemble.pod(name(behind)).getLog().contains("(SNAP)"));
         ensemble.awaitSettled(MEMBERS);
     }
 

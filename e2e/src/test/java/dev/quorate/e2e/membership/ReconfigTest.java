@@ -12,7 +12,6 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.Socket;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -110,7 +109,8 @@ class ReconfigTest extends MembershipTestBase {
             joined.client.create("/again", bytes(""), Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
         }
         if (QUORATE) {
-            assertThat(Files.readString(joiner.log())).contains("are only used to find them");
+            await().atMost(ZooKeeperAdminClient.LIMIT)
+                    .untilAsserted(() -> assertThat(joiner.log()).content().contains("are only used to find them"));
         }
     }
 

@@ -43,9 +43,10 @@ class RevertTest extends MembershipTestBase {
         ensemble.member(1).kill();
         create(2, "/after");
         assertThat(children(2)).contains("seen", "missed", "after");
-        assertThat(ensemble.member(2).log())
-                .content()
-                .contains("The disk was rolled back: member 3 has seen a newer state");
+        await().atMost(ZooKeeperAdminClient.LIMIT)
+                .untilAsserted(() -> assertThat(ensemble.member(2).log())
+                        .content()
+                        .contains("The disk was rolled back: member 3 has seen a newer state"));
     }
 
     @Test

@@ -93,7 +93,8 @@ class FullHeapTest {
                 assertThat(size.bytes()).isLessThanOrEqualTo(TREE_LIMIT_BYTES);
                 assertThat(size.full()).isTrue();
             });
-            assertThat(Files.readString(leader.log())).contains("quorate.treeBytesLimit");
+            await().atMost(LIMIT)
+                    .untilAsserted(() -> assertThat(leader.log()).content().contains("quorate.treeBytesLimit"));
             try (var newcomer = connect(follower)) {
                 newcomer.sync("/");
                 assertThat(newcomer.getData("/n0-0", false, null)).hasSize(znodeBytes);
@@ -109,7 +110,8 @@ class FullHeapTest {
             overflowTheLog(client, (int) status.znodes());
             follower.start();
             awaitEqualTrees(ensemble);
-            assertThat(snapshotsReceived(follower)).isGreaterThan(snapshotsBefore);
+            await().atMost(LIMIT)
+                    .untilAsserted(() -> assertThat(snapshotsReceived(follower)).isGreaterThan(snapshotsBefore));
 
             var excess = creates(requests, znodesPerRequest, data);
             assertThatThrownBy(() -> client.multi(excess)).isInstanceOf(KeeperException.QuotaExceededException.class);
