@@ -144,7 +144,7 @@ class ComposeTest {
         var run = List.of("run", "--name", name, "--network", name, "-v", name + ":/data");
         // The health command gets these options too, while the member has the JMX port.
         var jmx = "JAVA_TOOL_OPTIONS=-Dcom.sun.management.jmxremote.port=9999"
-                + " -Dcom.sun.management.jmxremote.authenticate=false -XX:StartFlightRecording";
+                + " -Dcom.sun.management.jmxremote.authenticate=false -XX:StartFlightRecording=name=test";
         docker.run(run, "-d", "-p", "127.0.0.1::2181", "-e", jmx, IMAGE);
         write(docker.run(List.of("port", name, "2181")), client(false, false));
         assertThat(docker.run(List.of("exec", name, "quorate-health"))).endsWith("\nok");
