@@ -343,11 +343,15 @@ public final class Invariants {
                 return;
             }
             if (later != null && entry.zxid() <= zxid) {
+                inForce = later;
                 break;
             }
         }
-        throw new InvariantViolation("Member %d has committed %s, which is not on a quorum of %s"
-                .formatted(member, Zxid.text(zxid), inForce));
+        // A run that starts from a prepared snapshot has not seen the configuration.
+        if (inForce != null) {
+            throw new InvariantViolation("Member %d has committed %s, which is not on a quorum of %s"
+                    .formatted(member, Zxid.text(zxid), inForce));
+        }
     }
 
     private boolean isDurable(Configuration configuration, long zxid) {
