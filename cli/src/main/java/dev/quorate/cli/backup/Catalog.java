@@ -19,6 +19,9 @@ import java.util.Objects;
  * @param unreadable a sentence for each file that is named like a backup but is archived, refused or without a valid header
  */
 record Catalog(List<Listed> backups, List<String> unreadable) {
+    /** The host that wrote a backup may be this far ahead of this one without either clock being wrong. */
+    private static final long CLOCK_SKEW_MS = 3_600_000;
+
     record Listed(BackupStore.Item item, BackupHeader header) {}
 
     static Catalog of(BackupStore store) throws IOException {
@@ -75,7 +78,7 @@ record Catalog(List<Listed> backups, List<String> unreadable) {
     /** A file that claims to be written in the future was written before any other with a higher zxid. */
     private static boolean succeeds(BackupHeader backup, BackupHeader other, long nowMs) {
         return backup.zxid() > other.zxid()
-                && (backup.createdMs() >= other.createdMs() || other.createdMs() > nowMs)
+                && (backup.createdMs() >= other.createdMs() || other.createdMs() > nowMs + CLOCK_SKEW_MS)
                 && backup.clusterId().equals(other.clusterId());
     }
 

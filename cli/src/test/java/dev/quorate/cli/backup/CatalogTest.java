@@ -17,9 +17,10 @@ class CatalogTest {
     @CsvSource({
         "right clocks,                1, 100,  100,  2, 200, 200",
         "leader was ahead,            1, 9000, 100,  2, 200, 200",
-        "leader and tool were ahead,  1, 9000, 9000, 2, 200, 200",
+        "leader and tool were ahead,  1, 9000000, 9000000, 2, 200, 200",
         "leader is behind,            1, 100,  100,  2, 5,   200",
         "earlier point taken later,   1, 100,  300,  2, 200, 200",
+        "recreated; this host behind, 9, 100,  100,  2, 1200, 1200",
         "ensemble was created again,  9, 100,  100,  2, 200, 200"
     })
     void newerTreeComesLast(
