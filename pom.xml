@@ -67,6 +67,7 @@
     <bouncycastle.version>1.87</bouncycastle.version>
     <helm.version>0.0.21</helm.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
+    <commons-statistics.version>1.2</commons-statistics.version>
     <!-- -Pimages builds the images. BASE is any base image with glibc, preferably without a shell:
          a name in a registry, or docker://NAME for the local Docker engine. -->
     <quorate.images.skip>true</quorate.images.skip>
@@ -304,6 +305,11 @@
         <groupId>org.hdrhistogram</groupId>
         <artifactId>HdrHistogram</artifactId>
         <version>${hdrhistogram.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.commons</groupId>
+        <artifactId>commons-statistics-distribution</artifactId>
+        <version>${commons-statistics.version}</version>
       </dependency>
       <dependency>
         <groupId>org.apache.curator</groupId>

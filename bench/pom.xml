@@ -54,6 +54,10 @@
       <artifactId>HdrHistogram</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.apache.commons</groupId>
+      <artifactId>commons-statistics-distribution</artifactId>
+    </dependency>
+    <dependency>
       <groupId>dev.quorate</groupId>
       <artifactId>testkit</artifactId>
     </dependency>
@@ -91,7 +95,7 @@
             <goals><goal>build-classpath</goal></goals>
             <configuration>
               <includeScope>runtime</includeScope>
-              <excludeGroupIds>dev.quorate,org.apache.curator,com.google,org.checkerframework</excludeGroupIds>
+              <excludeGroupIds>dev.quorate,org.apache.commons,org.apache.curator,com.google,org.checkerframework</excludeGroupIds>
               <excludeArtifactIds>zookeeper,zookeeper-jute,audience-annotations,metrics-core,snappy-java,commons-io,picocli,HdrHistogram,bcpkix-jdk18on,bcprov-jdk18on,bcutil-jdk18on,netty-tcnative-boringssl-static,netty-tcnative-classes</excludeArtifactIds>
               <outputFile>${project.build.directory}/quorate.classpath</outputFile>
             </configuration>

@@ -2,6 +2,7 @@ package dev.quorate.bench;
 
 import java.util.Arrays;
 import java.util.List;
+import org.apache.commons.statistics.distribution.TDistribution;
 
 /** How many times better one build is than another, with the bounds of the confidence interval. */
 record Ratio(double estimate, double low, double high) {
@@ -25,7 +26,7 @@ record Ratio(double estimate, double low, double high) {
         double mean = mean(observations);
         double variance =
                 Arrays.stream(observations).map(x -> (x - mean) * (x - mean)).sum() / (count - 1);
-        double t = StudentT.criticalValue(1 - (1 - CONFIDENCE) / verdicts, count - 1);
+        double t = TDistribution.of(count - 1).inverseSurvivalProbability((1 - CONFIDENCE) / verdicts / 2);
         double margin = t * Math.sqrt(variance / count);
         return new Ratio(Math.exp(mean), Math.exp(mean - margin), Math.exp(mean + margin));
     }

@@ -19,19 +19,6 @@ class RatioTest {
 
     private final Random random = new Random(1);
 
-    @ParameterizedTest
-    @CsvSource({
-        "0.95, 1, 12.706",
-        "0.95, 2, 4.303",
-        "0.95, 5, 2.571",
-        "0.99, 4, 4.604",
-        "0.999, 9, 4.781",
-        "0.95, 120, 1.980"
-    })
-    void criticalValuesAreThoseOfTheTables(double confidence, int degreesOfFreedom, double expected) {
-        assertThat(StudentT.criticalValue(confidence, degreesOfFreedom)).isCloseTo(expected, within(0.001));
-    }
-
     @Test
     void intervalIsSymmetricInLogarithms() {
         Ratio ratio = Ratio.of(List.of(new double[] {1, 4}, new double[] {1, 1}, new double[] {0.5, 0.5}), 1);
