@@ -23,6 +23,7 @@ is_running() { [ -s "$pid_file" ] && grep -qas dev.quorate.ensemble "/proc/$(<"$
 start() {
   if is_running; then echo "The member already runs as process $(<"$pid_file")." && exit 1; fi
   mkdir -p "$(dirname "$log_file")"
+  : >"$log_file" # the loop below may read it before the background process has emptied it
   nohup /opt/quorate/bin/start >"$log_file" 2>&1 </dev/null &
   echo $! >"$pid_file"
   until grep -qs 'binding to port' "$log_file" || helper dev.quorate.ensemble.DropIn status >/dev/null; do
