@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.Security;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,7 @@ public final class Main {
 
     private static final String DEV = "--dev";
     private static final String THROWAWAY = "--throwaway";
+    private static final String DROP_IN_TOOL = "/opt/quorate/bin/quorate";
     private static final String USAGE = """
             usage: quorate-server FILE, where FILE is a zoo.cfg (see docs/reference/configuration.md)
                    quorate-server --dev, for one member on 127.0.0.1:2181
@@ -76,6 +78,10 @@ public final class Main {
         var container = argument.equals(CONTAINER) ? ContainerConfig.ofThisProcess() : null;
         Config config;
         if (container != null) {
+            var requested = container.requestedImport();
+            if (requested.isPresent()) {
+                requested.get().run(List.of(DROP_IN_TOOL));
+            }
             config = container.load(bind, System.getProperties());
         } else if (argument.equals(DEV)) {
             config = Config.forDevelopment(System.getenv(), System.getProperties());

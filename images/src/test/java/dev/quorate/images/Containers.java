@@ -33,8 +33,12 @@ final class Containers {
 
     /** Returns the option that mounts this test's named volume. */
     String volume(String path) {
-        volumes.add(prefix);
-        return "--volume=" + prefix + ":" + path;
+        return volume("data", path);
+    }
+
+    String volume(String name, String path) {
+        volumes.add(id(name));
+        return "--volume=" + id(name) + ":" + path;
     }
 
     /** Replaces a container of the same name. Without an option for the network, the name is its host name. */

@@ -24,6 +24,14 @@ record Docker(Map<String, String> variables) {
         return result.output().strip();
     }
 
+    /** Returns the IP address of a running container that is on one network. */
+    String address(String container) throws IOException, InterruptedException {
+        var address =
+                run(List.of("inspect", "--format={{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}", container));
+        assertThat(address).as("The address of %s", container).matches("[0-9.]+");
+        return address;
+    }
+
     Result attempt(List<String> start, String... arguments) throws IOException, InterruptedException {
         var command = new ArrayList<>(List.of("docker"));
         command.addAll(start);

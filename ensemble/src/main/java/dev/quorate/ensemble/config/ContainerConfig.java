@@ -6,6 +6,7 @@ import dev.quorate.ensemble.container.FolderOwner;
 import dev.quorate.ensemble.container.ImageLayouts;
 import dev.quorate.ensemble.container.Mounts;
 import dev.quorate.ensemble.container.Volumes;
+import dev.quorate.ensemble.container.ZooKeeperImport;
 import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.tree.model.ServerLine;
 import java.io.IOException;
@@ -143,6 +144,17 @@ public final class ContainerConfig {
         return translation == null
                 ? Optional.empty()
                 : Optional.of(plan(translation, file(translation, System.getProperties()), Mounts.ofThisProcess()));
+    }
+
+    /** Returns the conversion of ZooKeeper's data, if a variable asks for it. */
+    public Optional<ZooKeeperImport> requestedImport() throws ConfigException, IOException {
+        if (translation == null || translation.value(ZooKeeperImport.VARIABLE).isEmpty()) {
+            return Optional.empty();
+        }
+        var plan = plan().orElseThrow(); // refuses a value that is neither yes nor no
+        return translation.isOn(ZooKeeperImport.VARIABLE)
+                ? Optional.of(new ZooKeeperImport(plan.mounts(), plan.folders(), plan.number(), plan.servers()))
+                : Optional.empty();
     }
 
     /** Returns the user of the image that this container was written for. */

@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.config;
 
+import dev.quorate.ensemble.container.ZooKeeperImport;
 import dev.quorate.ensemble.settings.Setting;
 import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.settings.TlsKeys;
@@ -230,6 +231,10 @@ public final class VariableTable {
 
     private static Section dropIn() {
         return new Section(Image.DROP_IN)
+                .add(
+                        ZooKeeperImport.VARIABLE,
+                        "`true` [converts ZooKeeper's data](../get-started/docker.md#keep-zookeepers-data) at the start.",
+                        (to, name, value) -> to.isOn(name))
                 .readElsewhere(OLD_PORT, "The client port, unless another variable or a `server.N` line has one.")
                 .key("ZOO_ADMIN_SERVER_ADDRESS", Settings.ADMIN_ADDRESS)
                 .add(

@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.container;
 
+import dev.quorate.ensemble.storage.DataDirImport;
 import dev.quorate.ensemble.storage.DataDirLayout;
 import java.io.File;
 import java.nio.file.Files;
@@ -49,6 +50,12 @@ public record DataFolders(Path data, Path log) {
 
     boolean hasZooKeeperData() {
         return zooKeeperFiles().findAny().isPresent();
+    }
+
+    /** An import that was interrupted may have written all files of a member, but it has not vouched for them. */
+    boolean needsImport() {
+        return hasZooKeeperData()
+                && (!ofMember().hasMemberData() || Files.exists(imported().data.resolve(DataDirImport.MARKER)));
     }
 
     boolean hasZooKeeperLog() {

@@ -8,25 +8,38 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Writes the commands that convert ZooKeeper's data on a container's volumes. They change none of ZooKeeper's files.
  *
  * @param user {@code UID:GID} of the member
+ * @param dropIn whether this is the drop-in image, which contains the tool and has made the folders writable
  */
-record ImportAdvice(Mounts mounts, DataFolders source, String user) {
+record ImportAdvice(Mounts mounts, DataFolders source, DataFolders target, String user, boolean dropIn) {
     private static final String OWN_HOST = "THIS_HOST";
 
     String text(int number, List<ServerLine> servers) {
-        var lines = new ArrayList<String>();
-        lines.add(source.data() + " holds the data of an Apache ZooKeeper server, which a member cannot read. To"
-                + " start without it, mount empty volumes.");
-        lines.addAll(servers.size() > 1 ? forEnsemble(number, servers) : forStandalone(number));
-        lines.add("REGISTRY is that of this image. Then start this container again. ZooKeeper's files stay unchanged.");
-        return String.join("\n", lines);
+        return String.join(
+                "\n",
+                beginning(),
+                servers.size() > 1
+                        ? forEnsemble(number, servers)
+                        : "To import it, stop ZooKeeper and run:\n" + standaloneCommands(number),
+                ending());
     }
 
-    /** ZooKeeper's images put the log on an anonymous volume, which a container of this image does not inherit. */
+    String beginning() {
+        return source.data() + " holds the data of an Apache ZooKeeper server, which a member cannot read. To start"
+                + " without it, mount empty volumes.";
+    }
+
+    String ending() {
+        return (dropIn ? "IMAGE is this image." : "REGISTRY is that of this image.")
+                + " Then start this container again. ZooKeeper's files stay unchanged.";
+    }
+
+    /** ZooKeeper's images put the log on an anonymous volume, which the next container may not inherit. */
     static String missingLog(Path logDir) {
         return "But first find ZooKeeper's transaction log, which has the writes since the last snapshot. It is"
                 + " probably in an anonymous volume of the old container (docker volume ls -f dangling=true): mount it"
@@ -34,14 +47,21 @@ record ImportAdvice(Mounts mounts, DataFolders source, String user) {
                 + " --allow-no-log to the import.";
     }
 
-    private List<String> forStandalone(int number) {
-        var from = " --from " + shellWord(source.data())
-                + (source.both().size() > 1 ? " --from-log " + shellWord(source.log()) : "");
-        return List.of("To import it, stop ZooKeeper and run:", createTarget(), importCommand("", from, number));
+    String standaloneCommands(int number) {
+        return commands("", standaloneArguments(number));
+    }
+
+    /** Returns the arguments of the command-line tool. */
+    List<String> standaloneArguments(int number) {
+        var options = new ArrayList<>(List.of("--from", source.data().toString()));
+        if (source.both().size() > 1) {
+            options.addAll(List.of("--from-log", source.log().toString()));
+        }
+        return arguments(options, number);
     }
 
     /** One server may lack acknowledged writes, so every member imports the files of all. */
-    private List<String> forEnsemble(int number, List<ServerLine> servers) {
+    String forEnsemble(int number, List<ServerLine> servers) {
         var lines = new ArrayList<String>();
         lines.add("To import it, stop all ZooKeeper servers. Collect the files of all of them in one folder, with"
                 + " these commands from each member's log:");
@@ -50,33 +70,47 @@ record ImportAdvice(Mounts mounts, DataFolders source, String user) {
             lines.add("  docker cp " + shellWord(mounts.containerId() + ":" + folder.resolve("version-2")) + " import/"
                     + number);
         }
-        lines.add("Create one secret for all members:");
+        lines.add("Create one secret for all members, and delete the folder when all have imported:");
         lines.add("  head -c 32 /dev/urandom | base64 > import/secret && chmod -R a+rX import");
         boolean hasWildcard = servers.stream().anyMatch(line -> ServerLine.isWildcard(line.host()));
         lines.add("Then import for each member"
                 + (hasWildcard ? ", with the name by which the others reach it for " + OWN_HOST : "") + ":");
-        var options = new StringBuilder(" --cluster-id imported --secret-file /import/secret");
+        var options = new ArrayList<>(List.of("--cluster-id", "imported", "--secret-file", "/import/secret"));
         for (var line : servers) {
             var reachable = ServerLine.isWildcard(line.host()) ? line.withHost(OWN_HOST) : line;
-            options.append(line.observer() ? "" : " --from /import/" + line.number())
-                    .append(" --member ")
-                    .append(shellWord(ServerLine.key(line.id()) + "=" + reachable.text()));
+            if (!line.observer()) {
+                options.addAll(List.of("--from", "/import/" + line.number()));
+            }
+            options.addAll(List.of("--member", ServerLine.key(line.id()) + "=" + reachable.text()));
         }
-        lines.add(createTarget());
-        lines.add(importCommand(" -v \"$PWD/import:/import:ro\"", options.toString(), number));
-        return lines;
+        lines.add(commands(" -v \"$PWD/import:/import:ro\"", arguments(options, number)));
+        return String.join("\n", lines);
     }
 
-    private String createTarget() {
-        return "  " + mounts.dockerRun(source.both()) + " busybox install -d -o " + user.replace(":", " -g ") + " "
-                + source.imported().both().stream().map(Mounts::shellWord).collect(Collectors.joining(" "));
+    private List<String> arguments(List<String> options, int number) {
+        var arguments = new ArrayList<>(List.of("import"));
+        arguments.addAll(options);
+        arguments.addAll(List.of(
+                "--id", Integer.toString(number), "--data-dir", target.data().toString()));
+        if (target.both().size() > 1) {
+            arguments.addAll(List.of("--data-log-dir", target.log().toString()));
+        }
+        return arguments;
     }
 
-    private String importCommand(String dockerOptions, String options, int number) {
-        var target = source.imported();
-        return "  " + mounts.dockerRun(source.both()) + dockerOptions + " --user " + user + " REGISTRY/tools:"
-                + BuildInfo.load().version() + " import" + options + " --id " + number + " --data-dir "
-                + shellWord(target.data())
-                + (target.both().size() > 1 ? " --data-log-dir " + shellWord(target.log()) : "");
+    private String commands(String dockerOptions, List<String> arguments) {
+        var run = "  "
+                + mounts.dockerRun(Stream.concat(source.both().stream(), target.both().stream())
+                        .toList());
+        var createTarget = run + " busybox install -d -o " + user.replace(":", " -g ") + " " + words(target.both());
+        var tool = dropIn
+                ? "--entrypoint quorate IMAGE"
+                : "REGISTRY/tools:" + BuildInfo.load().version();
+        return (dropIn ? "" : createTarget + "\n") + run + dockerOptions + " --user " + user + " " + tool + " "
+                + words(arguments);
+    }
+
+    private static String words(List<?> words) {
+        return words.stream().map(Mounts::shellWord).collect(Collectors.joining(" "));
     }
 }

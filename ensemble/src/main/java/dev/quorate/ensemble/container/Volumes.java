@@ -96,9 +96,12 @@ public final class Volumes {
                     + ", so the data is lost when this container is removed");
         }
         var own = chosen.ofMember();
-        if (chosen.hasZooKeeperData() && !own.hasMemberData()) {
+        if (chosen.needsImport() && dropIn) {
+            throw new UnusableDataDirException(new ZooKeeperImport(mounts, chosen, number, servers).refusal());
+        }
+        if (chosen.needsImport()) {
             var source = logIsMounted ? chosen : chosen.withoutLog();
-            var advice = new ImportAdvice(mounts, source, user()).text(number, servers);
+            var advice = new ImportAdvice(mounts, source, source.imported(), user(), false).text(number, servers);
             throw new UnusableDataDirException(
                     logIsMounted || chosen.both().size() == 1 || chosen.hasZooKeeperLog()
                             ? advice
@@ -108,8 +111,11 @@ public final class Volumes {
             throw new UnusableDataDirException("ZooKeeper has written to "
                     + chosen.data().resolve("version-2")
                     + " since a member last used " + own.data() + ", so the two differ. To keep the member's data,"
-                    + " move version-2 out of " + list(chosen.both(), " and ") + ". To keep ZooKeeper's, move the"
-                    + " member's files away and import again.");
+                    + " move version-2 out of " + list(chosen.both(), " and ") + ". To keep ZooKeeper's, move "
+                    + (own.equals(chosen)
+                            ? "the member's files"
+                            : list((own.hasSeparateLog() ? own : own.withoutLog()).both(), " and "))
+                    + " away and import again.");
         }
         boolean separateLog = own.hasMemberData() ? own.hasSeparateLog() : logIsKept;
         if ((logIsKept || logIsConfigured) && !separateLog && chosen.both().size() > 1) {
@@ -158,7 +164,7 @@ public final class Volumes {
     }
 
     /** Returns {@code UID:GID} of this process. */
-    private static String user() throws IOException {
+    static String user() throws IOException {
         return uid(THIS_PROCESS) + ":" + Files.getAttribute(THIS_PROCESS, "unix:gid");
     }
 }
