@@ -139,7 +139,7 @@ class MigrationRulesTest {
 
         assertThat(test.children("/a")).containsExactly("e");
         assertThat(test.tree.ephemeralCount()).isZero();
-        assertThat(test.tree.expiredTtlZnodes(0, 9)).containsExactly("/a/e");
+        assertThat(test.tree.expiredTtlZnodes(10, 9)).containsExactly("/a/e");
         assertThat(test.stat("/zookeeper/config").dataLength()).isPositive();
         accept(batch(3, new RemoveZnode("/a/e"), new RemoveZnode("/a/e"), new RemoveZnode("/no/parent")));
         assertThat(test.tree.emptyContainers(9, Long.MAX_VALUE)).containsExactly("/a");
