@@ -39,8 +39,11 @@ record DropInFiles(Path root) {
             "zookeeper/conf",
             "zookeeper/data",
             "zookeeper/txns",
+            "opt/zookeeper/conf",
             "opt/zookeeper/data",
+            "opt/zookeeper-3.4.6/conf",
             "opt/zookeeper-3.4.6/data",
+            "opt/zookeeper-3.4.13/conf",
             "opt/zookeeper-3.4.13/data");
 
     private static final String BIN = Staged.QUORATE + "/bin/";

@@ -71,6 +71,21 @@ class DropInTest {
     }
 
     @Test
+    void rootGivesAwayNoFolderThatALinkLeadsTo() throws Exception {
+        var script = "mkdir /other && ln -s /other /data/link && ZOO_DATA_DIR=/data/link zkServer.sh start-foreground;"
+                + " stat -c 'owner: %u' /other";
+        containers.start("zk", List.of(containers.volume("/data")), "sh", "-c", script);
+        containers.awaitLog("zk", "owner: 0");
+    }
+
+    @Test
+    void scriptMayAppendToWurstmeistersConfiguration() throws Exception {
+        var script = "echo clientPort=2182 >> /opt/zookeeper-3.4.13/conf/zoo.cfg; exec start-zk.sh";
+        containers.start("zk", List.of(), "sh", "-c", script);
+        containers.awaitLog("zk", BOUND + 2182);
+    }
+
+    @Test
     void memberRunsAsTheOwnerOfItsFolderAndTakesBackWhatRootWrote() throws Exception {
         var volume = containers.volume("/data");
         containers.start("zk", List.of(volume, "--cap-drop=SETUID"));

@@ -212,7 +212,7 @@ public final class ContainerConfig {
     private Plan plan(Translation variables, ConfigFile file, Mounts mounts) throws ConfigException {
         var volumes = new Volumes(mounts, dropIn, file::warning);
         var chosen = folders(file, variables, volumes);
-        var id = variables.memberId() == null ? storedId(chosen.data()) : variables.memberId();
+        var id = variables.memberId() == null ? storedId(chosen) : variables.memberId();
         var servers = file.servers();
         file.throwProblems(); // a malformed list is not a missing one
         if (file.isFromVariables() && servers.isEmpty() && id != null && Integer.parseInt(id) > 1) {
@@ -337,6 +337,16 @@ public final class ContainerConfig {
         }
         all.addAll(List.of(layouts.official(), layouts.bitnami(), layouts.confluent()));
         return List.copyOf(all);
+    }
+
+    /** A script writes {@code myid} where its own image keeps the data, which the drop-in image may not have chosen. */
+    private @Nullable String storedId(DataFolders chosen) {
+        var others = Stream.concat(
+                Stream.of(layouts.official(), layouts.bitnami(), layouts.confluent()), layouts.others().stream());
+        return Stream.concat(Stream.of(chosen), others.filter(layout -> dropIn))
+                .flatMap(layout -> Stream.ofNullable(storedId(layout.data())))
+                .findFirst()
+                .orElse(null);
     }
 
     /** Returns the id in the {@code myid} that ZooKeeper's image or the user has written, or null. */

@@ -43,6 +43,9 @@ public record FolderOwner(int uid, int gid) {
         boolean ranAsRoot = Files.exists(lock(folders)) && uid(lock(folders)) == ROOT;
         var used = mounts.isOnVolume(folders.log()) ? folders : folders.withoutLog();
         for (var folder : used.both()) {
+            if (isBehindLink(folder)) {
+                continue;
+            }
             Files.createDirectories(folder);
             takeUnlessOpen(folder, PosixFilePermission.OTHERS_WRITE);
             for (var above = folder.getParent(); above != null && mounts.isOnVolume(above); above = above.getParent()) {
@@ -51,9 +54,16 @@ public record FolderOwner(int uid, int gid) {
         }
         if (ranAsRoot) {
             for (var folder : used.ofMember().both()) {
-                takeWithContent(folder);
+                if (!isBehindLink(folder)) {
+                    takeWithContent(folder);
+                }
             }
         }
+    }
+
+    /** A link on a volume can lead to any folder of the container, so root does not follow one. */
+    private static boolean isBehindLink(Path folder) {
+        return !Mounts.realPath(folder).equals(folder.toAbsolutePath().normalize());
     }
 
     private void takeUnlessOpen(Path folder, PosixFilePermission needed) throws IOException {

@@ -45,9 +45,20 @@ public final class Mounts {
 
     /** Returns whether the directory is on a volume that the next container gets too, unlike an anonymous one. */
     boolean isDurable(Path directory) {
-        return mountOf(directory)
+        return mountOf(realPath(directory))
                 .filter(mount -> !ANONYMOUS_VOLUME.matcher(mount.source()).matches())
                 .isPresent();
+    }
+
+    /** Resolves the symbolic links in the part of the path that exists. */
+    static Path realPath(Path path) {
+        Path absolute = path.toAbsolutePath().normalize();
+        try {
+            return absolute.toRealPath();
+        } catch (IOException missing) {
+            Path parent = absolute.getParent();
+            return parent == null ? absolute : realPath(parent).resolve(parent.relativize(absolute));
+        }
     }
 
     public List<Path> mountPoints() {

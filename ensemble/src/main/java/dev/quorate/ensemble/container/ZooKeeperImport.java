@@ -26,6 +26,10 @@ public record ZooKeeperImport(Mounts mounts, DataFolders folders, int number, Li
      * @param tool the command line that runs the command-line tool
      */
     public void run(List<String> tool) throws IOException {
+        if (!folders.hasAnyData()) {
+            System.err.println("WARNING: " + VARIABLE + " is set, but " + folders.data() + " holds no data, so the"
+                    + " member starts empty. ZooKeeper's data may be in an anonymous volume of the old container.");
+        }
         if (!folders.needsImport() || servers.size() > 1 || lacksMembers() || !folders.hasZooKeeperLog()) {
             return;
         }

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +27,11 @@ class DropInConfigTest {
     Path root;
 
     private String mountInfo = "1 0 0:1 / / rw - overlay overlay rw\n";
+
+    @BeforeEach
+    void resolveLinks() throws IOException {
+        root = root.toRealPath();
+    }
 
     @ParameterizedTest
     @CsvSource({
@@ -182,6 +188,21 @@ class DropInConfigTest {
         write(file, "dataDir=" + mount("store") + "\nserver.1=a:1:2;3\nserver.2=b:1:2;3");
         write("store/myid", "2\n2\n");
         assertThat(dropIn().identity().id()).isEqualTo(2);
+    }
+
+    @Test
+    void idIsFoundInTheDataFolderOfTheImageThatAScriptExpected() throws Exception {
+        mountAnonymous("data");
+        write("opt/zookeeper-3.4.13/conf/zoo.cfg", "server.1=a:1:2\nserver.2=b:1:2\n");
+        write("opt/zookeeper-3.4.13/data/myid", "2\n");
+        assertThat(dropIn().identity().id()).isEqualTo(2);
+    }
+
+    @Test
+    void dataFolderThatLinksOutOfItsVolumeIsNotTakenForKept() throws Exception {
+        var link = mount("bitnami/zookeeper").resolve("data");
+        Files.createSymbolicLink(link, Files.createDirectory(root.resolve("other")));
+        assertThat(dropIn("ZOO_SERVER_ID=1").warnings()).anyMatch(text -> text.contains("the data is lost"));
     }
 
     @Test
