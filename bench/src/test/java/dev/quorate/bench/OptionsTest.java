@@ -39,7 +39,7 @@ class OptionsTest {
             --compare a --candidate src | but src has none
             --compare a --starts 1  | at least --starts 2
             --compare a --runs 5    | --runs does not apply to --compare
-            --compare a --rows stale-reads | cannot run the row 'stale-reads'
+            --compare a --rows restart-large | cannot run the row 'restart-large'
             --turns 4               | --turns needs --compare
             --large --znodes 100000000 | MiB. Lower --znodes
             """)
