@@ -176,6 +176,14 @@ public final class Invariants {
         migration.afterBatch(member);
     }
 
+    /** Requires a sync to cover every earlier commit, also one that no client has seen, which a history cannot show. */
+    public void onSyncReply(int member, long zxid, long committedAtArrival) {
+        InvariantViolation.unless(
+                zxid >= committedAtArrival,
+                () -> "A sync returned a stale zxid: member %d answered at %s although %s was committed"
+                        .formatted(member, Zxid.text(zxid), Zxid.text(committedAtArrival)));
+    }
+
     /** Checks a transaction that a follower has committed before its leader. */
     private void checkFollowerCommit(int member, long zxid) {
         followerCommits++;
@@ -293,7 +301,7 @@ public final class Invariants {
         return committed.size() - 1;
     }
 
-    private long lastCommitted() {
+    public long lastCommitted() {
         return committed.isEmpty() ? Zxid.NONE : committed.getLast().zxid();
     }
 

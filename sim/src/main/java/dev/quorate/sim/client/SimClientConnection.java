@@ -2,6 +2,7 @@ package dev.quorate.sim.client;
 
 import dev.quorate.ensemble.member.port.ClientConnection;
 import dev.quorate.ensemble.member.port.ClientListener.ClientRequest;
+import dev.quorate.ensemble.tree.model.ErrorCode;
 import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.ensemble.tree.model.Response;
 import dev.quorate.ensemble.tree.model.WatchEvent;
@@ -10,8 +11,10 @@ import dev.quorate.sim.kernel.SimRandom;
 import dev.quorate.sim.member.SimContext;
 import dev.quorate.sim.member.SimProcess;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -33,6 +36,9 @@ final class SimClientConnection implements ClientConnection {
 
     /** Xids of closeSession requests, which are answered even if the session has moved to another connection. */
     private final Set<Integer> closeXids = new HashSet<>();
+
+    /** For each unanswered sync, by xid: what any member had committed when it arrived. */
+    private final Map<Integer, Long> syncFloors = new HashMap<>();
 
     private List<Runnable> queued = new ArrayList<>();
     private long lastToClientNs;
@@ -91,6 +97,8 @@ final class SimClientConnection implements ClientConnection {
                                 xid,
                                 read,
                                 context.settings().peerTimeoutMs());
+            } else if (request instanceof Request.Sync) {
+                syncFloors.put(xid, context.invariants().lastCommitted());
             }
             process.clients().onRequests(this, List.of(new ClientRequest(xid, request)));
         });
@@ -143,6 +151,10 @@ final class SimClientConnection implements ClientConnection {
     public void reply(int xid, long zxid, Response response) {
         context.invariants().leaderReads().onReply(process.id(), this, xid, zxid, response, process::status);
         context.invariants().migration().onAnswer(zxid);
+        Long floor = syncFloors.remove(xid);
+        if (floor != null && response.error() == ErrorCode.OK) {
+            context.invariants().onSyncReply(process.id(), zxid, floor);
+        }
         if (xid == PING_XID) {
             context.sessions().onPing(process.id(), session, scheduler.nowNs());
         } else {
