@@ -1,6 +1,5 @@
 package dev.quorate.e2e.chaos;
 
-
 import dev.quorate.sim.history.Call;
 import dev.quorate.sim.history.Op;
 import dev.quorate.testkit.Durations;
