@@ -7,6 +7,7 @@ import dev.quorate.ensemble.member.port.MemberContext;
 import dev.quorate.ensemble.member.replica.Replica;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.Outcome;
+import dev.quorate.ensemble.tree.model.QuotaViolation;
 import dev.quorate.ensemble.tree.model.Refusal;
 import dev.quorate.ensemble.tree.model.Txn;
 import dev.quorate.ensemble.zab.Effect;
@@ -15,7 +16,7 @@ import dev.quorate.ensemble.zab.PeerView;
 import dev.quorate.ensemble.zab.Zxid;
 
 /** Applies committed transactions to the data tree, and reports each outcome. */
-final class CommitProcessor {
+final class CommitProcessor implements Replica.ApplyListener {
     private final Replica replica;
     private final LocalHistory history;
     private final PendingRequests requests;
@@ -43,19 +44,24 @@ final class CommitProcessor {
     void commit(Effect.Commit commit) {
         roles.duties().onCommit(commit.zxid());
         long startNs = clock.monotonicNs();
-        replica.apply(commit.entries(), this::onApplied);
+        replica.apply(commit.entries(), this);
         history.snapshots().onApplied(commit.entries());
         count += commit.entries().size();
         applyNs += clock.monotonicNs() - startNs;
     }
 
-    /** Runs after each transaction, before the next one is applied. */
-    private void onApplied(Entry entry, Txn txn, Outcome outcome) {
+    @Override
+    public void onOverQuota(Txn txn, QuotaViolation violation) {
+        requests.onOverQuota(txn, violation);
+    }
+
+    @Override
+    public void onApplied(Entry entry, Txn txn, Outcome outcome) {
         roles.duties().onApplied(outcome);
         if (outcome instanceof Outcome.SessionClosed && txn.origin().id() == Leadership.LEADER.id()) {
             sessionsExpired++;
         }
-        if (replica.tree().refusal() instanceof Refusal.TreeTooLarge) {
+        if (outcome.refusal() instanceof Refusal.TreeTooLarge) {
             sizeRefusals++;
         }
         if (txn.command() instanceof Command.Reconfig reconfig && outcome instanceof Outcome.Failed failed) {

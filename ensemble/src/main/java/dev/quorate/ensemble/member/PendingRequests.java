@@ -6,6 +6,7 @@ import dev.quorate.ensemble.member.client.SyncRequests;
 import dev.quorate.ensemble.member.replica.Forwarder;
 import dev.quorate.ensemble.member.replica.Replica;
 import dev.quorate.ensemble.tree.model.Outcome;
+import dev.quorate.ensemble.tree.model.QuotaViolation;
 import dev.quorate.ensemble.tree.model.Txn;
 import dev.quorate.ensemble.zab.Entry;
 import java.util.List;
@@ -66,6 +67,10 @@ final class PendingRequests {
         }
         clients.releaseReads(zxid);
         releaseSyncs(zxid);
+    }
+
+    void onOverQuota(Txn txn, QuotaViolation violation) {
+        clients.onOverQuota(txn, violation);
     }
 
     void onSnapshotInstalled() {

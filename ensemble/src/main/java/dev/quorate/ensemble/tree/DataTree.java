@@ -11,7 +11,6 @@ import dev.quorate.ensemble.tree.model.OriginSeq;
 import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.ensemble.tree.model.QuotaViolation;
 import dev.quorate.ensemble.tree.model.ReadLimits;
-import dev.quorate.ensemble.tree.model.Refusal;
 import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.ensemble.tree.model.Response;
 import dev.quorate.ensemble.tree.model.Session;
@@ -24,6 +23,7 @@ import dev.quorate.ensemble.tree.model.WatchSink;
 import dev.quorate.ensemble.zab.Configuration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,6 +67,11 @@ public final class DataTree {
      * @throws UnknownFeatureLevelException if the transaction sets a feature level that this build does not support
      */
     public Outcome apply(long zxid, long timeMs, Txn txn) {
+        return apply(zxid, timeMs, txn, (violator, violation) -> {});
+    }
+
+    /** @param overQuota is told if the transaction exceeds a quota, which need not make it fail */
+    public Outcome apply(long zxid, long timeMs, Txn txn, BiConsumer<Txn, QuotaViolation> overQuota) {
         if (zxid <= state.lastZxid) {
             throw new IllegalStateException("Transaction 0x" + Long.toHexString(zxid)
                     + " is not after the last applied 0x" + Long.toHexString(state.lastZxid));
@@ -74,11 +79,15 @@ public final class DataTree {
         levels.check(txn.command());
         state.lastZxid = zxid;
         state.lastTimeMs = timeMs;
-        state.refusal = null;
+
         if (!state.origins.admit(txn.origin(), txn.seq())) {
             return new Outcome.Skipped();
         }
         Outcome outcome = execute(txn);
+        QuotaViolation violation = quotas.takeViolation();
+        if (violation != null) {
+            overQuota.accept(txn, violation);
+        }
         if (outcome instanceof Outcome.Failed
                 || outcome instanceof Outcome.MultiFailed
                 || outcome instanceof Outcome.MigrationRefused
@@ -118,16 +127,6 @@ public final class DataTree {
         return taken;
     }
 
-    /** Returns the limit that refused the last transaction or read, or a part of it; null if there is none. */
-    public @Nullable Refusal refusal() {
-        return state.refusal;
-    }
-
-    /** Returns the quota limit that the last applied transaction exceeded, or null. */
-    public @Nullable QuotaViolation quotaViolation() {
-        return quotas.violation();
-    }
-
     /**
      * Answers a read from the current state. Events that a SetWatches has missed reach the sink before this method
      * returns.
@@ -136,7 +135,7 @@ public final class DataTree {
      *     {@link ErrorCode#SYSTEM_ERROR}; a failed SetWatches may have been partly executed
      */
     public Response read(Request.Read request, Caller caller, ReadLimits limits) {
-        state.refusal = null;
+
         return reads.answer(request, caller, limits);
     }
 

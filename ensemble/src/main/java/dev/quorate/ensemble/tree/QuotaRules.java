@@ -62,10 +62,12 @@ final class QuotaRules {
         rootId = ZnodeTable.NONE;
     }
 
-    /** Returns the limit that the last transaction exceeded, or null. */
+    /** Returns and clears the limit that the current transaction has exceeded, or null. */
     @Nullable
-    QuotaViolation violation() {
-        return violation;
+    QuotaViolation takeViolation() {
+        QuotaViolation taken = violation;
+        violation = null;
+        return taken;
     }
 
     /** Returns false if a hard limit refuses a write that adds this many znodes and bytes at the path. */

@@ -25,9 +25,6 @@ final class ReadProcessor {
     private static final Response NO_NODE = new Response.Failed(ErrorCode.NO_NODE);
     private static final Response NO_AUTH = new Response.Failed(ErrorCode.NO_AUTH);
     private static final Response NO_WATCHER = new Response.Failed(ErrorCode.NO_WATCHER);
-    private static final Response BAD_ARGUMENTS = new Response.Failed(ErrorCode.BAD_ARGUMENTS);
-
-    private static final Response TOO_LARGE = new Response.Failed(ErrorCode.MARSHALLING_ERROR);
 
     /** The maximum overhead of one multiRead result: a header, a length and a Stat. */
     private static final int PART_BYTES = 9 + 4 + 68;
@@ -92,7 +89,7 @@ final class ReadProcessor {
 
     private Response exists(Request.Exists exists, Caller caller, ReadLimits limits) {
         if (exists.path().length() > ZnodePaths.MAX_LENGTH || exists.path().indexOf('\0') >= 0) {
-            return refuse(BAD_ARGUMENTS, ZnodePaths.refusal(exists.path()));
+            return new Response.Failed(ErrorCode.BAD_ARGUMENTS, ZnodePaths.refusal(exists.path()));
         }
         int id = find(exists.path());
         // Other clients control the ACLs above a tenant's root, and must not be able to lock the tenant out.
@@ -139,7 +136,7 @@ final class ReadProcessor {
         }
         ChildNames names = childNames(id, get.filter(), limits.maxReplyBytes());
         if (names == null) {
-            return refuse(TOO_LARGE, new Refusal.ReplyTooLarge(get.path()));
+            return new Response.Failed(ErrorCode.MARSHALLING_ERROR, new Refusal.ReplyTooLarge(get.path()));
         }
         if (get.watch()) {
             watches.watchChildren(caller, get.path());
@@ -327,8 +324,9 @@ final class ReadProcessor {
             Response response = readOp(multi.keeperDialect() ? op : withoutWatch(op), caller, limits);
             bytes += PART_BYTES + contentBytes(response);
             // Stop at an oversized list: it was expensive to build, and the request may repeat it many times.
-            if (TOO_LARGE.equals(response) || (bytes > limits.maxReplyBytes() && !parts.isEmpty())) {
-                return refuse(TOO_LARGE, new Refusal.ReplyTooLarge(null));
+            if (response.refusal() instanceof Refusal.ReplyTooLarge
+                    || (bytes > limits.maxReplyBytes() && !parts.isEmpty())) {
+                return new Response.Failed(ErrorCode.MARSHALLING_ERROR, new Refusal.ReplyTooLarge(null));
             }
             Response.Kind kind = switch (op) {
                 case Request.GetData get -> Response.Kind.GET_DATA;
@@ -373,7 +371,7 @@ final class ReadProcessor {
             return confined(add.path());
         }
         if (!ZnodePaths.isValid(add.path())) {
-            return refuse(BAD_ARGUMENTS, ZnodePaths.refusal(add.path()));
+            return new Response.Failed(ErrorCode.BAD_ARGUMENTS, ZnodePaths.refusal(add.path()));
         }
         if (!canAddWatch(caller, add.path(), limits)) {
             return tooManyWatches(false);
@@ -455,21 +453,16 @@ final class ReadProcessor {
     private Response tooManyWatches(boolean restored) {
         Tenant tenant = confinement.tenant();
         boolean byTenant = restored ? isAboveWatchLimit(0, RESTORED_WATCHES_MULTIPLE) : isAboveWatchLimit(1, 1);
-        return refuse(
-                new Response.Failed(ErrorCode.SYSTEM_ERROR),
+        return new Response.Failed(
+                ErrorCode.SYSTEM_ERROR,
                 tenant != null && byTenant
                         ? new Refusal.TooManyTenantWatches(
                                 tenant.name(), tenant.limits().watches(), restored)
                         : new Refusal.TooManyWatches(restored));
     }
 
-    private Response confined(String path) {
-        return refuse(NO_AUTH, new Refusal.Confined(path));
-    }
-
-    private Response refuse(Response failure, @Nullable Refusal refusal) {
-        state.refusal = refusal;
-        return failure;
+    private static Response confined(String path) {
+        return new Response.Failed(ErrorCode.NO_AUTH, new Refusal.Confined(path));
     }
 
     private int find(String path) {

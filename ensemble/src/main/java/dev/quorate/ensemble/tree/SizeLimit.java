@@ -160,19 +160,19 @@ public final class SizeLimit {
 
     /** Fails a command that may grow the tree. */
     Outcome refuse(Command command, long bytesBefore) {
-        state.refusal = new Refusal.TreeTooLarge(bytesBefore, bytes());
-        return quotaExceeded(command);
+        return quotaExceeded(command, new Refusal.TreeTooLarge(bytesBefore, bytes()));
     }
 
     /** A multi fails at its first operation that may grow the tree. */
-    static Outcome quotaExceeded(Command command) {
+    static Outcome quotaExceeded(Command command, Refusal refusal) {
+        var failure = new Outcome.Failed(ErrorCode.QUOTA_EXCEEDED, refusal);
         if (!(command instanceof Command.Multi multi)) {
-            return new Outcome.Failed(ErrorCode.QUOTA_EXCEEDED);
+            return failure;
         }
         int first = 0;
         while (!multi.ops().get(first).mayGrowData()) {
             first++;
         }
-        return TxnApplier.multiFailed(multi.ops().size(), first, ErrorCode.QUOTA_EXCEEDED);
+        return TxnApplier.multiFailed(multi.ops().size(), first, failure);
     }
 }

@@ -160,8 +160,7 @@ final class TenantTable {
         for (Subtree subtree : changed) {
             Refusal refusal = exceededLimit(subtree);
             if (refusal != null) {
-                state.refusal = refusal;
-                return SizeLimit.quotaExceeded(command);
+                return SizeLimit.quotaExceeded(command, refusal);
             }
         }
         return outcome;

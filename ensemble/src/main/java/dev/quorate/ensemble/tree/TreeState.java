@@ -6,7 +6,6 @@ import dev.quorate.ensemble.tree.model.Hash;
 import dev.quorate.ensemble.tree.model.Membership;
 import dev.quorate.ensemble.tree.model.Migration;
 import dev.quorate.ensemble.tree.model.MigrationReport;
-import dev.quorate.ensemble.tree.model.Refusal;
 import dev.quorate.ensemble.tree.model.Session;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -49,10 +48,6 @@ final class TreeState {
 
     @Nullable
     SnapshotWalk snapshot;
-
-    /** Why the current transaction or read was refused. Not replicated. */
-    @Nullable
-    Refusal refusal;
 
     private final List<Undo> journal = new ArrayList<>();
     private @Nullable Membership digested;

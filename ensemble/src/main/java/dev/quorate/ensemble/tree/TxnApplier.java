@@ -231,7 +231,7 @@ final class TxnApplier {
         for (int i = 0; i < multi.ops().size(); i++) {
             Outcome result = applyOp(multi.ops().get(i));
             if (result instanceof Outcome.Failed failed) {
-                return multiFailed(multi.ops().size(), i, failed.error());
+                return multiFailed(multi.ops().size(), i, failed);
             }
             if (multi.ops().get(i).mayGrowData() && state.sizeLimit.exceedsMultiMargin(bytesBefore)) {
                 return state.sizeLimit.refuse(multi, bytesBefore);
@@ -241,12 +241,12 @@ final class TxnApplier {
         return new Outcome.MultiDone(results);
     }
 
-    static Outcome multiFailed(int ops, int failedAt, ErrorCode error) {
+    static Outcome multiFailed(int ops, int failedAt, Outcome.Failed failure) {
         List<ErrorCode> errors = new ArrayList<>(ops);
         for (int i = 0; i < ops; i++) {
-            errors.add(i < failedAt ? ErrorCode.OK : i == failedAt ? error : ErrorCode.RUNTIME_INCONSISTENCY);
+            errors.add(i < failedAt ? ErrorCode.OK : i == failedAt ? failure.error() : ErrorCode.RUNTIME_INCONSISTENCY);
         }
-        return new Outcome.MultiFailed(errors);
+        return new Outcome.MultiFailed(errors, failure.refusal());
     }
 
     private Outcome applyOp(Command.Op op) {
@@ -299,9 +299,9 @@ final class TxnApplier {
         if (slash < 0 || requested.length() > ZnodePaths.MAX_LENGTH || requested.indexOf('\0') >= 0) {
             return invalidPath(requested);
         }
-        List<Acl> acl = resolveAcl(requested, create.acl());
-        if (acl == null) {
-            return fail(ErrorCode.INVALID_ACL);
+        List<Acl> acl = resolveAcl(create.acl());
+        if (acl == null || acl.size() > AccessControl.MAX_ENTRIES) {
+            return invalidAcl(requested, create.acl());
         }
         byte[] bytes = requested.getBytes(StandardCharsets.UTF_8);
         int parent = state.znodes.find(bytes, lastSlash(bytes));
@@ -441,9 +441,9 @@ final class TxnApplier {
         if (!ZnodePaths.isValid(set.path())) {
             return invalidPath(set.path());
         }
-        List<Acl> acl = resolveAcl(set.path(), set.acl());
-        if (acl == null) {
-            return fail(ErrorCode.INVALID_ACL);
+        List<Acl> acl = resolveAcl(set.acl());
+        if (acl == null || acl.size() > AccessControl.MAX_ENTRIES) {
+            return invalidAcl(set.path(), set.acl());
         }
         byte[] path = set.path().getBytes(StandardCharsets.UTF_8);
         int id = find(path);
@@ -593,23 +593,27 @@ final class TxnApplier {
         return path.length == 0 ? ZnodeTable.NONE : state.znodes.find(path, path.length);
     }
 
-    /** Returns the ACL to store, or null if the requested one is invalid or too long. */
-    private @Nullable List<Acl> resolveAcl(String path, List<Acl> requested) {
+    /** Returns the ACL to store unless it is too long, or null if the requested one is invalid. */
+    private @Nullable List<Acl> resolveAcl(List<Acl> requested) {
+        return resolveAcl(requested, state.hasLevel(FeatureLevel.TWO));
+    }
+
+    private @Nullable List<Acl> resolveAcl(List<Acl> requested, boolean levelTwo) {
         if (digestDisabled && AccessControl.hasDigest(requested)) {
             return null;
         }
-        boolean levelTwo = state.hasLevel(FeatureLevel.TWO);
-        List<Acl> acl = requested.size() > AccessControl.MAX_ENTRIES
+        return requested.size() > AccessControl.MAX_ENTRIES
                 ? requested
                 : AccessControl.resolve(requested, caller.identities(), levelTwo);
-        if (acl != null && acl.size() > AccessControl.MAX_ENTRIES) {
-            state.refusal = new Refusal.AclTooLong(path, AccessControl.MAX_ENTRIES);
-            return null;
+    }
+
+    private Outcome invalidAcl(String path, List<Acl> requested) {
+        if (resolveAcl(requested) != null) {
+            return refuse(ErrorCode.INVALID_ACL, new Refusal.AclTooLong(path, AccessControl.MAX_ENTRIES));
         }
-        if (acl == null && !levelTwo && AccessControl.resolve(requested, caller.identities(), true) != null) {
-            state.refusal = new Refusal.LevelTooLow(FeatureLevel.TWO);
-        }
-        return acl;
+        return refuse(
+                ErrorCode.INVALID_ACL,
+                resolveAcl(requested, true) == null ? null : new Refusal.LevelTooLow(FeatureLevel.TWO));
     }
 
     private boolean isAllowed(byte[] node, int perm) {
@@ -657,9 +661,8 @@ final class TxnApplier {
         return refuse(ErrorCode.BAD_ARGUMENTS, ZnodePaths.refusal(path));
     }
 
-    private Outcome refuse(ErrorCode error, @Nullable Refusal refusal) {
-        state.refusal = refusal;
-        return fail(error);
+    private static Outcome refuse(ErrorCode error, @Nullable Refusal refusal) {
+        return new Outcome.Failed(error, refusal);
     }
 
     private static Outcome fail(ErrorCode error) {

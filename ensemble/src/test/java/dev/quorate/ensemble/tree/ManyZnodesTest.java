@@ -76,9 +76,8 @@ class ManyZnodesTest {
         for (int i = 0; i < SessionTable.MAX_EPHEMERALS; i++) {
             tree.create(other, "/e" + i, null, CreateMode.EPHEMERAL, Acl.OPEN);
         }
-        TestTree.assertFailed(
-                tree.create(other, "/more", null, CreateMode.EPHEMERAL, Acl.OPEN), ErrorCode.QUOTA_EXCEEDED);
-        assertThat(tree.tree.refusal()).isEqualTo(new Refusal.TooManyEphemerals());
+        assertThat(tree.create(other, "/more", null, CreateMode.EPHEMERAL, Acl.OPEN))
+                .isEqualTo(new Outcome.Failed(ErrorCode.QUOTA_EXCEEDED, new Refusal.TooManyEphemerals()));
         assertThat(tree.create(other, "/more", null, CreateMode.PERSISTENT, Acl.OPEN))
                 .isInstanceOf(Outcome.Created.class);
         assertThat(tree.create("/mine", null, CreateMode.EPHEMERAL)).isInstanceOf(Outcome.Created.class);

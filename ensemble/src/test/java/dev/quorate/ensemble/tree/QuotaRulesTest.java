@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class QuotaRulesTest {
     private static final String STATS = "/zookeeper/quota/a/zookeeper_stats";
 
+    private final List<QuotaViolation> violations = new ArrayList<>();
     private final TestTree tree = new TestTree(2);
 
     @BeforeEach
@@ -56,7 +57,8 @@ class QuotaRulesTest {
         return tree.tree.apply(
                 ++tree.zxid,
                 ++tree.timeMs,
-                new Txn(TestTree.ORIGIN, ++tree.seq, tree.caller, command, TxnFlags.ENFORCE_QUOTA));
+                new Txn(TestTree.ORIGIN, ++tree.seq, tree.caller, command, TxnFlags.ENFORCE_QUOTA),
+                (txn, violation) -> violations.add(violation));
     }
 
     @Test
@@ -93,12 +95,12 @@ class QuotaRulesTest {
     void hardLimitRefusesOnlyTransactionsThatEnforceIt() {
         setQuota("/a", "count=-1,bytes=-1=;byteHardLimit=20;countHardLimit=4");
         assertThat(enforce(create("/a/d"))).isInstanceOf(Outcome.Created.class);
-        assertThat(tree.tree.quotaViolation()).isNull();
+        assertThat(violations).isEmpty();
         assertFailed(enforce(create("/a/e")), ErrorCode.QUOTA_EXCEEDED);
         assertFailed(enforce(create("/a/d")), ErrorCode.NODE_EXISTS);
         // The quota is checked before the version.
         assertFailed(enforce(new Command.SetData("/a", Bytes.utf8("123456789"), 7)), ErrorCode.QUOTA_EXCEEDED);
-        assertThat(tree.tree.quotaViolation()).isEqualTo(new QuotaViolation("/a", "bytes", 21, 20, true, true));
+        assertThat(violations).last().isEqualTo(new QuotaViolation("/a", "bytes", 21, 20, true, true));
 
         assertThat(tree.apply(create("/a/e"))).isInstanceOf(Outcome.Created.class);
         tree.delete("/zookeeper/quota/a/zookeeper_limits");
@@ -109,7 +111,7 @@ class QuotaRulesTest {
     void softLimitOnlyReports() {
         setQuota("/a", "count=3,bytes=-1");
         assertThat(enforce(create("/a/d"))).isInstanceOf(Outcome.Created.class);
-        assertThat(tree.tree.quotaViolation()).isEqualTo(new QuotaViolation("/a", "znodes", 4, 3, false, false));
+        assertThat(violations).last().isEqualTo(new QuotaViolation("/a", "znodes", 4, 3, false, false));
     }
 
     @Test
@@ -145,7 +147,7 @@ class QuotaRulesTest {
         }
         // 502 walks of 2,000 znodes are the first to exceed the size of the tree by a million.
         assertThat(tree.apply(new Command.Multi(ops)))
-                .isEqualTo(TxnApplier.multiFailed(ops.size(), 2 * 502, ErrorCode.BAD_ARGUMENTS));
+                .isEqualTo(TxnApplier.multiFailed(ops.size(), 2 * 502, new Outcome.Failed(ErrorCode.BAD_ARGUMENTS)));
         assertThat(tree.apply(new Command.Multi(ops.subList(0, 2 * 502)))).isInstanceOf(Outcome.MultiDone.class);
     }
 

@@ -10,6 +10,7 @@ import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.ChildNames;
 import dev.quorate.ensemble.tree.model.ErrorCode;
 import dev.quorate.ensemble.tree.model.ReadLimits;
+import dev.quorate.ensemble.tree.model.Refusal;
 import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.ensemble.tree.model.Response;
 import dev.quorate.ensemble.tree.model.WatcherType;
@@ -87,7 +88,7 @@ class ReadLimitsTest {
         List<String> paths =
                 IntStream.rangeClosed(0, 2 * WATCHES).mapToObj(i -> "/" + i).toList();
         assertThat(read(new Request.SetWatches(0, List.of(), paths, List.of(), List.of(), List.of())))
-                .isEqualTo(new Response.Failed(ErrorCode.SYSTEM_ERROR));
+                .isEqualTo(new Response.Failed(ErrorCode.SYSTEM_ERROR, new Refusal.TooManyWatches(true)));
     }
 
     @Test

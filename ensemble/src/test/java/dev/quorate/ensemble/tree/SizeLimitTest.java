@@ -39,9 +39,7 @@ class SizeLimitTest {
         long size = tree.tree.sizeBytes();
         announce(1, size);
         tree.read(new Request.Exists("/c", true));
-        assertFailed(tree.create("/c"), ErrorCode.QUOTA_EXCEEDED);
-        assertThat(tree.tree.refusal())
-                .isEqualTo(new Refusal.TreeTooLarge(size, tree.tree.sizeLimit().bytes()));
+        assertThat(tree.create("/c")).isEqualTo(tooLarge(size));
         assertFailed(tree.setData("/a", KILOBYTE + KILOBYTE), ErrorCode.QUOTA_EXCEEDED);
         assertFailed(tree.apply(new Command.SetAcl("/a", acl("user"), -1)), ErrorCode.QUOTA_EXCEEDED);
         assertFailed(tree.create("/a"), ErrorCode.NODE_EXISTS);
@@ -64,7 +62,9 @@ class SizeLimitTest {
         announce(1, 1);
         assertThat(tree.apply(replace("/a", "/b", KILOBYTE))).isInstanceOf(Outcome.MultiDone.class);
         assertThat(tree.apply(replace("/b", "/c", KILOBYTE + KILOBYTE)))
-                .isEqualTo(new Outcome.MultiFailed(List.of(ErrorCode.QUOTA_EXCEEDED, ErrorCode.RUNTIME_INCONSISTENCY)));
+                .isEqualTo(new Outcome.MultiFailed(
+                        List.of(ErrorCode.QUOTA_EXCEEDED, ErrorCode.RUNTIME_INCONSISTENCY),
+                        tooLarge(tree.tree.sizeBytes()).refusal()));
         assertThat(tree.children("/")).containsExactlyInAnyOrder("zookeeper", "b");
     }
 
@@ -87,15 +87,13 @@ class SizeLimitTest {
         }
         ops.add(new Command.Check("/missing", -1));
         var multi = new Command.Multi(ops);
-        Outcome reachedTheEnd = TxnApplier.multiFailed(ops.size(), ops.size() - 1, ErrorCode.NO_NODE);
+        Outcome reachedTheEnd =
+                TxnApplier.multiFailed(ops.size(), ops.size() - 1, new Outcome.Failed(ErrorCode.NO_NODE));
         long size = tree.tree.sizeBytes();
         assertThat(tree.apply(caller, multi)).isEqualTo(reachedTheEnd);
 
         announce(1, 1 << 20);
-        assertThat(tree.apply(caller, multi))
-                .isEqualTo(TxnApplier.multiFailed(ops.size(), 0, ErrorCode.QUOTA_EXCEEDED));
-        assertThat(tree.tree.refusal())
-                .isEqualTo(new Refusal.TreeTooLarge(size, tree.tree.sizeLimit().bytes()));
+        assertThat(tree.apply(caller, multi)).isEqualTo(TxnApplier.multiFailed(ops.size(), 0, tooLarge(size)));
         assertThat(tree.tree.sizeBytes()).isEqualTo(size);
 
         announce(1, 10 << 20);
@@ -211,6 +209,12 @@ class SizeLimitTest {
     /** Returns a path so long that a session that watches it is subject to the member's limit. */
     private static String large(String path) {
         return path + "x".repeat(WatchManager.SMALL_SESSION_BYTES);
+    }
+
+    private Outcome.Failed tooLarge(long sizeBytes) {
+        return new Outcome.Failed(
+                ErrorCode.QUOTA_EXCEEDED,
+                new Refusal.TreeTooLarge(sizeBytes, tree.tree.sizeLimit().bytes()));
     }
 
     private void announce(int member, long bytes) {

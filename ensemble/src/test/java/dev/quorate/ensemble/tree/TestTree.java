@@ -133,10 +133,10 @@ final class TestTree {
     }
 
     static void assertFailed(Outcome outcome, ErrorCode error) {
-        assertThat(outcome).isEqualTo(new Outcome.Failed(error));
+        assertThat(outcome).isEqualTo(new Outcome.Failed(error, outcome.refusal()));
     }
 
     static void assertFailed(Response response, ErrorCode error) {
-        assertThat(response).isEqualTo(new Response.Failed(error));
+        assertThat(response).isEqualTo(new Response.Failed(error, response.refusal()));
     }
 }

@@ -11,6 +11,7 @@ import dev.quorate.ensemble.member.replica.LogTail;
 import dev.quorate.ensemble.member.replica.Replica;
 import dev.quorate.ensemble.metrics.SessionMetrics;
 import dev.quorate.ensemble.tree.model.Migration;
+import dev.quorate.ensemble.tree.model.QuotaViolation;
 import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.ensemble.tree.model.Session;
 import dev.quorate.ensemble.tree.model.Txn;
@@ -261,6 +262,14 @@ public final class ClientTable implements ClientListener {
     public void onApplied(Entry entry, Txn txn) {
         boolean own = txn.origin().equals(forwarder.origin());
         writes.onApplied(txn.caller().sessionId(), entry.payload().size(), own, entry.timeMs());
+    }
+
+    /** Reports a write that exceeds a quota, if its client is connected to this member. */
+    public void onOverQuota(Txn txn, QuotaViolation violation) {
+        Client client = bySession.get(txn.caller().sessionId());
+        if (client != null) {
+            refusals.onQuotaExceeded(client, violation);
+        }
     }
 
     /** Answers the reads that waited for this transaction. Call this before the next one is applied. */

@@ -12,7 +12,6 @@ import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.ErrorCode;
 import dev.quorate.ensemble.tree.model.FeatureLevel;
 import dev.quorate.ensemble.tree.model.Outcome;
-import dev.quorate.ensemble.tree.model.QuotaViolation;
 import dev.quorate.ensemble.tree.model.Refusal;
 import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.ensemble.tree.model.Response;
@@ -103,8 +102,6 @@ final class RequestPipeline {
         /** Set, together with {@link #zxid}, once the write is applied on this member. */
         private @Nullable Outcome outcome;
 
-        private @Nullable QuotaViolation quotaViolation;
-        private @Nullable Refusal refusal;
         private boolean syncReleased;
         /** The zxid that a read must see, or {@link Zxid#NONE}. */
         private long awaitedZxid;
@@ -131,8 +128,7 @@ final class RequestPipeline {
             this.zxid = zxid;
             this.outcome = outcome;
             completedMs = services.slow().nowMs();
-            quotaViolation = services.replica().tree().quotaViolation();
-            refusal = services.replica().tree().refusal();
+
             services.audit().onApplied(caller, request, zxid, outcome);
             drain(true); // the reads behind this write cannot wait, even without a quorum
         }
@@ -539,7 +535,7 @@ final class RequestPipeline {
         if (response == null) {
             return false;
         }
-        Refusal refusal = services.replica().tree().refusal();
+        Refusal refusal = response.refusal();
         if (!caller.equals(client.caller())) {
             // The read may have set a watch, whose events must be checked against the current identities.
             services.replica().tree().updateIdentities(client.caller());
@@ -588,12 +584,9 @@ final class RequestPipeline {
             return;
         }
         reply(pending, pending.zxid, response);
-        QuotaViolation violation = pending.quotaViolation;
-        if (violation != null) {
-            services.refusals().onQuotaExceeded(client, violation);
-        }
-        if (pending.refusal != null) {
-            services.refusals().onRefusedByTree(client, pending.refusal);
+        Refusal refusal = outcome.refusal();
+        if (refusal != null) {
+            services.refusals().onRefusedByTree(client, refusal);
         } else if (Forwarder.TOO_LONG.equals(outcome)) {
             services.refusals().onTransactionTooLarge(client);
         }

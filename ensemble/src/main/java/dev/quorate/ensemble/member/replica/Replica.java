@@ -4,6 +4,7 @@ import dev.quorate.ensemble.tree.DataTree;
 import dev.quorate.ensemble.tree.FeatureLevels;
 import dev.quorate.ensemble.tree.model.ErrorCode;
 import dev.quorate.ensemble.tree.model.Outcome;
+import dev.quorate.ensemble.tree.model.QuotaViolation;
 import dev.quorate.ensemble.tree.model.Txn;
 import dev.quorate.ensemble.tree.model.WatchSink;
 import dev.quorate.ensemble.wire.MalformedPacketException;
@@ -16,6 +17,7 @@ import dev.quorate.ensemble.zab.Payload;
 import dev.quorate.ensemble.zab.Zxid;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,6 +64,9 @@ public final class Replica {
     /** Called after each transaction, before the next one is applied. */
     public interface ApplyListener {
         void onApplied(Entry entry, Txn txn, Outcome outcome);
+
+        /** Precedes {@link #onApplied} for a transaction that exceeds a quota. */
+        default void onOverQuota(Txn txn, QuotaViolation violation) {}
     }
 
     // Loading from disk.
@@ -179,13 +184,14 @@ public final class Replica {
     // Applying committed transactions.
 
     public void apply(List<Entry> entries, ApplyListener listener) {
+        BiConsumer<Txn, QuotaViolation> overQuota = listener::onOverQuota;
         for (int i = 0; i < entries.size(); i++) {
             Entry entry = entries.get(i);
             if (entry.zxid() <= tree.lastZxid()) {
                 continue;
             }
             Txn txn = decode(entry);
-            Outcome outcome = tree.apply(entry.zxid(), entry.timeMs(), txn);
+            Outcome outcome = tree.apply(entry.zxid(), entry.timeMs(), txn, overQuota);
             if (outcome instanceof Outcome.Failed failed && failed.error() == ErrorCode.SYSTEM_ERROR) {
                 logFault(entry);
             }

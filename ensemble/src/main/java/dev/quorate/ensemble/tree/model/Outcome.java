@@ -1,9 +1,15 @@
 package dev.quorate.ensemble.tree.model;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The result of applying a transaction. It is the same on every member. */
 public sealed interface Outcome {
+    /** Returns the limit that made the transaction fail, or null. */
+    default @Nullable Refusal refusal() {
+        return null;
+    }
+
     record Bootstrapped() implements Outcome {}
 
     record Created(String path, Stat stat) implements Outcome {}
@@ -22,7 +28,11 @@ public sealed interface Outcome {
      * A multi was rolled back. The results are OK before the failed operation, its error, and RUNTIME_INCONSISTENCY
      * after it.
      */
-    record MultiFailed(List<ErrorCode> results) implements Outcome {}
+    record MultiFailed(List<ErrorCode> results, @Nullable Refusal refusal) implements Outcome {
+        public MultiFailed(List<ErrorCode> results) {
+            this(results, null);
+        }
+    }
 
     /** @param password 16 bytes that the client must present to resume the session */
     record SessionCreated(long sessionId, int timeoutMs, Bytes password) implements Outcome {}
@@ -71,7 +81,11 @@ public sealed interface Outcome {
     /** @param message the cause and the remedy, for the administrator */
     record TenantRefused(TenantRefusal reason, String message) implements Outcome {}
 
-    record Failed(ErrorCode error) implements Outcome {}
+    record Failed(ErrorCode error, @Nullable Refusal refusal) implements Outcome {
+        public Failed(ErrorCode error) {
+            this(error, null);
+        }
+    }
 
     /** The transaction is a duplicate, or comes from an earlier boot of its origin. No client is waiting for it. */
     record Skipped() implements Outcome {}

@@ -48,6 +48,11 @@ public sealed interface Response {
         };
     }
 
+    /** Returns the limit that made a read or a part of it fail, or null. It is not sent to the client. */
+    default @Nullable Refusal refusal() {
+        return null;
+    }
+
     private static long bytes(List<String> texts) {
         long bytes = 0;
         for (String text : texts) {
@@ -61,7 +66,11 @@ public sealed interface Response {
         public static final Done DONE = new Done();
     }
 
-    record Failed(ErrorCode error) implements Response {}
+    record Failed(ErrorCode error, @Nullable Refusal refusal) implements Response {
+        public Failed(ErrorCode error) {
+            this(error, null);
+        }
+    }
 
     record Created(String path) implements Response {}
 
@@ -93,7 +102,17 @@ public sealed interface Response {
     record WatchAdded() implements Response {}
 
     /** One part for each operation: a result, or {@link Failed}. */
-    record Multi(List<Part> parts) implements Response {}
+    record Multi(List<Part> parts) implements Response {
+        @Override
+        public @Nullable Refusal refusal() {
+            for (Part part : parts) {
+                if (part.response().refusal() != null) {
+                    return part.response().refusal();
+                }
+            }
+            return null;
+        }
+    }
 
     /** @param kind the operation that the part answers */
     record Part(Kind kind, Response response) {}

@@ -19,6 +19,7 @@ import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.CreateMode;
 import dev.quorate.ensemble.tree.model.Origin;
 import dev.quorate.ensemble.tree.model.Outcome;
+import dev.quorate.ensemble.tree.model.QuotaViolation;
 import dev.quorate.ensemble.tree.model.ReadLimits;
 import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.ensemble.tree.model.Txn;
@@ -105,18 +106,26 @@ abstract class ClientRig {
 
     void commit(Payload payload) {
         Entry entry = new Entry(++lastZxid, clock.nowMs + leaderClockOffsetMs, payload);
-        replica.apply(List.of(entry), (applied, txn, outcome) -> {
-            clients.onApplied(applied, txn);
-            if (outcome instanceof Outcome.TenantChanged) {
-                clients.onTenantsChanged();
+        replica.apply(List.of(entry), new Replica.ApplyListener() {
+            @Override
+            public void onOverQuota(Txn txn, QuotaViolation violation) {
+                clients.onOverQuota(txn, violation);
             }
-            if (txn.origin().equals(forwarder.origin())) {
-                forwarder.onApplied(txn.seq(), applied.zxid(), outcome);
+
+            @Override
+            public void onApplied(Entry applied, Txn txn, Outcome outcome) {
+                clients.onApplied(applied, txn);
+                if (outcome instanceof Outcome.TenantChanged) {
+                    clients.onTenantsChanged();
+                }
+                if (txn.origin().equals(forwarder.origin())) {
+                    forwarder.onApplied(txn.seq(), applied.zxid(), outcome);
+                }
+                if (outcome instanceof Outcome.SessionClosed closed) {
+                    clients.onSessionLeft(closed.sessionId());
+                }
+                clients.releaseReads(applied.zxid());
             }
-            if (outcome instanceof Outcome.SessionClosed closed) {
-                clients.onSessionLeft(closed.sessionId());
-            }
-            clients.releaseReads(applied.zxid());
         });
     }
 

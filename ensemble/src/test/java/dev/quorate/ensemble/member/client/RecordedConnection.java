@@ -57,7 +57,9 @@ public final class RecordedConnection implements ClientConnection {
 
     @Override
     public void reply(int xid, long zxid, Response response) {
-        sent.add(new Reply(xid, zxid, response));
+        // A client receives the error code, and not its cause.
+        sent.add(new Reply(
+                xid, zxid, response instanceof Response.Failed ? new Response.Failed(response.error()) : response));
     }
 
     @Override
