@@ -2270,6 +2270,13 @@ spec:
                 x-kubernetes-list-map-keys:
                 - "type"
                 x-kubernetes-list-type: "map"
+              featureLevel:
+                description: "The active feature level. A release that lacks it can\
+                  \ no longer run the ensemble. Absent until a member has reported\
+                  \ it."
+                maximum: 2147483647
+                minimum: -2147483648
+                type: "integer"
               image:
                 description: "The image of the members' Pods. It lists several images\
                   \ while the Pods differ."

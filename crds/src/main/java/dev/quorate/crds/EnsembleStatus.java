@@ -68,7 +68,12 @@ public record EnsembleStatus(
         @JsonPropertyDescription("The value of the annotation quorate.dev/replace, once every member that it names "
                 + "has left the ensemble. Absent until then.")
         @Nullable
-        String replaced) {
+        String replaced,
+
+        @JsonPropertyDescription("The active feature level. A release that lacks it can no longer run the ensemble. "
+                + "Absent until a member has reported it.")
+        @Nullable
+        Integer featureLevel) {
 
     @SuppressWarnings("NullAway") // the decoder passes null for omitted fields
     public EnsembleStatus {
@@ -106,6 +111,7 @@ public record EnsembleStatus(
                 conditions,
                 tls,
                 readyOfDesired,
+                null,
                 null,
                 null,
                 null);

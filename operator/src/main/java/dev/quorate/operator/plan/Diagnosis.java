@@ -281,9 +281,16 @@ public final class Diagnosis {
                                     + "the other members can reach each other's peer ports. ")
                             .then(ReplacementAdvice.of(observed, pod.id()))));
         }
-        return observed.isReady(pod.id())
-                ? Optional.empty()
-                : Optional.of(notReady(observed, pod.id(), PodCauses.notReady(observed, pod)));
+        if (!observed.isReady(pod.id())) {
+            return Optional.of(notReady(observed, pod.id(), PodCauses.notReady(observed, pod)));
+        }
+        // The last report of a leader that has died stays fresh until a poll times out.
+        return observed.freshReports().stream()
+                        .anyMatch(other -> other.inSync()
+                                && other.data().epoch() > report.data().epoch())
+                ? Optional.of(
+                        new Problem(Reason.LeaderChanging, pod.name() + " has not reported since the leader changed"))
+                : Optional.empty();
     }
 
     private static Problem notReady(ObservedState observed, int id, Explanation why) {

@@ -52,7 +52,8 @@ final class PendingChanges {
             if (halted.isEmpty() && !outdated.isEmpty() && MaintenanceWindows.isOpen(observed)) {
                 problems.add(new Problem(
                         Reason.Rolling,
-                        "Restarting members one at a time to apply a spec change. " + "Remaining: " + names(outdated)));
+                        "Restarting members one at a time to apply " + update(observed, outdated) + ". Remaining: "
+                                + names(outdated)));
             }
             VolumeRules.problem(observed, membership).ifPresent(problems::add);
             deferred(observed, membership, halted.isEmpty() ? outdated : List.of(), problems);
@@ -63,6 +64,14 @@ final class PendingChanges {
         }
         VolumeRules.oversized(observed).ifPresent(problems::add);
         return problems;
+    }
+
+    private static String update(ObservedState observed, List<ObservedPod> outdated) {
+        String image = observed.spec().image();
+        boolean newImage = outdated.stream()
+                .flatMap(pod -> Stream.ofNullable(pod.origin().inputs()))
+                .anyMatch(inputs -> !inputs.image().equals(image));
+        return newImage ? "image " + image : "a spec change";
     }
 
     private static void paused(boolean scales, List<ObservedPod> outdated, List<Problem> problems) {

@@ -99,7 +99,8 @@ public final class BackupHealth {
                 status.readyOfDesired(),
                 backup,
                 status.image(),
-                status.replaced());
+                status.replaced(),
+                status.featureLevel());
     }
 
     /** The previous status counts too, because deleting an EnsembleBackup deletes no backup. */

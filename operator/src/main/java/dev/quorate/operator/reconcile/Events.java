@@ -7,6 +7,7 @@ import dev.quorate.crds.EnsembleStatus;
 import dev.quorate.operator.desired.config.InputHash;
 import dev.quorate.operator.plan.state.Problem.Reason;
 import dev.quorate.operator.plan.state.Problem.Severity;
+import dev.quorate.operator.plan.step.StepReason;
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.EventBuilder;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -14,6 +15,9 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.net.HttpURLConnection;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -23,10 +27,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Publishes condition transitions as Kubernetes Events. A repeated transition increments the count of the existing
- * Event. A failure to write an Event is only logged.
+ * Publishes condition transitions as Kubernetes Events. An Event with the same message increments the count of the
+ * existing one, so that none overwrites the history. A failure to write an Event is only logged.
  */
 public final class Events {
+    private static final String NORMAL = "Normal";
+    private static final String WARNING = "Warning";
     private static final Logger LOG = LoggerFactory.getLogger(Events.class);
     private static final Set<String> EXPECTED_REASONS = Stream.concat(
                     Stream.of(Reason.values()).filter(reason -> reason.severity() == Severity.PLANNED),
@@ -56,18 +62,38 @@ public final class Events {
         this.client = client;
     }
 
-    /** Writes an Event for each condition whose status or reason has changed. */
+    /** Writes an Event for each condition whose status or reason has changed, and for a raised feature level. */
     void publishTransitions(Ensemble ensemble, @Nullable EnsembleStatus before, EnsembleStatus after, Instant now) {
+        for (Condition condition : transitions(before, after)) {
+            write(ensemble, type(condition, isDegraded(after)), condition, now);
+        }
+        levelRaise(before, after).ifPresent(message -> inform(ensemble, StepReason.RaiseLevel.name(), message, now));
+    }
+
+    /** A fault changes several conditions at once. Only the first of them with each reason gives a Warning. */
+    static List<Condition> transitions(@Nullable EnsembleStatus before, EnsembleStatus after) {
+        var published = new ArrayList<Condition>();
+        var warned = new HashSet<String>();
         for (Condition condition : after.conditions()) {
-            Optional<Condition> old = before == null
-                    ? Optional.empty()
-                    : before.conditions().stream()
-                            .filter(other -> other.type().equals(condition.type()))
-                            .findFirst();
-            if (shouldPublish(old, condition)) {
-                write(ensemble, condition, type(condition, isDegraded(after)), now);
+            Optional<Condition> old = Stream.ofNullable(before)
+                    .flatMap(status -> status.conditions().stream())
+                    .filter(other -> other.type().equals(condition.type()))
+                    .findFirst();
+            if (shouldPublish(old, condition)
+                    && (type(condition, isDegraded(after)).equals(NORMAL) || warned.add(condition.reason()))) {
+                published.add(condition);
             }
         }
+        return published;
+    }
+
+    static Optional<String> levelRaise(@Nullable EnsembleStatus before, EnsembleStatus after) {
+        Integer from = before == null ? null : before.featureLevel();
+        Integer to = after.featureLevel();
+        return from == null || to == null || to <= from
+                ? Optional.empty()
+                : Optional.of("The feature level has risen from " + from + " to " + to
+                        + ". This cannot be undone, and a release that lacks it can no longer run the ensemble");
     }
 
     private static boolean shouldPublish(Optional<Condition> old, Condition condition) {
@@ -87,17 +113,26 @@ public final class Events {
 
     /** Writes a Normal Event for a condition of any kind of resource. */
     public void inform(HasMetadata subject, Condition condition, Instant now) {
-        write(subject, condition, "Normal", now);
+        write(subject, NORMAL, condition, now);
+    }
+
+    /** Writes a Normal Event that is no transition of a condition. */
+    public void inform(HasMetadata subject, String reason, String message, Instant now) {
+        write(event(subject, NORMAL, reason, message, now));
     }
 
     /** Writes a Warning for a condition of any kind of resource. */
     public void warn(HasMetadata subject, Condition condition, Instant now) {
-        write(subject, condition, "Warning", now);
+        write(subject, WARNING, condition, now);
     }
 
-    private void write(HasMetadata subject, Condition condition, String type, Instant now) {
+    private void write(HasMetadata subject, String type, Condition condition, Instant now) {
+        String message = condition.type() + " is " + condition.status() + ": " + condition.message();
+        write(event(subject, type, condition.reason(), message, now));
+    }
+
+    private void write(Event event) {
         try {
-            Event event = event(subject, condition, type, now);
             var resource = client.v1()
                     .events()
                     .inNamespace(event.getMetadata().getNamespace())
@@ -110,31 +145,29 @@ public final class Events {
                 }
                 resource.edit(old -> new EventBuilder(old)
                         .withCount(old.getCount() == null ? 2 : old.getCount() + 1)
-                        .withMessage(event.getMessage())
-                        .withLastTimestamp(now.toString())
+                        .withLastTimestamp(event.getLastTimestamp())
                         .build());
             }
         } catch (KubernetesClientException e) {
             LOG.warn(
                     "Failed to write Event {} for {} {}: {}",
-                    condition.reason(),
-                    subject.getKind(),
-                    subject.getMetadata().getName(),
+                    event.getReason(),
+                    event.getInvolvedObject().getKind(),
+                    event.getInvolvedObject().getName(),
                     e.getMessage());
         }
     }
 
-    private static Event event(HasMetadata subject, Condition condition, String type, Instant now) {
-        String key = InputHash.ofText(
-                subject.getMetadata().getUid() + condition.type() + condition.status() + condition.reason());
+    static Event event(HasMetadata subject, String type, String reason, String message, Instant now) {
+        String key = InputHash.ofText(subject.getMetadata().getUid() + type + reason + message);
         return new EventBuilder()
                 .withNewMetadata()
                 .withName(subject.getMetadata().getName() + "." + key)
                 .withNamespace(subject.getMetadata().getNamespace())
                 .endMetadata()
                 .withType(type)
-                .withReason(condition.reason())
-                .withMessage(condition.type() + " is " + condition.status() + ": " + condition.message())
+                .withReason(reason)
+                .withMessage(message)
                 .withCount(1)
                 .withFirstTimestamp(now.toString())
                 .withLastTimestamp(now.toString())
@@ -158,7 +191,7 @@ public final class Events {
     static String type(Condition condition, boolean degraded) {
         boolean expected = EXPECTED_REASONS.contains(condition.reason())
                 || (!degraded && AMBIGUOUS_REASONS.contains(condition.reason()));
-        return isHealthy(condition) || expected ? "Normal" : "Warning";
+        return isHealthy(condition) || expected ? NORMAL : WARNING;
     }
 
     private static boolean isDegraded(EnsembleStatus status) {

@@ -58,6 +58,10 @@ record StatusWriter(
             long generation,
             Instant now) {
         List<Problem> problems = new ArrayList<>(Diagnosis.of(observed));
+        // A refused backup has the fuller explanation of the same hold.
+        failure.map(Problem::reason)
+                .filter(Problem.Reason.LevelHeld::equals)
+                .ifPresent(reason -> problems.removeIf(problem -> problem.reason() == reason));
         // A deferred problem blocks nothing, so it goes last.
         failure.ifPresent(
                 problem -> problems.add(problem.severity() == Severity.DEFERRED ? problems.size() : 0, problem));
@@ -87,7 +91,19 @@ record StatusWriter(
                 ready + "/" + observed.spec().replicas(),
                 null, // BackupHealth adds it
                 image(),
-                replaced());
+                replaced(),
+                featureLevel());
+    }
+
+    /** Keeps the last known level while no member reports, because it decides which images can bring them back. */
+    private @Nullable Integer featureLevel() {
+        Optional<Integer> reported =
+                membership().filter(Membership::known).map(Membership::level).filter(level -> level > 0);
+        return reported.or(() -> Optional.ofNullable(before)
+                        .filter(old ->
+                                identity().map(ClusterIdentity::clusterId).equals(Optional.ofNullable(old.clusterId())))
+                        .map(EnsembleStatus::featureLevel))
+                .orElse(null);
     }
 
     private Optional<ClusterIdentity> identity() {
@@ -330,7 +346,9 @@ record StatusWriter(
                         || (problem.severity() == Severity.TRANSIENT && !starting))
                 .toList();
         if (severe.isEmpty()) {
-            boolean allReady = observed.pods().keySet().stream().allMatch(observed::isReady);
+            boolean allReady = membership().stream()
+                    .flatMap(members -> members.running().stream())
+                    .allMatch(observed::isReady);
             return condition(
                     "Degraded",
                     Status.False,

@@ -134,4 +134,12 @@ class FleetRulesTest {
                 .as("the window holds again")
                 .isEqualTo(closed);
     }
+
+    @Test
+    void rollingUpdateNamesItsImage() {
+        cluster.reconcile();
+        cluster.spec = cluster.spec.toBuilder().image("i:2").build();
+
+        assertThat(Diagnosis.of(cluster.observe()).getFirst().message()).contains("to apply image i:2");
+    }
 }

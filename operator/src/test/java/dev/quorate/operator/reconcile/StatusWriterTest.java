@@ -102,6 +102,41 @@ class StatusWriterTest {
     }
 
     @Test
+    void featureLevelStaysWhileNoMemberReports() {
+        EnsembleStatus serving = status(observed(SPEC, Set.of(1, 2, 3), 0), DONE, null);
+        ObservedState silent =
+                new TestState(observed(SPEC, Set.of(), 0)).reports(Map.of()).build();
+
+        assertThat(serving.featureLevel()).isPositive();
+        assertThat(status(silent, DONE, serving).featureLevel()).isEqualTo(serving.featureLevel());
+        assertThat(status(silent, DONE, null).featureLevel()).isNull();
+    }
+
+    @Test
+    void terminatingPodOfARemovedMemberIsNotAwaited() {
+        ObservedState observed = observed(SPEC, Set.of(1, 2, 3), 0);
+        var pods = new TreeMap<>(observed.pods());
+        pods.put(9, new TestPod(9).flag(Flag.TERMINATING, true).build());
+
+        EnsembleStatus status = status(new TestState(observed).pods(pods).build(), DONE, null);
+
+        assertThat(condition(status, "Degraded").message()).isEqualTo("Nothing is broken");
+    }
+
+    @Test
+    void memberWhoseReportPredatesTheLeaderIsNotSaidToServe() {
+        ObservedState observed = observed(SPEC, Set.of(1, 2, 3), 0);
+        var reports = new TreeMap<>(observed.reports());
+        reports.replaceAll((id, report) ->
+                new TestReport(report).history(id == 3 ? 7 : 8, 0).build());
+
+        EnsembleStatus status = status(new TestState(observed).reports(reports).build(), DONE, null);
+
+        assertCondition(status, "Ready", Status.False, "LeaderChanging");
+        assertCondition(status, "Degraded", Status.False, "Sound");
+    }
+
+    @Test
     void missingMemberIsDegradedNotUnavailable() {
         EnsembleStatus status = status(observed(SPEC, Set.of(1, 2), 0), DONE, null);
         assertCondition(status, "Available", Status.True, "QuorumServes");
