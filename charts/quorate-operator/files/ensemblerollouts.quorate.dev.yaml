@@ -52,7 +52,8 @@ spec:
                   maxLength: 1024
                   type: "string"
                 description: "The approved image of each wave that has requireApproval,\
-                  \ by the wave's name. An approval counts only while it equals spec.image."
+                  \ by the wave's name. An approval counts only while it equals spec.image.\
+                  \ It also lets the rollout pass a wave that selects no ensemble."
                 maxProperties: 100
                 type: "object"
               backupBeforeLevelRaise:
@@ -242,13 +243,14 @@ spec:
               \ of each ensemble's previous image."
             properties:
               completedImage:
-                description: "The last image that passed all waves. New Ensembles\
-                  \ start on it, or on spec.image if there is none."
+                description: "The last image that passed all waves, and that an ensemble\
+                  \ has run. New Ensembles start on it. If there is none, they start\
+                  \ on spec.image, unless that has failed a check."
                 type: "string"
               conditions:
                 description: "The rollout's conditions. Ready: every ensemble is updated\
                   \ or skipped. Reconciling: the rollout is under way or waiting.\
-                  \ Stalled: a failure has halted it."
+                  \ Stalled: a failure or an empty wave has halted it."
                 items:
                   properties:
                     lastTransitionTime:

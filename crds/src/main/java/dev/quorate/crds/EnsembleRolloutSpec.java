@@ -57,8 +57,9 @@ public record EnsembleRolloutSpec(
         @Default("false")
         Boolean backupBeforeLevelRaise,
 
-        @JsonPropertyDescription("The approved image of each wave that has requireApproval, by the wave's name. An "
-                + "approval counts only while it equals spec.image.")
+        @JsonPropertyDescription(
+                "The approved image of each wave that has requireApproval, by the wave's name. An "
+                        + "approval counts only while it equals spec.image. It also lets the rollout pass a wave that selects no ensemble.")
         Map<String, String> approvals,
 
         @JsonPropertyDescription("The Ensembles to leave out, as NAMESPACE/NAME. They keep their image, and neither "

@@ -15,7 +15,7 @@ public record EnsembleRolloutStatus(
         long observedGeneration,
 
         @JsonPropertyDescription("The rollout's conditions. Ready: every ensemble is updated or skipped. Reconciling: "
-                + "the rollout is under way or waiting. Stalled: a failure has halted it.")
+                + "the rollout is under way or waiting. Stalled: a failure or an empty wave has halted it.")
         List<Condition> conditions,
 
         @JsonPropertyDescription("The spec.image on which this status is based.") @Nullable
@@ -24,8 +24,8 @@ public record EnsembleRolloutStatus(
         @JsonPropertyDescription("When the rollout of that image began.") @Nullable
         String startedAt,
 
-        @JsonPropertyDescription("The last image that passed all waves. New Ensembles start on it, or on spec.image "
-                + "if there is none.")
+        @JsonPropertyDescription("The last image that passed all waves, and that an ensemble has run. New Ensembles "
+                + "start on it. If there is none, they start on spec.image, unless that has failed a check.")
         @Nullable
         String completedImage,
 

@@ -64,6 +64,17 @@ class RolloutTest {
             assertThat(rollout.awaitComplete(2).completedImage()).isEqualTo("model:2");
             assertThat(podImages(client, "prod")).containsOnly("model:2");
             assertThat(rollout.warnings()).isEmpty();
+            await().atMost(LIMIT)
+                    .untilAsserted(() -> assertThat(client.v1()
+                                    .events()
+                                    .inNamespace("default")
+                                    .list()
+                                    .getItems())
+                            .filteredOn(event -> event.getReason().equals("Updated"))
+                            .map(event -> event.getMessage())
+                            .containsExactlyInAnyOrder(
+                                    "default/canary of wave canary has passed the checks with image model:2",
+                                    "default/prod of wave prod has passed the checks with image model:2"));
         }
     }
 

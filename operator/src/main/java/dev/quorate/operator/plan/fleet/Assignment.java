@@ -7,6 +7,7 @@ import dev.quorate.crds.EnsembleRolloutStatus.Entry;
 import dev.quorate.crds.EnsembleRolloutStatus.Phase;
 import dev.quorate.operator.plan.state.ObservedState;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +38,7 @@ public record Assignment(
             @Nullable EnsembleRolloutStatus status,
             @Nullable Entry entry) {
         String completed = status == null ? null : status.completedImage();
-        String initialImage = Objects.requireNonNullElse(completed, spec == null ? "" : spec.image());
+        String initialImage = Objects.requireNonNullElseGet(completed, () -> unprovenImage(spec, status));
         if (status == null || entry == null) {
             return new Assignment(null, false, false, initialImage, null, null);
         }
@@ -55,6 +56,16 @@ public record Assignment(
                 initialImage,
                 mayRaise ? completed : null,
                 mayRaise && spec != null && spec.backupBeforeLevelRaise() ? entry.uid() + status.startedAt() : null);
+    }
+
+    /** If {@code spec.image} has failed a check, returns the image that the failed ensemble had before. */
+    private static String unprovenImage(@Nullable EnsembleRolloutSpec spec, @Nullable EnsembleRolloutStatus status) {
+        return Stream.ofNullable(status)
+                .flatMap(known -> known.ensembles().stream())
+                .filter(entry -> entry.phase() == Phase.Failed)
+                .map(Entry::image)
+                .findFirst()
+                .orElse(spec == null ? "" : spec.image());
     }
 
     /** Lifts the maintenance windows for an urgent return, and only until no member has the other image. */

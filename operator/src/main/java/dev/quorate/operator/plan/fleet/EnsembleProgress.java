@@ -172,12 +172,14 @@ final class EnsembleProgress {
         enter(
                 Phase.Updating,
                 null,
-                seen == null || seen.isReady()
-                        ? "Restarting its members"
-                        : seen.health().message());
+                seen == null || seen.isReady() ? activity() : seen.health().message());
         if (isOverdue(rollout.time())) {
             fail(new Obstacle(EntryReason.TimedOut, "The update did not finish in time. " + message));
         }
+    }
+
+    private String activity() {
+        return image.equals(previousImage) ? "Checking the image that it already runs" : "Restarting its members";
     }
 
     private Optional<Obstacle> obstacleToRestarts(@Nullable Observation seen) {
@@ -269,7 +271,7 @@ final class EnsembleProgress {
             previousImage = null;
         }
         boolean proven = image.equals(rollout.completedImage()) || (phase == Phase.Updated && !rollout.hasNewImage());
-        if (hasTargetImage() && proven) {
+        if (hasTargetImage() && proven && (phase == Phase.Updated || isSeenRunning())) {
             markUpdated();
             return;
         }
@@ -309,13 +311,14 @@ final class EnsembleProgress {
         if (goesBack()) {
             enter(Phase.RollingBack, EntryReason.Canceled, "Returning to image " + spec().image());
             previousImage = null;
+            image = spec().image();
         } else {
-            enter(Phase.Updating, null, "Restarting its members");
             previousImage = image;
+            image = spec().image();
+            enter(Phase.Updating, null, activity());
             baseline = new Baseline(
                     Objects.requireNonNull(Objects.requireNonNull(probe()).sessions()), null, null);
         }
-        image = spec().image();
         startedAt = rollout.time();
         eligible = false;
     }
@@ -356,7 +359,23 @@ final class EnsembleProgress {
         boolean newcomer = ensemble != null
                 && !spec().image().equals(rollout.completedImage())
                 && ensemble.createdAt().isAfter(rollout.startedAt().plus(rollout.deadline()));
-        return phase != Phase.Updated && phase != Phase.Skipped && !isListed() && !newcomer;
+        return phase != Phase.Updated && phase != Phase.Skipped && !isListed() && !newcomer && !isStartingLate();
+    }
+
+    /** Whether it has joined a complete rollout with its image, and only has yet to serve. */
+    boolean isStartingLate() {
+        return phase == Phase.Pending && hasTargetImage() && rollout.wasComplete();
+    }
+
+    /** Whether all its members serve, or it has run and its owner has hibernated it. */
+    boolean isSeenRunning() {
+        Observation seen = observation();
+        return isServing() || (seen != null && seen.health().state() == State.HIBERNATED);
+    }
+
+    boolean isServing() {
+        Observation seen = observation();
+        return seen != null && seen.health().serving();
     }
 
     boolean takesPlace() {

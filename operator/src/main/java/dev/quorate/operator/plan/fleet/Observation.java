@@ -33,8 +33,11 @@ public record Observation(
         NEEDS_OWNER
     }
 
-    /** @param since when the Ready condition last changed its status */
-    public record Health(State state, Instant since, String message) {}
+    /**
+     * @param since when the Ready condition last changed its status
+     * @param serving whether all members serve clients, which they may although the ensemble is not Ready
+     */
+    public record Health(State state, Instant since, String message, boolean serving) {}
 
     /**
      * @param podsHash identifies the Pods that are not terminating

@@ -59,7 +59,11 @@ public final class Observations {
                 images(observed),
                 spec.paused(),
                 spec.maintenance(),
-                new Observation.Health(state(spec, ready), Instant.parse(ready.lastTransitionTime()), ready.message()),
+                new Observation.Health(
+                        state(spec, ready),
+                        Instant.parse(ready.lastTransitionTime()),
+                        ready.message(),
+                        status.replicas() > 0 && status.readyMembers() == status.replicas()),
                 new Observation.Members(
                         InputHash.ofText(pods.stream().map(ObservedPod::uid).collect(Collectors.joining(","))),
                         epochs.size() == 1 ? epochs.getFirst() : 0,

@@ -32,15 +32,37 @@ public final class RolloutPlanner {
         String target = rollout.spec().image();
         String completed = rollout.completedImage();
         if (completed == null && fleet.stream().allMatch(each -> each.isUntouched() && each.hasTargetImage())) {
-            fleet.forEach(EnsembleProgress::markUpdated); // A new rollout adopts the image that all run.
-            completed = target;
+            // A new rollout adopts the image that all run.
+            fleet.stream().filter(EnsembleProgress::isSeenRunning).forEach(EnsembleProgress::markUpdated);
+            completed = has(fleet, Phase.Updated) ? target : null;
+        } else if (target.equals(completed) && has(fleet, Phase.Failed) && !has(fleet, Phase.Updated)) {
+            completed = null; // The only evidence left is against the image.
         }
-        startWaves(rollout.spec(), fleet);
+        Optional<RolloutWave> empty = target.equals(completed) ? Optional.empty() : emptyWave(rollout.spec(), fleet);
+        startWaves(rollout.spec(), fleet, empty);
         if (!target.equals(completed) && isComplete(rollout.spec(), fleet)) {
             fleet.forEach(EnsembleProgress::forgetPreviousImage);
             completed = target;
         }
-        return Optional.of(new RolloutSummary(rollout, fleet, completed).status());
+        return Optional.of(new RolloutSummary(rollout, fleet, completed, empty).status());
+    }
+
+    private static boolean has(List<EnsembleProgress> fleet, Phase phase) {
+        return fleet.stream().anyMatch(each -> each.phase() == phase);
+    }
+
+    /**
+     * Returns the first wave that selects no ensemble, while none has tested the image. Its selector may be mistyped,
+     * and production would then be the canary. An approval of the image for that wave says that it is meant.
+     */
+    private static Optional<RolloutWave> emptyWave(EnsembleRolloutSpec spec, List<EnsembleProgress> fleet) {
+        return has(fleet, Phase.Updated)
+                ? Optional.empty()
+                : spec.waves().stream()
+                        .filter(wave -> !spec.image().equals(spec.approvals().get(wave.name())))
+                        .filter(wave -> fleet.stream()
+                                .noneMatch(each -> each.wave().name().equals(wave.name())))
+                        .findFirst();
     }
 
     /** Returns the ensembles in the order in which they start: by wave, and then the oldest first. */
@@ -78,17 +100,25 @@ public final class RolloutPlanner {
         return fleet;
     }
 
-    /** The first gate that is closed stays closed for all later waves. Only a pause also stops a way back. */
-    private static void startWaves(EnsembleRolloutSpec spec, List<EnsembleProgress> fleet) {
+    /**
+     * The first gate that is closed stays closed for all later waves. Only a pause also stops a way back. An empty wave
+     * does not hold an ensemble that already runs the image, because checking it restarts nothing.
+     */
+    private static void startWaves(
+            EnsembleRolloutSpec spec, List<EnsembleProgress> fleet, Optional<RolloutWave> empty) {
         String gate = null;
+        String untested = null;
         if (spec.paused()) {
             gate = "The rollout is paused";
-        } else if (fleet.stream().anyMatch(each -> each.phase() == Phase.Failed)) {
+        } else if (has(fleet, Phase.Failed)) {
             gate = "The rollout is halted";
         }
         for (RolloutWave wave : spec.allWaves()) {
             if (gate == null && spec.lacksApproval(wave)) {
                 gate = "Waiting for the approval of wave " + wave.name();
+            }
+            if (empty.equals(Optional.of(wave))) {
+                untested = "Waiting for wave " + wave.name() + ", which selects no ensemble";
             }
             List<EnsembleProgress> members = fleet.stream()
                     .filter(each -> each.wave().name().equals(wave.name()))
@@ -98,6 +128,8 @@ public final class RolloutPlanner {
                     members.stream().filter(EnsembleProgress::isEligible).toList()) {
                 if (gate != null && (spec.paused() || !each.goesBack())) {
                     each.holdBack(gate);
+                } else if (untested != null && !each.goesBack() && !each.hasTargetImage()) {
+                    each.holdBack(untested);
                 } else if (taken >= wave.maxConcurrent()) {
                     each.holdBack("Waiting for another ensemble of its wave");
                 } else {
@@ -111,10 +143,10 @@ public final class RolloutPlanner {
         }
     }
 
-    /** An image that every ensemble skipped has proven nothing, so new Ensembles must not start on it. */
+    /** An image that no ensemble has run has proven nothing, so new Ensembles must not start on it. */
     private static boolean isComplete(EnsembleRolloutSpec spec, List<EnsembleProgress> fleet) {
         return !spec.paused()
                 && fleet.stream().noneMatch(each -> each.isAwaited() || each.phase() == Phase.Failed)
-                && (fleet.isEmpty() || fleet.stream().anyMatch(each -> each.phase() == Phase.Updated));
+                && has(fleet, Phase.Updated);
     }
 }

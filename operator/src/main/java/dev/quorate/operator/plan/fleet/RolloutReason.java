@@ -9,5 +9,7 @@ public enum RolloutReason {
     AwaitingApproval,
     Updating,
     Soaking,
-    Waiting
+    Waiting,
+    EmptyWave,
+    NoEnsembles
 }

@@ -32,6 +32,13 @@ public record RolloutState(
         return status == null ? null : status.completedImage();
     }
 
+    /** Whether the stored status says that the rollout of {@code spec.image} is complete. */
+    boolean wasComplete() {
+        return status != null
+                && !hasNewImage()
+                && status.conditions().stream().anyMatch(each -> each.reason().equals(RolloutReason.Complete.name()));
+    }
+
     Instant startedAt() {
         return hasNewImage() || status == null || status.startedAt() == null ? time : Instant.parse(status.startedAt());
     }

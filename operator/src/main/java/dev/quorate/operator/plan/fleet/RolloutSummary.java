@@ -17,11 +17,13 @@ import org.jspecify.annotations.Nullable;
  * Flux uses. No message contains a value that changes by itself, so a rollout that waits has an unchanged status.
  *
  * @param fleet ordered by wave
+ * @param emptyWave the wave that holds the later ones because it selects no ensemble
  */
 record RolloutSummary(
         RolloutState rollout,
         List<EnsembleProgress> fleet,
-        @Nullable String completedImage) {
+        @Nullable String completedImage,
+        Optional<RolloutWave> emptyWave) {
     private static final int MAX_NAMED = 3;
 
     private record Verdict(RolloutReason reason, String message) {}
@@ -32,8 +34,9 @@ record RolloutSummary(
                 .map(EnsembleProgress::wave)
                 .findFirst();
         Verdict verdict = withUntestedWaves(verdict(wave), wave);
-        boolean complete = verdict.reason == RolloutReason.Complete;
-        boolean halted = verdict.reason == RolloutReason.Halted;
+        // A tool that waits for Ready may create the Ensembles only afterward.
+        boolean complete = verdict.reason == RolloutReason.Complete || verdict.reason == RolloutReason.NoEnsembles;
+        boolean halted = verdict.reason == RolloutReason.Halted || verdict.reason == RolloutReason.EmptyWave;
         return new EnsembleRolloutStatus(
                 rollout.generation(),
                 List.of(
@@ -43,7 +46,9 @@ record RolloutSummary(
                 rollout.spec().image(),
                 rollout.startedAt().toString(),
                 completedImage,
-                wave.map(RolloutWave::name).orElse(null),
+                (verdict.reason == RolloutReason.EmptyWave ? emptyWave : wave)
+                        .map(RolloutWave::name)
+                        .orElse(null),
                 in(Phase.Updated).size() + "/" + fleet.size(),
                 fleet.stream().map(EnsembleProgress::entry).toList());
     }
@@ -59,19 +64,28 @@ record RolloutSummary(
         String skipped =
                 in(Phase.Skipped).isEmpty() ? "" : ". Skipped: " + name(in(Phase.Skipped), RolloutSummary::state);
         if (wave.isEmpty() && image.equals(completedImage)) {
+            List<EnsembleProgress> starting =
+                    fleet.stream().filter(EnsembleProgress::isStartingLate).toList();
             return new Verdict(
                     RolloutReason.Complete,
-                    in(Phase.Updated).size() + " of " + fleet.size() + " ensembles run image " + image + skipped);
+                    in(Phase.Updated).size() + " of " + fleet.size() + " ensembles run image " + image + skipped
+                            + (starting.isEmpty()
+                                    ? ""
+                                    : ". Not serving yet: " + name(starting, EnsembleProgress::name)));
         }
         if (rollout.spec().paused()) {
             return new Verdict(RolloutReason.Paused, "No ensemble starts an update, because spec.paused is true");
+        }
+        if (rollout.ensembles().isEmpty()) {
+            return new Verdict(
+                    RolloutReason.NoEnsembles, "No Ensemble names this rollout, so none has tested image " + image);
         }
         return wave.map(this::ofWave)
                 .orElseGet(() -> new Verdict(
                         RolloutReason.Waiting, "No ensemble has been updated to image " + image + " yet" + skipped));
     }
 
-    /** A wave that updates nothing holds nothing up, so a typo in a canary's selector must at least be visible. */
+    /** Names the waves that the rollout has passed although they updated nothing. */
     private Verdict withUntestedWaves(Verdict verdict, Optional<RolloutWave> current) {
         List<String> untested = rollout.spec().waves().stream()
                 .takeWhile(wave -> !current.equals(Optional.of(wave)))
@@ -79,7 +93,9 @@ record RolloutSummary(
                 .filter(name -> in(Phase.Updated).stream()
                         .noneMatch(each -> each.wave().name().equals(name)))
                 .toList();
-        boolean advances = verdict.reason != RolloutReason.Halted && verdict.reason != RolloutReason.RollingBack;
+        boolean advances = verdict.reason != RolloutReason.Halted
+                && verdict.reason != RolloutReason.RollingBack
+                && verdict.reason != RolloutReason.EmptyWave;
         return advances && !untested.isEmpty() && !fleet.isEmpty()
                 ? new Verdict(
                         verdict.reason,
@@ -109,6 +125,19 @@ record RolloutSummary(
                     waitsFor + name(active, RolloutSummary::state));
         }
         List<RolloutWave> waves = rollout.spec().allWaves();
+        if (emptyWave.isPresent()
+                && waves.indexOf(emptyWave.get()) < waves.indexOf(wave)
+                && !emptyWave.get().requireApproval()
+                && awaited.stream().anyMatch(each -> !each.goesBack() && !each.hasTargetImage())) {
+            String empty = emptyWave.get().name();
+            return new Verdict(
+                    RolloutReason.EmptyWave,
+                    "Wave " + empty + " selects no ensemble, so wave " + wave.name()
+                            + " would be the first to run image "
+                            + rollout.spec().image()
+                            + ". Correct its namespaces and selector, or remove it. To go on without"
+                            + " it, set spec.approvals." + empty + " to the image");
+        }
         return waves.subList(0, waves.indexOf(wave) + 1).stream()
                 .filter(gate ->
                         rollout.spec().lacksApproval(gate) && !awaited.stream().allMatch(EnsembleProgress::goesBack))
@@ -125,7 +154,8 @@ record RolloutSummary(
         Entry entry = failed.entry();
         String outcome = failed.hasLeft()
                 ? "has left the rollout"
-                : (failed.hasReturned() ? "is back on image " : "is returning to image ") + entry.image();
+                : (failed.hasReturned() && failed.isServing() ? "is back on image " : "is returning to image ")
+                        + entry.image();
         return entry.name() + " failed the check " + entry.reason() + " (" + entry.message() + ") and " + outcome;
     }
 

@@ -10,6 +10,7 @@ import dev.quorate.crds.EnsembleRolloutStatus.Phase;
 import dev.quorate.operator.act.Actuator;
 import dev.quorate.operator.plan.fleet.FleetEnsemble;
 import dev.quorate.operator.plan.fleet.RolloutPlanner;
+import dev.quorate.operator.plan.fleet.RolloutReason;
 import dev.quorate.operator.plan.fleet.RolloutState;
 import dev.quorate.operator.reconcile.EnsembleReconciler;
 import dev.quorate.operator.reconcile.Events;
@@ -42,6 +43,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -180,6 +182,8 @@ public final class RolloutReconciler implements Reconciler<EnsembleRollout> {
                     entry.phase(),
                     entry.image(),
                     entry.message() == null ? "" : ": " + entry.message());
+            outcome(phases.get(entry.uid()), entry)
+                    .ifPresent(message -> events.inform(rollout, entry.phase().name(), message, now));
             if (entry.phase() == Phase.Failed) {
                 failed = true;
                 String message = "EnsembleRollout " + name + " returns this ensemble to image " + entry.image()
@@ -190,13 +194,28 @@ public final class RolloutReconciler implements Reconciler<EnsembleRollout> {
                         .forEach(ensemble -> events.warn(ensemble, condition, now));
             }
         }
-        if (failed) {
-            events.warn(rollout, ready, now);
-        } else if (before.stream()
+        boolean changed = before.stream()
                 .flatMap(old -> old.conditions().stream())
-                .noneMatch(old -> old.reason().equals(ready.reason()))) {
+                .noneMatch(old -> old.reason().equals(ready.reason()));
+        if (failed || (changed && ready.reason().equals(RolloutReason.EmptyWave.name()))) {
+            events.warn(rollout, ready, now);
+        } else if (changed) {
             events.inform(rollout, ready, now);
         }
+    }
+
+    /** Says how an ensemble's turn has ended. A failure has its Warning, and joining with the image is no turn. */
+    private static Optional<String> outcome(@Nullable Phase before, Entry entry) {
+        String subject = entry.name() + " of wave " + entry.wave();
+        if (entry.phase() == Phase.Skipped) {
+            return Optional.of(subject + " keeps image " + entry.image() + ": " + entry.message());
+        }
+        if (before == Phase.Soaking && entry.phase() == Phase.Updated) {
+            return Optional.of(subject + " has passed the checks with image " + entry.image());
+        }
+        return before == Phase.RollingBack && entry.phase() == Phase.Updated
+                ? Optional.of(subject + " is back on image " + entry.image())
+                : Optional.empty();
     }
 
     private void forget(EnsembleRollout rollout) {

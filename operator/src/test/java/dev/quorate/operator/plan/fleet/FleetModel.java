@@ -283,7 +283,19 @@ final class FleetModel {
                     .as("wave %s at the start of %s", wave.name(), started)
                     .filteredOn(entry -> entry.wave().equals(wave.name()))
                     .allMatch(entry -> isFinished(entry, spec.image()));
+            assertThat(isTested(started)
+                            || spec.image().equals(spec.approvals().get(wave.name()))
+                            || stored.entries().stream()
+                                    .anyMatch(entry -> entry.wave().equals(wave.name())))
+                    .as("wave %s is empty at the start of %s", wave.name(), started)
+                    .isTrue();
         }
+    }
+
+    private boolean isTested(Entry started) {
+        return started.image().equals(started.previousImage())
+                || started.image().equals(status().completedImage())
+                || stored.entries().stream().anyMatch(entry -> entry.phase() == Phase.Updated);
     }
 
     private void checkLimit(Entry started) {

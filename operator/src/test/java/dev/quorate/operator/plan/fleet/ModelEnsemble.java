@@ -142,7 +142,8 @@ final class ModelEnsemble {
                 images(),
                 paused,
                 maintenance,
-                new Observation.Health(state, readyChangedAt, state.name()),
+                new Observation.Health(
+                        state, readyChangedAt, state.name(), state != State.FAULTY && state != State.HIBERNATED),
                 new Observation.Members(pods, epoch, handedOverEpoch, name + "-2", faults));
     }
 

@@ -3,12 +3,14 @@ package dev.quorate.operator.plan.fleet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.crds.Condition;
+import dev.quorate.crds.EnsembleRolloutStatus;
 import dev.quorate.crds.EnsembleRolloutStatus.Entry;
 import dev.quorate.crds.EnsembleRolloutStatus.Phase;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -158,6 +160,7 @@ class RolloutPlannerTest {
     void waveThatIsEmptyOrSkippedIsNamed() {
         fleet.edit(spec -> spec.image("2")
                 .skip(List.of("ns/canary"))
+                .approvals(Map.of("typo", "2"))
                 .waves(List.of(
                         FleetModel.wave("typo").build(),
                         FleetModel.wave("canary").build(),
@@ -168,6 +171,123 @@ class RolloutPlannerTest {
         assertThat(fleet.ready().message()).endsWith(note);
         awaitReason(RolloutReason.Complete);
         assertThat(fleet.ready().message()).endsWith(note);
+    }
+
+    @Test
+    void emptyWaveBeforeTheFirstTestedEnsembleHoldsTheRollout() {
+        fleet.edit(spec -> spec.image("2")
+                .waves(List.of(
+                        FleetModel.wave("typo").build(), FleetModel.wave("prod").build())));
+        fleet.run(HOUR);
+
+        assertThat(fleet.ensembles.values()).allMatch(ensemble -> ensemble.restarts == 0);
+        assertThat(fleet.is(RolloutReason.EmptyWave)).isTrue();
+        assertThat(fleet.status().wave()).isEqualTo("typo");
+        assertThat(fleet.ready().message())
+                .startsWith("Wave typo selects no ensemble, so wave prod would be the first");
+
+        canary.labels = Map.of("tier", "typo");
+        awaitReason(RolloutReason.Complete);
+    }
+
+    @Test
+    void emptyWaveAfterATestedEnsembleHoldsNothing() {
+        fleet.edit(spec -> spec.image("2")
+                .waves(List.of(
+                        FleetModel.wave("canary").build(),
+                        FleetModel.wave("typo").build())));
+
+        fleet.runUntil(() -> {
+            assertThat(fleet.is(RolloutReason.EmptyWave)).isFalse();
+            return fleet.is(RolloutReason.Complete);
+        });
+    }
+
+    @Test
+    void imageThatNoEnsembleHasRunOrThatFailedIsNotCompleted() {
+        var rebuilt = new FleetModel();
+        ModelEnsemble existing = rebuilt.create("canary", "canary");
+        existing.optedIn = false;
+        rebuilt.edit(spec -> spec.image(ModelEnsemble.CRASHES));
+        rebuilt.tick();
+        assertThat(rebuilt.status().completedImage()).isNull();
+        assertThat(rebuilt.is(RolloutReason.NoEnsembles)).isTrue();
+        assertThat(rebuilt.ready().status()).isEqualTo(Condition.Status.True);
+
+        existing.optedIn = true;
+        rebuilt.runUntil(() -> rebuilt.is(RolloutReason.Halted));
+
+        assertThat(rebuilt.status().completedImage()).isNull();
+        assertThat(rebuilt.create("fresh", "prod").images()).containsExactly("1");
+    }
+
+    @Test
+    void emptiedRolloutKeepsItsCompletedImage() {
+        fleet.ensembles.clear();
+        setImage("2");
+        fleet.run(HOUR);
+
+        assertThat(fleet.status().completedImage()).isEqualTo("1");
+    }
+
+    /** Release 0.3.0 completed any image while it had no ensemble. */
+    @Test
+    void completedImageThatOnlyFailsIsWithdrawn() {
+        setImage(ModelEnsemble.CRASHES);
+        fleet.stored = new FleetModel.Stored(
+                fleet.stored.spec(),
+                fleet.stored.generation(),
+                new EnsembleRolloutStatus(
+                        0, List.of(), ModelEnsemble.CRASHES, null, ModelEnsemble.CRASHES, null, null, List.of()));
+        fleet.restartOperator();
+        awaitReason(RolloutReason.Halted);
+
+        assertThat(fleet.status().completedImage()).isNull();
+    }
+
+    @Test
+    void recreatedRolloutIsCompleteOnlyWhenAllServe() {
+        fleet.stored = new FleetModel.Stored(fleet.stored.spec(), 1, null);
+        canary.broken = true;
+        fleet.run(Duration.ofMinutes(1));
+        assertThat(fleet.is(RolloutReason.Waiting)).isTrue();
+        assertThat(fleet.status().updatedOfTotal()).isEqualTo("4/5");
+
+        canary.broken = false;
+        fleet.tick();
+        assertThat(fleet.ready().message()).isEqualTo("5 of 5 ensembles run image 1");
+    }
+
+    @Test
+    void newEnsembleIsCountedOnceItServesAndKeepsTheRolloutReady() {
+        fleet.create("new", "prod").broken = true;
+        fleet.tick();
+
+        assertThat(fleet.ready().status()).isEqualTo(Condition.Status.True);
+        assertThat(fleet.ready().message()).isEqualTo("5 of 6 ensembles run image 1. Not serving yet: ns/new");
+    }
+
+    @Test
+    void failedEnsembleIsBackOnlyWhenItServes() {
+        setImage(ModelEnsemble.CRASHES);
+        awaitReason(RolloutReason.Halted);
+        canary.broken = true;
+        fleet.run(Duration.ofMinutes(2));
+        assertThat(canary.images()).containsExactly("1");
+        assertThat(fleet.ready().message()).contains("is returning to image 1");
+
+        canary.broken = false;
+        fleet.tick();
+        assertThat(fleet.ready().message()).contains("is back on image 1");
+    }
+
+    @Test
+    void ensembleThatRunsTheImageIsNotSaidToRestart() {
+        IntStream.range(0, 3).forEach(id -> canary.restart(id, "2", fleet.now));
+        setImage("2");
+        awaitPhase(canary, Phase.Updating);
+
+        assertThat(fleet.entry(canary).message()).isEqualTo("Checking the image that it already runs");
     }
 
     @Test

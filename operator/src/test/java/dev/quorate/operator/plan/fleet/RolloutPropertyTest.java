@@ -95,7 +95,7 @@ class RolloutPropertyTest {
         fleet.edit(spec -> switch (random.nextInt(8)) {
             case 0 -> spec.image(pick(random, List.of("1", "2", "3")));
             case 1 -> spec.image(pick(random, ModelEnsemble.BAD_IMAGES));
-            case 2 -> spec.image(Objects.requireNonNull(fleet.status().completedImage()));
+            case 2 -> spec.image(Objects.requireNonNullElse(fleet.status().completedImage(), "1"));
             case 3 -> spec.paused(random.nextInt(3) == 0);
             case 4 -> spec.skip(random.nextBoolean() ? List.of() : List.of(ensemble.key()));
             case 5 -> spec.retries(Map.of(ensemble.key(), fleet.now.toString()));
@@ -120,6 +120,7 @@ class RolloutPropertyTest {
         fleet.edit(spec -> spec.image("9")
                 .paused(true)
                 .skip(List.of())
+                .approvals(Map.of("canary", "9"))
                 .waves(List.of(FleetModel.wave("canary").build())));
         for (ModelEnsemble ensemble : fleet.ensembles.values()) {
             ensemble.optedIn = true;
