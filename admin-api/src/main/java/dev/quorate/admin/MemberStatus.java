@@ -45,6 +45,7 @@ import org.jspecify.annotations.Nullable;
  *     been fast for long since; null before release 0.3.0
  * @param handedOverEpoch the last epoch in which this process accepted a hand-over request, or 0; null before release
  *     0.3.0
+ * @param limits the limits that are nearly used up or have recently refused a client; null before release 0.4.0
  * @param settings the runtime settings that are set, by zoo.cfg key
  */
 public record MemberStatus(
@@ -94,6 +95,7 @@ public record MemberStatus(
         @MayBeAbsent @Nullable String zone,
         @MayBeAbsent @Nullable Boolean diskSlow,
         @MayBeAbsent @Nullable Long handedOverEpoch,
+        @MayBeAbsent @Nullable List<LimitStatus> limits,
         SortedMap<String, String> settings) {
 
     /** The version of the admin API. */

@@ -34,6 +34,7 @@ import dev.quorate.ensemble.member.Loop;
 import dev.quorate.ensemble.member.Member;
 import dev.quorate.ensemble.member.port.DataLoss;
 import dev.quorate.ensemble.member.port.MemberContext;
+import dev.quorate.ensemble.member.refusal.LimitReport;
 import dev.quorate.ensemble.member.rollback.DiskRollbackDetector;
 import dev.quorate.ensemble.member.rollback.DiskWatermark;
 import dev.quorate.ensemble.member.rollback.ReplicationState;
@@ -504,6 +505,9 @@ public final class Server implements AutoCloseable {
     /** Must be called on the loop. */
     MemberView observe() {
         var traffic = clients.traffic();
+        var limits = new LimitReport();
+        member.reportLimits(limits);
+        clients.reportLimits(limits);
         return new MemberView(
                 member.status(),
                 new MemberView.Traffic(
@@ -517,6 +521,7 @@ public final class Server implements AutoCloseable {
                         traffic.slowClosed(),
                         traffic.latencyNs()),
                 shuttingDown,
-                handOver.handedOverEpoch());
+                handOver.handedOverEpoch(),
+                limits);
     }
 }

@@ -4,6 +4,8 @@ import dev.quorate.admin.AdminClient;
 import dev.quorate.admin.MalformedBodyException;
 import dev.quorate.admin.MemberStatus;
 import dev.quorate.admin.RequestRefusedException;
+import dev.quorate.admin.diagnosis.Health;
+import dev.quorate.admin.diagnosis.Platform;
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
 import java.io.IOException;
@@ -172,10 +174,12 @@ public final class Admin implements AutoCloseable {
 
     /** Returns the problem of an ensemble without a quorum, and the next step. */
     public String noQuorum() {
-        return "No member that responds is part of a quorum. "
-                + (discover
-                        ? "Start the members that 'quorate status' shows as unreachable. If a majority is lost for good, see 'quorate recover --help'"
-                        : "The Ensemble's conditions in 'kubectl quorate status' give the cause and the next step");
+        return Health.noQuorum(platform()).withNextStep();
+    }
+
+    /** Only the plugin knows all endpoints without discovering them. */
+    public Platform platform() {
+        return discover ? Platform.HOSTS : Platform.KUBERNETES;
     }
 
     /** Fails unless at least one member has responded. */

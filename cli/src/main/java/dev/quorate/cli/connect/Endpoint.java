@@ -1,14 +1,20 @@
 package dev.quorate.cli.connect;
 
 import java.net.URI;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The admin port of one member.
  *
  * @param name what the user calls it: an address, or the name of a Pod
  * @param uri the base URI to connect to, which may be a forwarded port
+ * @param node the Kubernetes node of the Pod, or null
  */
-public record Endpoint(String name, URI uri) {
+public record Endpoint(String name, URI uri, @Nullable String node) {
+    public Endpoint(String name, URI uri) {
+        this(name, uri, null);
+    }
+
     static Endpoint of(String scheme, String host, int port) {
         return new Endpoint(host + ":" + port, URI.create(scheme + "://" + host + ":" + port));
     }

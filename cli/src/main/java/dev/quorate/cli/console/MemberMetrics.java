@@ -1,5 +1,6 @@
 package dev.quorate.cli.console;
 
+import dev.quorate.admin.diagnosis.Lag;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -54,6 +55,11 @@ record MemberMetrics(long timeMs, Map<String, Double> values, NavigableMap<Doubl
         Double fsyncMs() {
             double count = increase("fsynctime_count");
             return count == 0 ? null : increase("fsynctime_sum") / count;
+        }
+
+        Lag.Work work() {
+            long stalledBytes = earlier.get("log_queue_bytes") > 0 ? (long) later.get("log_queue_bytes") : 0;
+            return new Lag.Work(fsyncMs(), stalledBytes, perSecond("jvm_gc_collection_seconds_sum"));
         }
     }
 

@@ -1,11 +1,12 @@
 package dev.quorate.cli.console;
 
 import dev.quorate.admin.MemberStatus;
+import dev.quorate.admin.diagnosis.Lag;
+import dev.quorate.admin.diagnosis.Tolerance;
 import dev.quorate.cli.connect.Admin;
 import dev.quorate.cli.connect.MemberReport;
 import dev.quorate.cli.kube.OperatorView;
 import dev.quorate.cli.operate.EnsembleReport;
-import dev.quorate.cli.operate.Problem;
 import dev.quorate.cli.terminal.CliException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -14,7 +15,6 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -70,6 +70,7 @@ final class Monitor {
                 all.failure(),
                 all.members(),
                 all.findings(),
+                all.tolerance(),
                 all.samples().stream()
                         .filter(sample -> sample.timeMs() > afterMs)
                         .toList(),
@@ -93,7 +94,8 @@ final class Monitor {
     }
 
     private State poll() {
-        var findings = new ArrayList<Overview.Finding>();
+        List<Overview.Finding> findings = List.of();
+        Tolerance tolerance = null;
         var members = new ArrayList<Overview.Member>();
         OperatorView kubernetes = null;
         List<MemberReport> reports = List.of();
@@ -102,18 +104,18 @@ final class Monitor {
             kubernetes = connections.operatorView();
             Admin admin = connections.admin();
             reports = admin.poll();
-            examine(admin, reports, members, findings);
+            EnsembleReport report = examine(admin, reports, members);
             Admin.requireResponse(reports);
+            findings = report.findings().stream().map(Overview.Finding::of).toList();
+            tolerance = report.tolerance();
         } catch (RuntimeException e) {
             failure = Failure.of(e);
-            findings.clear();
             addSample(new Overview.Sample(System.currentTimeMillis(), null, null, null, null, null, null));
         }
         long nowMs = System.currentTimeMillis();
         if (kubernetes != null) {
             timeline.onOperatorView(nowMs, kubernetes);
         }
-        findings.sort(Comparator.comparing(finding -> !finding.critical()));
         return new State(
                 new Overview(
                         nowMs,
@@ -121,14 +123,14 @@ final class Monitor {
                         failure,
                         members,
                         findings,
+                        tolerance,
                         List.copyOf(samples),
                         timeline.events(),
                         kubernetes),
                 reports);
     }
 
-    private void examine(
-            Admin admin, List<MemberReport> reports, List<Overview.Member> members, List<Overview.Finding> findings) {
+    private EnsembleReport examine(Admin admin, List<MemberReport> reports, List<Overview.Member> members) {
         List<Admin.Member> responding = Admin.responding(reports);
         Map<Integer, MemberMetrics> metrics = scrape(admin, responding);
         Map<Integer, MemberMetrics.Interval> intervals = intervalsUntil(metrics);
@@ -139,30 +141,31 @@ final class Monitor {
             addSample(sample(nowMs, responding, intervals.values()));
         }
 
-        EnsembleReport report = EnsembleReport.diagnose(admin, reports);
-        var behind = new HashSet<Integer>();
+        var lags = new HashMap<Integer, Lag>();
+        if (leader != null) {
+            for (Admin.Member member : responding) {
+                MemberMetrics.Interval interval = intervals.get(member.status().id());
+                Lag lag = Lag.of(
+                        member.status(),
+                        leader,
+                        lastCommittedZxid,
+                        interval == null ? Lag.Work.UNKNOWN : interval.work());
+                if (lag != null) {
+                    lags.put(member.status().id(), lag);
+                }
+            }
+            timeline.onLag(nowMs, lags.keySet());
+        }
+        EnsembleReport report = EnsembleReport.diagnose(admin, reports, lags);
         for (EnsembleReport.Row row : report.members()) {
             MemberMetrics.Interval interval = row.id() == null ? null : intervals.get(row.id());
             members.add(
                     interval == null
                             ? new Overview.Member(row, null, null)
                             : new Overview.Member(row, interval.perSecond("packets_received"), interval.fsyncMs()));
-            Overview.Finding lag = row.status() == null || leader == null
-                    ? null
-                    : LagDiagnosis.of(row.status(), leader, lastCommittedZxid, interval);
-            if (lag != null) {
-                findings.add(lag);
-                behind.add(row.id());
-            }
         }
-        if (leader != null) {
-            timeline.onLag(nowMs, behind);
-        }
-        report.findings().stream()
-                .filter(problem -> problem.kind() != Problem.Kind.NOT_IN_SYNC
-                        || (leader != null && !behind.contains(problem.member())))
-                .forEach(problem -> findings.add(Overview.Finding.of(problem)));
         lastCommittedZxid = leader == null ? 0 : leader.committedZxid();
+        return report;
     }
 
     /** Leaves out a member whose metrics do not arrive. */

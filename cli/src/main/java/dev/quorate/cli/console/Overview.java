@@ -1,8 +1,9 @@
 package dev.quorate.cli.console;
 
+import dev.quorate.admin.diagnosis.Problem;
+import dev.quorate.admin.diagnosis.Tolerance;
 import dev.quorate.cli.kube.OperatorView;
 import dev.quorate.cli.operate.EnsembleReport;
-import dev.quorate.cli.operate.Problem;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -10,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * The state that the Overview page shows.
  *
  * @param failure why no member could be asked, or null
+ * @param tolerance null unless a quorum is known to serve
  * @param samples those that the page does not have yet
  * @param events the newest first
  * @param kubernetes null outside Kubernetes, and while its API cannot be reached
@@ -20,6 +22,7 @@ record Overview(
         @Nullable Failure failure,
         List<Member> members,
         List<Finding> findings,
+        @Nullable Tolerance tolerance,
         List<Sample> samples,
         List<Timeline.Event> events,
         @Nullable OperatorView kubernetes) {
@@ -30,14 +33,24 @@ record Overview(
             @Nullable Double requestsPerSecond,
             @Nullable Double fsyncMs) {}
 
-    /** @param nextStep empty if the sentence names it */
-    record Finding(boolean critical, @Nullable Integer member, String sentence, String nextStep) {
+    /** A {@link Problem} as the pages read it. */
+    record Finding(
+            Problem.Code code,
+            boolean critical,
+            @Nullable Integer member,
+            @Nullable String tenant,
+            @Nullable String limit,
+            String sentence,
+            String nextStep) {
         static Finding of(Problem problem) {
             return new Finding(
-                    problem.kind().isCritical(),
+                    problem.code(),
+                    problem.severity() == Problem.Severity.CRITICAL,
                     problem.member(),
-                    problem.sentence(),
-                    problem.kind().nextStep());
+                    problem.tenant(),
+                    problem.limit(),
+                    problem.message(),
+                    problem.nextStep());
         }
     }
 

@@ -1,11 +1,13 @@
 package dev.quorate.cli.kube;
 
+import dev.quorate.admin.diagnosis.Platform;
+import dev.quorate.admin.diagnosis.Problem;
+import dev.quorate.admin.diagnosis.Tolerance;
 import dev.quorate.cli.command.Connects;
 import dev.quorate.cli.command.Examples;
 import dev.quorate.cli.command.OutputOption;
 import dev.quorate.cli.command.WatchOptions;
 import dev.quorate.cli.operate.EnsembleReport;
-import dev.quorate.cli.operate.Problem;
 import dev.quorate.cli.operate.StatusCommand;
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
@@ -15,6 +17,7 @@ import dev.quorate.crds.Ensemble;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -42,7 +45,9 @@ public final class EnsembleStatusCommand extends KubeCommand {
             List<Condition> conditions,
             List<EnsembleReport.Row> members,
             List<String> problems,
-            String nextStep) {}
+            String nextStep,
+            List<Problem> findings,
+            @Nullable Tolerance tolerance) {}
 
     @Override
     protected void run() throws InterruptedException {
@@ -63,7 +68,7 @@ public final class EnsembleStatusCommand extends KubeCommand {
         } catch (KubernetesClientException e) {
             failure = KubernetesErrors.explain(e);
         }
-        return EnsembleReport.of(List.of(), List.of(new Problem(Problem.Kind.NO_ACCESS, null, failure.getMessage())));
+        return EnsembleReport.ofFailure(failure.getMessage(), Platform.KUBERNETES);
     }
 
     private void print(Ensemble ensemble, EnsembleReport members) {
@@ -76,7 +81,9 @@ public final class EnsembleStatusCommand extends KubeCommand {
                 conditions(ensemble),
                 members.members(),
                 members.problems(),
-                nextStep(ensemble, members.healthy()));
+                nextStep(ensemble, members.healthy()),
+                members.findings(),
+                members.tolerance());
         if (output.isJson()) {
             terminal().printJson(result);
         } else {
@@ -110,6 +117,10 @@ public final class EnsembleStatusCommand extends KubeCommand {
         }
         terminal().println("");
         terminal().println("Next step: " + nextStep);
+        if (members.healthy() && !members.findings().isEmpty()) {
+            terminal().flush();
+            terminal().note("The operator does not resolve the warnings above. Each names its own next step.");
+        }
     }
 
     private static boolean isObserved(Ensemble ensemble) {

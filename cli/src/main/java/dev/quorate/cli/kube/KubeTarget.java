@@ -176,7 +176,8 @@ public final class KubeTarget implements Target {
         List<Endpoint> current = pods.stream()
                 .map(pod -> new Endpoint(
                         pod.getMetadata().getName(),
-                        URI.create((usesHttps(pod) ? "https://" : "http://") + forward(pod, EnsembleNames.ADMIN_PORT))))
+                        URI.create((usesHttps(pod) ? "https://" : "http://") + forward(pod, EnsembleNames.ADMIN_PORT)),
+                        pod.getSpec().getNodeName()))
                 .toList();
         if (admin == null || !current.equals(endpoints)) {
             if (admin != null) {

@@ -2,7 +2,12 @@ package dev.quorate.cli.operate;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import dev.quorate.admin.MemberStatus;
-import dev.quorate.admin.MigrationStatus;
+import dev.quorate.admin.diagnosis.Health;
+import dev.quorate.admin.diagnosis.Lag;
+import dev.quorate.admin.diagnosis.Observation;
+import dev.quorate.admin.diagnosis.Platform;
+import dev.quorate.admin.diagnosis.Problem;
+import dev.quorate.admin.diagnosis.Tolerance;
 import dev.quorate.cli.connect.Admin;
 import dev.quorate.cli.connect.MemberReport;
 import dev.quorate.cli.terminal.Table;
@@ -13,26 +18,29 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The state of all members at one moment, and what is wrong with it. This record is the JSON of {@code status}.
  *
- * @param problems sentences for people; empty if the ensemble is healthy
- * @param findings the same problems, each with its next step
+ * @param healthy whether {@code problems} is empty
+ * @param problems the sentences of the findings for which {@code status} exits with 8
+ * @param findings all problems, including warnings
+ * @param tolerance null unless a quorum is known to serve
  */
 public record EnsembleReport(
         boolean healthy,
         List<Row> members,
         List<String> problems,
-        @JsonIgnore List<Problem> findings) {
-    public static EnsembleReport of(List<Row> members, List<Problem> findings) {
-        return new EnsembleReport(
-                findings.isEmpty(),
-                members,
-                findings.stream().map(Problem::sentence).toList(),
-                findings);
+        List<Problem> findings,
+        @Nullable Tolerance tolerance,
+        @JsonIgnore Platform platform) {
+
+    /** Returns the report of a tool that could not ask the members. */
+    public static EnsembleReport ofFailure(String message, Platform platform) {
+        return new EnsembleReport(false, List.of(), List.of(message), List.of(), null, platform);
     }
 
     /**
@@ -59,35 +67,18 @@ public record EnsembleReport(
 
     /** Finds the problems in the result of a poll. */
     public static EnsembleReport diagnose(Admin admin, List<MemberReport> reports) {
+        return diagnose(admin, reports, Map.of());
+    }
+
+    /** @param lags by member id, for a caller that has polled before */
+    public static EnsembleReport diagnose(Admin admin, List<MemberReport> reports, Map<Integer, Lag> lags) {
         List<Admin.Member> responding = Admin.responding(reports);
-        var problems = new ArrayList<Problem>();
         boolean oneCluster = Admin.clusterIds(responding).size() <= 1;
-        if (!oneCluster) {
-            problems.add(new Problem(
-                    Problem.Kind.MIXED_ENSEMBLES,
-                    null,
-                    "The members belong to different ensembles: " + Admin.clusterIds(responding)));
-        }
         var digests = DigestComparison.of(admin, oneCluster ? responding : List.of());
         MemberStatus leader = leader(responding);
-        if (responding.stream().noneMatch(member -> member.status().isServing())) {
-            problems.add(new Problem(Problem.Kind.NO_QUORUM, null, admin.noQuorum()));
-        }
-        if (responding.stream().anyMatch(member -> member.status().writesRefused())) {
-            problems.add(new Problem(
-                    Problem.Kind.WRITES_REFUSED,
-                    null,
-                    "Writes that add data are refused, because no quorum has free disk space"));
-        }
-        if (isInPhase(responding, MigrationStatus.Phase.IMPORTING)) {
-            problems.add(new Problem(Problem.Kind.MIGRATION, null, describeImport(responding)));
-        } else if (isInPhase(responding, MigrationStatus.Phase.FENCED)) {
-            problems.add(new Problem(
-                    Problem.Kind.MIGRATION,
-                    null,
-                    "Clients are refused, because the ensemble is fenced for an export (see quorate export)"));
-        }
+        var observations = new Observations(responding, leader, admin.platform());
         var rows = new ArrayList<Row>();
+        var observed = new ArrayList<Observation>();
         for (MemberReport report : reports) {
             var digest = report.id() == null
                     ? DigestComparison.Result.UNKNOWN
@@ -99,9 +90,27 @@ public record EnsembleReport(
                     digest.name().toLowerCase(Locale.ROOT),
                     report.error(),
                     report.status()));
-            addProblems(report, digest, problems);
+            observed.add(observations.of(
+                    report,
+                    digest == DigestComparison.Result.MISMATCH,
+                    report.id() == null ? null : lags.get(report.id())));
         }
-        return of(rows, problems);
+        Health health = Health.of(observed, admin.platform());
+        List<String> failures = health.problems().stream()
+                .filter(Problem::failsStatus)
+                .map(EnsembleReport::line)
+                .toList();
+        return new EnsembleReport(
+                failures.isEmpty(), rows, failures, health.problems(), health.tolerance(), admin.platform());
+    }
+
+    private static String line(Problem problem) {
+        return hasStepInLine(problem) ? problem.withNextStep() : problem.message();
+    }
+
+    /** These lines were released with their next step. */
+    private static boolean hasStepInLine(Problem problem) {
+        return problem.code() == Problem.Code.NoQuorum || problem.code() == Problem.Code.ClosedToClients;
     }
 
     /** Returns the status of the serving leader with the highest epoch, or null if none has responded. */
@@ -111,24 +120,6 @@ public record EnsembleReport(
                 .filter(status -> status.role() == MemberStatus.Role.LEADER && status.isServing())
                 .max(Comparator.comparingLong(MemberStatus::epoch))
                 .orElse(null);
-    }
-
-    /** The members cannot tell whether the tool still runs. */
-    private static String describeImport(List<Admin.Member> members) {
-        boolean hasCopy = members.stream()
-                .map(member -> member.status().migration())
-                .anyMatch(migration -> migration != null && migration.batches() > 0);
-        return hasCopy
-                ? "Clients are refused, because a migration from ZooKeeper has not committed. If 'quorate migrate' has"
-                        + " exited, run it again, or with --abort"
-                : "Clients are refused, because a migration from ZooKeeper was aborted, or has copied nothing yet. Run"
-                        + " 'quorate migrate' again, or open the empty ensemble with 'quorate export --reopen'";
-    }
-
-    private static boolean isInPhase(List<Admin.Member> members, MigrationStatus.Phase phase) {
-        return members.stream()
-                .map(member -> member.status().migration())
-                .anyMatch(migration -> migration != null && migration.phase() == phase);
     }
 
     private static @Nullable Long lag(MemberStatus leader, @Nullable Integer id) {
@@ -142,55 +133,17 @@ public record EnsembleReport(
                 .orElse(null);
     }
 
-    private static void addProblems(MemberReport report, DigestComparison.Result digest, List<Problem> problems) {
-        String member =
-                report.id() == null ? Objects.requireNonNull(report.endpoint()).name() : "Member " + report.id();
-        MemberStatus status = report.status();
-        if (status == null) {
-            problems.add(new Problem(
-                    Problem.Kind.UNREACHABLE, report.id(), member + " does not respond: " + report.error()));
-            return;
-        }
-        if (status.stayOutReason() != null) {
-            problems.add(new Problem(
-                    Problem.Kind.EXCLUDED,
-                    report.id(),
-                    member + " is excluded from the quorum: " + status.stayOutReason()));
-        } else if (!status.inSync()) {
-            problems.add(new Problem(Problem.Kind.NOT_IN_SYNC, report.id(), member + " is not in sync with a quorum"));
-        }
-        if (status.diskShort()) {
-            problems.add(new Problem(Problem.Kind.LOW_DISK_SPACE, report.id(), member + " is low on disk space"));
-        }
-        if (status.treeSize() != null && status.treeSize().full()) {
-            problems.add(new Problem(
-                    Problem.Kind.TREE_NEAR_LIMIT,
-                    report.id(),
-                    member + " reports that the tree has reached 90% of its size limit"));
-        }
-        if (digest == DigestComparison.Result.MISMATCH) {
-            problems.add(new Problem(
-                    Problem.Kind.DIGEST_MISMATCH,
-                    report.id(),
-                    member + " has a different tree than the leader at the same zxid"));
-        }
-    }
-
     private static @Nullable String heapUse(MemberStatus.@Nullable Heap heap) {
         return heap == null || heap.maxBytes() <= 0
                 ? null
                 : 100 * heap.usedBytes() / heap.maxBytes() + "% of " + Units.bytes(heap.maxBytes());
     }
 
-    private static @Nullable String zone(@Nullable MemberStatus status) {
-        return status == null || "".equals(status.zone()) ? null : status.zone();
-    }
-
     /** Prints the table of members and the problems. */
     public void print(Terminal terminal) {
         var headers = new ArrayList<>(List.of(
                 "ID", "ENDPOINT", "ROLE", "ZXID", "LAG", "DIGEST", "CLIENTS", "ZNODES", "TREE", "HEAP", "DISK FREE"));
-        boolean hasZones = members.stream().anyMatch(row -> zone(row.status()) != null);
+        boolean hasZones = members.stream().anyMatch(row -> Observations.zone(row.status()) != null);
         if (hasZones) {
             headers.add("ZONE");
         }
@@ -215,14 +168,34 @@ public record EnsembleReport(
                 tree == null ? null : Units.bytes(tree.bytes()),
                 heapUse(status.heap()),
                 Units.bytes(status.diskUsableBytes()),
-                zone(status)
+                Observations.zone(status)
             };
             table.row(Arrays.copyOf(cells, headers.size()));
         }
         terminal.print(table);
-        if (!problems.isEmpty()) {
+        printFindings(terminal);
+    }
+
+    /** Scripts read standard output, so warnings, next steps and the tolerance go to standard error. */
+    private void printFindings(Terminal terminal) {
+        if (!healthy) {
             terminal.println("");
-            problems.forEach(terminal::println);
+        }
+        terminal.flush();
+        if (healthy) {
+            terminal.note("");
+        }
+        for (Problem problem : findings) {
+            if (problem.failsStatus()) {
+                terminal.println(line(problem));
+                terminal.flush();
+            } else {
+                terminal.note("Warning: " + problem.message());
+            }
+            terminal.note("  " + problem.code() + (hasStepInLine(problem) ? "" : ": " + problem.nextStep()));
+        }
+        if (tolerance != null) {
+            terminal.note(tolerance.sentence(platform));
         }
     }
 }

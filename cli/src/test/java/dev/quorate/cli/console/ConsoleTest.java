@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.quorate.admin.AdminJson;
 import dev.quorate.admin.MemberStatus;
+import dev.quorate.admin.diagnosis.Lag;
 import dev.quorate.cli.backup.changes.ZnodeChange;
 import dev.quorate.cli.backup.history.EnsembleHistory;
 import dev.quorate.cli.connect.Admin;
@@ -267,7 +268,8 @@ class ConsoleTest {
                         .extracting(member -> member.at("/row/id").asInt())
                         .containsExactly(1, 2, 3);
                 assertThat(overview.at("/members/2/row/status/role").asText()).isEqualTo("looking");
-                assertThat(overview.at("/findings/0/sentence").asText()).contains("quorum", "quorate recover");
+                assertThat(overview.at("/findings/0/code").asText()).isEqualTo("NoQuorum");
+                assertThat(overview.at("/findings/0/nextStep").asText()).contains("quorate recover");
                 assertThat(overview.at("/findings/1/nextStep").asText()).contains("Check that its process runs");
                 assertThat(overview.get("events").findValuesAsText("text"))
                         .contains("Member 1 does not respond", "The ensemble has no quorum");
@@ -280,7 +282,11 @@ class ConsoleTest {
         MemberStatus member = status(2, "[]");
         long zxid = member.appliedZxid();
         MemberStatus leader = status(1, "[{\"id\":2,\"incarnation\":\"\",\"inSync\":true,\"lag\":5}]");
-        assertThat(LagDiagnosis.of(member, leader, zxid - 5, interval("", "fsynctime_count 9\nfsynctime_sum 9")))
+        assertThat(Lag.of(
+                        member,
+                        leader,
+                        zxid - 5,
+                        interval("", "fsynctime_count 9\nfsynctime_sum 9").work()))
                 .isNull();
         assertThat(cause(member, leader, interval("", "fsynctime_count 2\nfsynctime_sum 900")))
                 .contains("slow, at 450 ms");
@@ -324,8 +330,8 @@ class ConsoleTest {
     }
 
     private static String cause(MemberStatus member, MemberStatus leader, MemberMetrics.Interval metrics) {
-        return Objects.requireNonNull(LagDiagnosis.of(member, leader, member.appliedZxid() + 1, metrics))
-                .sentence();
+        return Objects.requireNonNull(Lag.of(member, leader, member.appliedZxid() + 1, metrics.work()))
+                .cause();
     }
 
     private static MemberMetrics.Interval interval(String earlier, String later) {

@@ -215,6 +215,7 @@ final class ModelMembers {
                 null,
                 null,
                 null,
+                null,
                 new TreeMap<>()));
     }
 }

@@ -11,6 +11,7 @@ import dev.quorate.admin.HandOverRequest;
 import dev.quorate.admin.HandOverResponse;
 import dev.quorate.admin.HistoryRequest;
 import dev.quorate.admin.LevelRequest;
+import dev.quorate.admin.Limit;
 import dev.quorate.admin.MemberStatus;
 import dev.quorate.admin.MigrationRequest;
 import dev.quorate.admin.MigrationStatus;
@@ -28,6 +29,7 @@ import dev.quorate.admin.SlowResponse;
 import dev.quorate.admin.TenantsResponse;
 import dev.quorate.admin.TopRequest;
 import dev.quorate.admin.TopResponse;
+import dev.quorate.admin.diagnosis.Problem.Code;
 import dev.quorate.cli.CliReference;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleBackup;
@@ -154,6 +156,8 @@ final class DeclaredSurface {
     private void addAdminApi() throws ReflectiveOperationException {
         constants(Routes.class).forEach(route -> add("admin-route", route));
         Arrays.stream(ExclusionReason.Code.values()).forEach(code -> add("admin-stay-out-code", code.value()));
+        Arrays.stream(Code.values()).forEach(code -> add("problem-code", code.name()));
+        Arrays.stream(Limit.values()).forEach(limit -> add("problem-limit", limit.id()));
         addJson("/v1/status response ", MemberStatus.class);
         addJson("/v1/migration request ", MigrationRequest.class);
         addJson("/v1/migration response ", MigrationStatus.class);

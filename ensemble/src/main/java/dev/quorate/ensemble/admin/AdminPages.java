@@ -54,7 +54,7 @@ public final class AdminPages {
             case Routes.STATUS -> observe(reply, view -> reply.send(200, JSON, statusPage.render(view)));
             case Routes.METRICS ->
                 loop.call(
-                        metricsPage::prepare,
+                        view -> metricsPage.prepare(view, statusPage),
                         page -> reply.send(200, MetricsPage.CONTENT_TYPE, page.get()),
                         () -> sendNoResponse(reply));
             default ->

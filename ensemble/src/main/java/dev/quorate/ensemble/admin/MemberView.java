@@ -2,6 +2,7 @@ package dev.quorate.ensemble.admin;
 
 import dev.quorate.ensemble.member.ExclusionReason;
 import dev.quorate.ensemble.member.Status;
+import dev.quorate.ensemble.member.refusal.LimitReport;
 import dev.quorate.ensemble.metrics.Histogram;
 import dev.quorate.ensemble.zab.MemberIds;
 import dev.quorate.ensemble.zab.PeerView;
@@ -14,8 +15,14 @@ import dev.quorate.ensemble.zab.Zxid;
  * @param traffic the counters of the client port
  * @param shuttingDown whether the member has started a graceful shutdown
  * @param handedOverEpoch see {@link HandOverCommand#handedOverEpoch}
+ * @param limits the refusals, and the limits that are nearly used up
  */
-public record MemberView(Status status, Traffic traffic, boolean shuttingDown, long handedOverEpoch) {
+public record MemberView(
+        Status status, Traffic traffic, boolean shuttingDown, long handedOverEpoch, LimitReport limits) {
+    /** Creates the view of a member that is near no limit. */
+    public MemberView(Status status, Traffic traffic, boolean shuttingDown, long handedOverEpoch) {
+        this(status, traffic, shuttingDown, handedOverEpoch, new LimitReport());
+    }
 
     /**
      * The counters of the client port. Totals count from the start of the process.

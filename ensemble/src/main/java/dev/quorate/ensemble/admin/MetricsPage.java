@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.admin;
 
+import dev.quorate.admin.MemberStatus;
 import dev.quorate.ensemble.logging.Logging;
 import dev.quorate.ensemble.member.client.TenantStatus;
 import dev.quorate.ensemble.metrics.Histogram;
@@ -93,16 +94,17 @@ public final class MetricsPage {
     }
 
     /** Runs on the loop, and returns the function that renders the page on another thread. */
-    Supplier<String> prepare(MemberView view) {
+    Supplier<String> prepare(MemberView view, StatusPage statusPage) {
         List<TenantStatus> current = tenants.get();
-        return () -> render(view, current);
+        return () -> render(view, statusPage.status(view), current);
     }
 
-    private String render(MemberView view, List<TenantStatus> currentTenants) {
+    private String render(MemberView view, MemberStatus status, List<TenantStatus> currentTenants) {
         var text = new StringWriter();
         try {
             TextFormat.write004(text, Collections.enumeration(memberMetrics(view)));
             TextFormat.write004(text, Collections.enumeration(TenantMetrics.of(currentTenants)));
+            TextFormat.write004(text, Collections.enumeration(ProblemMetrics.of(status, view.limits())));
             TextFormat.write004(text, jvmRegistry().metricFamilySamples());
         } catch (IOException e) {
             throw new UncheckedIOException("Writing to a StringWriter failed", e);

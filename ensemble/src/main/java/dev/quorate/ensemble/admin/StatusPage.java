@@ -47,7 +47,7 @@ final class StatusPage {
         return AdminJson.write(status(view)) + "\n";
     }
 
-    private MemberStatus status(MemberView view) {
+    MemberStatus status(MemberView view) {
         var identity = view.status().identity();
         var peer = view.status().peer();
         var membership = view.status().membership();
@@ -106,6 +106,7 @@ final class StatusPage {
                 identity.zone(),
                 disk.isSlow(),
                 view.handedOverEpoch(),
+                view.limits().statuses(),
                 settings.get());
     }
 

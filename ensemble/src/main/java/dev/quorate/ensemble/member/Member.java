@@ -17,6 +17,7 @@ import dev.quorate.ensemble.member.port.MemberContext;
 import dev.quorate.ensemble.member.port.MemberSettings;
 import dev.quorate.ensemble.member.port.Storage;
 import dev.quorate.ensemble.member.port.Transport;
+import dev.quorate.ensemble.member.refusal.LimitReport;
 import dev.quorate.ensemble.member.replica.Forwarder;
 import dev.quorate.ensemble.member.replica.OutcomeCallback;
 import dev.quorate.ensemble.member.replica.PeerDriver;
@@ -185,6 +186,11 @@ public final class Member implements Loop.Handler {
     /** Returns the state of each tenant, sorted by name. */
     public List<TenantStatus> tenants() {
         return clients.tenants();
+    }
+
+    /** Adds the refusals of the event loop, and the use of its limits. */
+    public void reportLimits(LimitReport report) {
+        clients.reportLimits(report);
     }
 
     /** Submits a command to the leader on behalf of the ensemble itself, not of a client. */

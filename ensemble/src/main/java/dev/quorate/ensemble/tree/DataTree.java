@@ -253,6 +253,11 @@ public final class DataTree {
         return watches.size();
     }
 
+    /** Returns the size of all watches, as {@link ReadLimits#maxMemberWatchBytes} counts it. */
+    public long watchBytes() {
+        return watches.heapBytes();
+    }
+
     /** Returns the total bytes of znode names and data. */
     public long approximateDataSize() {
         return state.contentBytes();

@@ -98,7 +98,7 @@ final class ReadProcessor {
         }
         if (exists.watch()) {
             if (!canAddWatch(caller, exists.path(), limits)) {
-                return tooManyWatches(false);
+                return tooManyWatches(caller, limits, false);
             }
             watches.watchData(caller, exists.path());
         }
@@ -115,7 +115,7 @@ final class ReadProcessor {
         }
         if (get.watch()) {
             if (!canAddWatch(caller, get.path(), limits)) {
-                return tooManyWatches(false);
+                return tooManyWatches(caller, limits, false);
             }
             watches.watchData(caller, get.path());
         }
@@ -132,7 +132,7 @@ final class ReadProcessor {
             return NO_AUTH;
         }
         if (get.watch() && !canAddWatch(caller, get.path(), limits)) {
-            return tooManyWatches(false);
+            return tooManyWatches(caller, limits, false);
         }
         ChildNames names = childNames(id, get.filter(), limits.maxReplyBytes());
         if (names == null) {
@@ -374,7 +374,7 @@ final class ReadProcessor {
             return new Response.Failed(ErrorCode.BAD_ARGUMENTS, ZnodePaths.refusal(add.path()));
         }
         if (!canAddWatch(caller, add.path(), limits)) {
-            return tooManyWatches(false);
+            return tooManyWatches(caller, limits, false);
         }
         watches.watchPersistently(caller, add.path(), add.mode());
         return new Response.WatchAdded();
@@ -393,7 +393,7 @@ final class ReadProcessor {
         return watches.isWithinRestoreLimit(caller.sessionId(), limits)
                         && !isAboveWatchLimit(0, RESTORED_WATCHES_MULTIPLE)
                 ? Response.Done.DONE
-                : tooManyWatches(true);
+                : tooManyWatches(caller, limits, true);
     }
 
     /** Fires the events that a client has missed because it restored its watches before it logged in. */
@@ -450,7 +450,7 @@ final class ReadProcessor {
         }
     }
 
-    private Response tooManyWatches(boolean restored) {
+    private Response tooManyWatches(Caller caller, ReadLimits limits, boolean restored) {
         Tenant tenant = confinement.tenant();
         boolean byTenant = restored ? isAboveWatchLimit(0, RESTORED_WATCHES_MULTIPLE) : isAboveWatchLimit(1, 1);
         return new Response.Failed(
@@ -458,7 +458,7 @@ final class ReadProcessor {
                 tenant != null && byTenant
                         ? new Refusal.TooManyTenantWatches(
                                 tenant.name(), tenant.limits().watches(), restored)
-                        : new Refusal.TooManyWatches(restored));
+                        : watches.refusal(caller.sessionId(), limits, restored));
     }
 
     private static Response confined(String path) {

@@ -6,6 +6,7 @@ import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.EventType;
 import dev.quorate.ensemble.tree.model.ReadLimits;
+import dev.quorate.ensemble.tree.model.Refusal;
 import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.ensemble.tree.model.Tenant;
 import dev.quorate.ensemble.tree.model.Tenants;
@@ -159,7 +160,16 @@ final class WatchManager {
         return sessionBytes <= 2 * limits.maxWatchBytes() && fitsMember;
     }
 
-    private long heapBytes() {
+    /** Says which of the two limits has refused a watch: the one that leaves less space for its path. */
+    Refusal refusal(long session, ReadLimits limits, boolean restored) {
+        long sessionBytes = data.bytes(session) + child.bytes(session);
+        long sessionFree = limits.maxWatchBytes() - sessionBytes - ReadLimits.BYTES_PER_WATCH;
+        long memberFree = limits.maxMemberWatchBytes() - heapBytes() - ReadLimits.HEAP_BYTES_PER_WATCH;
+        boolean bySession = restored ? sessionBytes > 2 * limits.maxWatchBytes() : sessionFree <= memberFree;
+        return bySession ? new Refusal.TooManySessionWatches(restored) : new Refusal.TooManyWatches(restored);
+    }
+
+    long heapBytes() {
         return data.heapBytes() + child.heapBytes();
     }
 

@@ -74,7 +74,7 @@ class AdminPagesTest {
                                 + "\"outstandingBytes\":10,\"unreadBytes\":30},\"migration\":{\"phase\":\"none\",\"attempt\":\"0x0\",\"batches\":0,"
                                 + "\"sourceZxid\":\"0x0\",\"empty\":true,\"contentDigest\":\"0x0\",\"sessionsNotExportable\":0,"
                                 + "\"support\":{\"ttlZnodes\":true,\"hardQuotas\":false,\"sasl\":false,\"maxRequestBytes\":1024}},"
-                                + "\"zone\":\"eu-1a\",\"diskSlow\":false,\"handedOverEpoch\":1,\"settings\":{\"snapCount\":\"500\"}}\n");
+                                + "\"zone\":\"eu-1a\",\"diskSlow\":false,\"handedOverEpoch\":1,\"limits\":[],\"settings\":{\"snapCount\":\"500\"}}\n");
         assertThat(fields(page.substring(page.indexOf('{')))).contains("stayOutReason", "digest");
     }
 

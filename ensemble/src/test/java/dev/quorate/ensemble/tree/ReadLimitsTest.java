@@ -88,7 +88,7 @@ class ReadLimitsTest {
         List<String> paths =
                 IntStream.rangeClosed(0, 2 * WATCHES).mapToObj(i -> "/" + i).toList();
         assertThat(read(new Request.SetWatches(0, List.of(), paths, List.of(), List.of(), List.of())))
-                .isEqualTo(new Response.Failed(ErrorCode.SYSTEM_ERROR, new Refusal.TooManyWatches(true)));
+                .isEqualTo(new Response.Failed(ErrorCode.SYSTEM_ERROR, new Refusal.TooManySessionWatches(true)));
     }
 
     @Test

@@ -1,11 +1,13 @@
 package dev.quorate.ensemble.member.client;
 
+import dev.quorate.admin.Limit;
 import dev.quorate.ensemble.member.health.AppendTimes;
 import dev.quorate.ensemble.member.health.DiskPressure;
 import dev.quorate.ensemble.member.port.ClientConnection;
 import dev.quorate.ensemble.member.port.ClientListener;
 import dev.quorate.ensemble.member.port.Clock;
 import dev.quorate.ensemble.member.port.MemberSettings;
+import dev.quorate.ensemble.member.refusal.LimitReport;
 import dev.quorate.ensemble.member.replica.Forwarder;
 import dev.quorate.ensemble.member.replica.LogTail;
 import dev.quorate.ensemble.member.replica.Replica;
@@ -296,6 +298,15 @@ public final class ClientTable implements ClientListener {
     /** Returns the state of each tenant, sorted by name. */
     public List<TenantStatus> tenants() {
         return tenants.status();
+    }
+
+    /** Adds the refusals of the event loop, and the use of the limits that it enforces. */
+    public void reportLimits(LimitReport report) {
+        report.addRefusals(refusals.refusals().ofLimits());
+        var tree = replica.tree();
+        report.addUse(Limit.SESSIONS, tree.sessionCount(), tree.sizeLimit().maxSessions());
+        report.addUse(Limit.WATCH_BYTES, tree.watchBytes(), settings.reads().maxMemberWatchBytes());
+        tenants.addUseTo(report);
     }
 
     /** Ends a batch: writes the queued output and renews the budget for reads. */

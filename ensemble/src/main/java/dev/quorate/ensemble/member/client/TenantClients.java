@@ -1,5 +1,7 @@
 package dev.quorate.ensemble.member.client;
 
+import dev.quorate.admin.Limit;
+import dev.quorate.ensemble.member.refusal.LimitReport;
 import dev.quorate.ensemble.member.replica.Forwarder;
 import dev.quorate.ensemble.member.replica.Replica;
 import dev.quorate.ensemble.settings.Settings;
@@ -8,6 +10,7 @@ import dev.quorate.ensemble.tree.DataTree;
 import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.Tenant;
+import dev.quorate.ensemble.tree.model.TenantUsage;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -55,7 +58,6 @@ final class TenantClients {
             TenantShare share = share(tenant);
             if (Tenant.Limits.exceeds(
                     share.clients().size() + 1L, tenant.limits().connections())) {
-                share.onConnectionRefused();
                 refusals.onTenantConnectionLimit(client, tenant);
                 return false;
             }
@@ -82,6 +84,9 @@ final class TenantClients {
             }
         }
         shares.keySet().removeIf(name -> replica.tree().tenants().named(name) == null);
+        refusals.refusals()
+                .counts()
+                .retainTenants(name -> replica.tree().tenants().named(name) != null);
     }
 
     /** Closes the session too, so that the client cannot keep its locks by resuming it without credentials. */
@@ -110,10 +115,30 @@ final class TenantClients {
         return share;
     }
 
+    void addUseTo(LimitReport report) {
+        DataTree tree = replica.tree();
+        for (Tenant tenant : tree.tenants().all()) {
+            String name = tenant.name();
+            Tenant.Limits limits = tenant.limits();
+            TenantUsage usage = tree.usage(tenant);
+            TenantShare share = shares.get(name);
+            report.addUse(Limit.TENANT_ZNODES, name, usage.znodes(), limits.znodes());
+            report.addUse(Limit.TENANT_BYTES, name, usage.bytes(), limits.bytes());
+            report.addUse(Limit.TENANT_WATCHES, name, usage.watches(), limits.watches());
+            report.addUse(
+                    Limit.TENANT_CONNECTIONS,
+                    name,
+                    share == null ? 0 : share.clients().size(),
+                    limits.connections());
+            report.addUse(Limit.TENANT_REQUEST_RATE, name, 0, limits.requestsPerSecond());
+        }
+    }
+
     List<TenantStatus> status() {
         DataTree tree = replica.tree();
         return tree.tenants().all().stream()
-                .map(tenant -> share(tenant).status(tenant, tree.usage(tenant)))
+                .map(tenant -> share(tenant)
+                        .status(tenant, tree.usage(tenant), refusals.refusals().counts()))
                 .toList();
     }
 }

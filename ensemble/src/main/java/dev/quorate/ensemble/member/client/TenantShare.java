@@ -1,7 +1,8 @@
 package dev.quorate.ensemble.member.client;
 
+import dev.quorate.ensemble.member.refusal.Cause;
+import dev.quorate.ensemble.member.refusal.RefusalCounts;
 import dev.quorate.ensemble.metrics.Histogram;
-import dev.quorate.ensemble.tree.model.Refusal;
 import dev.quorate.ensemble.tree.model.Tenant;
 import dev.quorate.ensemble.tree.model.TenantUsage;
 import java.util.LinkedHashSet;
@@ -14,11 +15,6 @@ final class TenantShare {
     private final Set<Client> clients = new LinkedHashSet<>();
     private final RateLimit rateLimit = new RateLimit();
     private final Histogram latencyNs = new Histogram();
-
-    private long deniedRequests;
-    private long refusedWrites;
-    private long refusedWatches;
-    private long refusedConnections;
 
     TenantShare(String name) {
         this.name = name;
@@ -40,21 +36,7 @@ final class TenantShare {
         latencyNs.record(afterNs);
     }
 
-    void onRefused(Refusal refusal) {
-        if (refusal instanceof Refusal.Confined) {
-            deniedRequests++;
-        } else if (refusal instanceof Refusal.TenantTooLarge) {
-            refusedWrites++;
-        } else if (refusal instanceof Refusal.TooManyTenantWatches) {
-            refusedWatches++;
-        }
-    }
-
-    void onConnectionRefused() {
-        refusedConnections++;
-    }
-
-    TenantStatus status(Tenant tenant, TenantUsage usage) {
+    TenantStatus status(Tenant tenant, TenantUsage usage, RefusalCounts refused) {
         List<Long> passwordConnections = tenant.passwordHashes().stream()
                 .map(tenant::login)
                 .map(login -> clients.stream()
@@ -65,10 +47,10 @@ final class TenantShare {
                 latencyNs.count(),
                 latencyNs.sum(),
                 rateLimit.delayedRequests(),
-                deniedRequests,
-                refusedWrites,
-                refusedWatches,
-                refusedConnections);
+                refused.total(name, Cause.CONFINED),
+                refused.total(name, Cause.TENANT_ZNODES, Cause.TENANT_BYTES),
+                refused.total(name, Cause.TENANT_WATCHES, Cause.RESTORED_TENANT_WATCHES),
+                refused.total(name, Cause.TENANT_CONNECTIONS));
         return new TenantStatus(tenant, usage, clients.size(), passwordConnections, counts, latencyNs);
     }
 }

@@ -1,70 +1,35 @@
 package dev.quorate.ensemble.net.client;
 
 import dev.quorate.ensemble.logging.RateLimitedLog;
+import dev.quorate.ensemble.member.refusal.Cause;
+import dev.quorate.ensemble.member.refusal.RefusalCounts;
+import dev.quorate.ensemble.member.refusal.Refusals;
 import org.slf4j.Logger;
 
-/**
- * Logs why the client port refused, throttled or disconnected a client. Each warning names the client and the setting,
- * and warnings are rate-limited for each cause. Thread-safe.
- */
+/** Reports why the client port refused, throttled or disconnected a client. Thread-safe. */
 final class ClientPortLog {
-    private static final String REFUSED = "Refused a connection from";
-    private static final String THROTTLING = "Throttling";
-    private static final String DISCONNECTED = "Disconnected";
-
-    /** A limit or rule of the client port. */
-    enum Cause {
-        TOTAL_CONNECTIONS(REFUSED, "maxCnxns"),
-        DESCRIPTORS(REFUSED, "limit on open files: ulimit -n, or LimitNOFILE"),
-        CONNECTIONS_PER_ADDRESS(REFUSED, "maxClientCnxns"),
-        CONNECTION_OUTSTANDING(THROTTLING, "quorate.connectionOutstandingLimit"),
-        GLOBAL_OUTSTANDING(THROTTLING, "globalOutstandingLimit"),
-        GLOBAL_OUTSTANDING_BYTES(THROTTLING, "quorate.outstandingBytesLimit"),
-        CONNECTION_UNREAD_BYTES(THROTTLING, "quorate.clientQueueBytesLimit"),
-        GLOBAL_UNREAD_BYTES(THROTTLING, "quorate.unreadBytesLimit"),
-        HANDSHAKE_TIMEOUT(DISCONNECTED, "quorate.handshakeTimeoutMs"),
-        CONNECT_REQUEST_SIZE(DISCONNECTED, "fixed limit"),
-        REQUEST_SIZE(DISCONNECTED, "jute.maxbuffer"),
-        MALFORMED_PACKET(DISCONNECTED, "protocol error"),
-        TLS_HANDSHAKE(REFUSED, "TLS"),
-        WRONG_PROTOCOL(DISCONNECTED, "wrong protocol"),
-        QUEUED_OUTPUT(DISCONNECTED, "quorate.clientQueueLimit"),
-        SLOW_READER(DISCONNECTED, "quorate.slowClientTimeoutMs"),
-        SLOW_SENDER(DISCONNECTED, "fixed limit"),
-        MOST_UNREAD_BYTES(DISCONNECTED, "quorate.unreadBytesLimit"),
-        BLOCKS_OTHER_CLIENTS(DISCONNECTED, "globalOutstandingLimit or quorate.outstandingBytesLimit");
-
-        private final String action;
-        private final String setting;
-
-        Cause(String action, String setting) {
-            this.action = action;
-            this.setting = setting;
-        }
-    }
-
     private final Logger log;
     private final RateLimitedLog warnings;
+    private final Refusals refusals;
 
     ClientPortLog(Logger log) {
         this.log = log;
         this.warnings = new RateLimitedLog(log);
+        this.refusals = new Refusals(() -> System.nanoTime() / 1_000_000, log);
     }
 
-    /**
-     * @param sessionId 0 if the client has no session
-     * @param reason must contain no unescaped text from the client
-     */
+    Refusals refusals() {
+        return refusals;
+    }
+
+    /** Reports a client that has no tenant, or whose tenant is not known. */
     void warn(Cause cause, String address, long sessionId, String reason) {
-        warnings.warn(
-                System.nanoTime() / 1_000_000,
-                cause,
-                "{} client {}{}: {} ({})",
-                cause.action,
-                address,
-                sessionId == 0 ? "" : " (session 0x" + Long.toHexString(sessionId) + ")",
-                reason,
-                cause.setting);
+        warn(cause, address, sessionId, RefusalCounts.NO_TENANT, reason);
+    }
+
+    /** See {@link Refusals#report}. */
+    void warn(Cause cause, String address, long sessionId, String tenant, String reason) {
+        refusals.report(cause, address, sessionId, tenant, reason);
     }
 
     void onConnectionLost(String address, Exception cause) {

@@ -1,12 +1,14 @@
 package dev.quorate.ensemble.net.client;
 
+import dev.quorate.admin.Limit;
 import dev.quorate.ensemble.member.port.ClientListener;
+import dev.quorate.ensemble.member.refusal.Cause;
+import dev.quorate.ensemble.member.refusal.LimitReport;
 import dev.quorate.ensemble.metrics.ClientMetrics;
 import dev.quorate.ensemble.metrics.Histogram;
 import dev.quorate.ensemble.net.AcceptLimit;
 import dev.quorate.ensemble.net.ListeningPort;
 import dev.quorate.ensemble.net.Network;
-import dev.quorate.ensemble.net.client.ClientPortLog.Cause;
 import dev.quorate.ensemble.net.tls.PortMode;
 import dev.quorate.ensemble.net.tls.PortTls;
 import io.netty.bootstrap.ServerBootstrap;
@@ -175,6 +177,17 @@ public final class ClientServer implements AutoCloseable {
                 Acceptor.withoutZone(from.getAddress()),
                 0,
                 "the process has file descriptors for only " + descriptors.max() + " connections");
+    }
+
+    /** Adds the refusals of the client port, and the use of its limits on connections. */
+    public void reportLimits(LimitReport report) {
+        report.addRefusals(log.refusals().ofLimits());
+        report.addUse(
+                Limit.CONNECTIONS, traffic.connections(), limits.connections().total());
+        report.addUse(Limit.OPEN_FILES, traffic.connections(), descriptors.max());
+        int busiest =
+                perAddress.values().stream().mapToInt(Integer::intValue).max().orElse(0);
+        report.addUse(Limit.CONNECTIONS_PER_ADDRESS, busiest, connectionsPerAddress);
     }
 
     public ClientPortCounters traffic() {

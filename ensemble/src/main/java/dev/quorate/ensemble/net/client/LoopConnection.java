@@ -1,6 +1,7 @@
 package dev.quorate.ensemble.net.client;
 
 import dev.quorate.ensemble.member.port.ClientConnection;
+import dev.quorate.ensemble.member.refusal.Cause;
 import dev.quorate.ensemble.tree.model.Response;
 import dev.quorate.ensemble.tree.model.WatchEvent;
 import java.security.cert.X509Certificate;
@@ -175,7 +176,7 @@ final class LoopConnection implements ClientConnection {
     }
 
     /** Disconnects the client because of a shared limit. Any thread may call this. */
-    void evict(ClientPortLog.Cause cause, String reason) {
+    void evict(Cause cause, String reason) {
         evicted = true;
         handler.evictLater(cause, reason);
     }

@@ -1,6 +1,6 @@
 package dev.quorate.ensemble.net.client;
 
-import dev.quorate.ensemble.net.client.ClientPortLog.Cause;
+import dev.quorate.ensemble.member.refusal.Cause;
 import java.util.Comparator;
 import java.util.Queue;
 import java.util.Set;

@@ -22,6 +22,9 @@ public sealed interface Refusal {
     /** @param restored whether the client was restoring its watches after a reconnect */
     record TooManyWatches(boolean restored) implements Refusal {}
 
+    /** @param restored as in {@link TooManyWatches}, which is about all sessions together */
+    record TooManySessionWatches(boolean restored) implements Refusal {}
+
     /** @param path null for a multiRead */
     record ReplyTooLarge(@Nullable String path) implements Refusal {}
 

@@ -1,0 +1,92 @@
+package dev.quorate.admin.diagnosis;
+
+import dev.quorate.admin.diagnosis.Observation.Answer;
+import dev.quorate.admin.diagnosis.Observation.Silence;
+import dev.quorate.admin.diagnosis.Problem.Code;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Finds the problems of one member. */
+final class MemberProblems {
+    private MemberProblems() {}
+
+    static List<Problem> of(Observation member, Platform platform) {
+        return switch (member.response()) {
+            case Silence silence ->
+                List.of(Problem.failure(
+                        Code.MemberUnreachable,
+                        member.id(),
+                        member.name() + " does not respond: " + silence.error(),
+                        afterSilence(silence, platform)));
+            case Answer answer -> of(member, answer, platform);
+        };
+    }
+
+    private static String afterSilence(Silence silence, Platform platform) {
+        if (silence.servesAnyway()) {
+            return platform.choose(
+                    "The leader still hears from it. Check its admin port, and name it in --endpoints.",
+                    "Its Pod is still Ready. Check its node, and the network policies for port 8080.");
+        }
+        if (platform == Platform.KUBERNETES) {
+            return "Run 'kubectl describe pod' on its Pod, and check its node. 'kubectl logs --previous' says why a"
+                    + " member exited.";
+        }
+        return silence.error().contains("timed out")
+                ? "Its process may be paused or swapping, or its host down or cut off. Check the host, then the process"
+                        + " with 'ps -o stat,wchan', and restart it if it hangs."
+                : "Check that its process runs: 'systemctl status quorate'. If it has exited, its log says why.";
+    }
+
+    private static List<Problem> of(Observation member, Answer answer, Platform platform) {
+        Vitals vitals = answer.vitals();
+        var problems = new ArrayList<Problem>();
+        if (vitals.exclusion() != null) {
+            problems.add(Problem.failure(
+                    Code.MemberExcluded,
+                    member.id(),
+                    member.name() + " is excluded from the quorum: " + vitals.exclusion(),
+                    "Stop no other voter meanwhile. See 'A member is excluded from the quorum' in the troubleshooting"
+                            + " guide."));
+        } else if (answer.lag() != null) {
+            problems.add(new Problem(
+                    Code.MemberNotInSync,
+                    member.id(),
+                    null,
+                    null,
+                    member.name() + " is behind, because " + answer.lag().cause(),
+                    answer.lag().nextStep(),
+                    !vitals.inSync()));
+        } else if (!vitals.inSync()) {
+            problems.add(Problem.failure(
+                    Code.MemberNotInSync,
+                    member.id(),
+                    member.name() + " is not in sync with a quorum",
+                    "An election or a catch-up ends by itself. If this lasts, check that the members reach each other's"
+                            + " peer port."));
+        }
+        if (vitals.diskShort()) {
+            problems.add(Problem.failure(
+                    Code.DiskShort,
+                    member.id(),
+                    member.name() + " is low on disk space",
+                    platform.choose(
+                            "Enlarge its volume, or free space on it. Never delete log files by hand.",
+                            "Raise spec.storage.size, or delete data that is not needed.")));
+        }
+        if (vitals.divergence() != null || answer.differsFromLeader()) {
+            problems.add(Problem.failure(
+                    Code.TreesDiffer,
+                    member.id(),
+                    member.name() + " "
+                            + (vitals.divergence() != null
+                                    ? vitals.divergence()
+                                    : "has a different tree than the leader at the same zxid"),
+                    "Find the member that differs from the majority, and keep its files for a bug report. Then "
+                            + platform.choose(
+                                    "restart it with an empty data directory.",
+                                    "replace it with 'kubectl quorate replace'.")));
+        }
+        return problems;
+    }
+}

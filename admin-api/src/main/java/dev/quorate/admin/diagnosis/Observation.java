@@ -1,0 +1,49 @@
+package dev.quorate.admin.diagnosis;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What is known about one member. A diagnosis needs one for each member of the configuration.
+ *
+ * @param id null for an endpoint that does not respond and belongs to no known member
+ * @param name the subject of a sentence, such as {@code Member 2}
+ * @param node the host or the Kubernetes node, or null if it is not known
+ * @param zone null if it is not known
+ */
+public record Observation(
+        @Nullable Integer id,
+        String name,
+        boolean voter,
+        @Nullable String node,
+        @Nullable String zone,
+        Response response) {
+
+    /** The result of asking the member for its status. */
+    public sealed interface Response {}
+
+    /**
+     * @param differsFromLeader whether the observer has itself compared the digests, and found a difference
+     * @param lag null unless the observer has polled before, and has seen the member fall behind
+     */
+    public record Answer(
+            Vitals vitals,
+            boolean differsFromLeader,
+            @Nullable Lag lag) implements Response {
+        public Answer(Vitals vitals) {
+            this(vitals, false, null);
+        }
+    }
+
+    /** @param servesAnyway whether the leader or Kubernetes says that the member is in sync */
+    public record Silence(String error, boolean servesAnyway) implements Response {}
+
+    /** Returns whether the member counts toward the quorum now. */
+    boolean isServingVoter() {
+        return voter && (response instanceof Silence silence ? silence.servesAnyway() : isServing());
+    }
+
+    /** Returns whether the member itself says that it serves. */
+    boolean isServing() {
+        return response instanceof Answer answer && answer.vitals().isServing();
+    }
+}

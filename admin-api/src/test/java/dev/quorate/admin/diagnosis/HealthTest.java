@@ -1,0 +1,185 @@
+package dev.quorate.admin.diagnosis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.admin.AdminJson;
+import dev.quorate.admin.Limit;
+import dev.quorate.admin.MemberStatus;
+import dev.quorate.admin.diagnosis.Observation.Answer;
+import dev.quorate.admin.diagnosis.Observation.Response;
+import dev.quorate.admin.diagnosis.Observation.Silence;
+import dev.quorate.admin.diagnosis.Problem.Code;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Tests the diagnosis on statuses as members send them. */
+class HealthTest {
+    /** Has only the fields of release 0.1.0. */
+    private static final String STATUS = """
+            {"apiVersion":"v1","version":"0.1.0-SNAPSHOT","id":1,"clusterId":"c","incarnation":"1","boot":1,"level":LEVEL,
+            "supportedLevel":3,"role":"follower","epoch":1,"leader":1,"lastLoggedZxid":"0x1","committedZxid":"0x1",
+            "appliedZxid":"0x1","configVersion":"0x1","highestId":3,"voters":[1,2,3],"observers":[],"members":[],
+            "change":null,"learners":[],"founded":true,"inSync":true,"stayOutReason":null,"awaitsReadmission":false,
+            "setAside":null,"clientAddress":"a:1","sessions":0,"connections":0,"znodes":2,"watches":0,"digest":"0",
+            "diskUsableBytes":1,"diskShort":false,"writesRefused":false,MORE"settings":{}}""";
+
+    private static final Response SERVING = answer(3, "");
+    private static final Response DOWN = new Silence("connection refused", false);
+
+    private static Response answer(int level, String fields) {
+        return new Answer(Vitals.of(AdminJson.readResponse(
+                STATUS.replace("LEVEL", "" + level).replace("MORE", fields), MemberStatus.class)));
+    }
+
+    private static Response tree(int level, long bytes) {
+        return answer(level, "\"treeSize\":{\"bytes\":%d,\"limitBytes\":1048576,\"full\":false},".formatted(bytes));
+    }
+
+    private static Response limit(String name, long used, long max, boolean refusing) {
+        return answer(
+                3,
+                "\"limits\":[{\"name\":\"%s\",\"tenant\":\"solr\",\"used\":%d,\"max\":%d,\"refusing\":%b}],"
+                        .formatted(name, used, max, refusing));
+    }
+
+    private static Health diagnose(Response... responses) {
+        return Health.of(
+                IntStream.rangeClosed(1, responses.length)
+                        .mapToObj(id -> new Observation(id, "Member " + id, true, null, null, responses[id - 1]))
+                        .toList(),
+                Platform.HOSTS);
+    }
+
+    private static Problem only(Health health) {
+        assertThat(health.problems()).hasSize(1);
+        return health.problems().getFirst();
+    }
+
+    @Test
+    void membersOfTheFirstReleaseAreHealthy() {
+        assertThat(diagnose(SERVING, SERVING, SERVING)).isEqualTo(new Health(List.of(), new Tolerance(1, null, null)));
+    }
+
+    @Test
+    void lostMemberLeavesNoSpareVoter() {
+        Health health = diagnose(SERVING, SERVING, DOWN);
+        assertThat(health.problems()).map(Problem::code).containsExactly(Code.MemberUnreachable, Code.NoSpareVoter);
+        assertThat(health.problems()).map(Problem::failsStatus).containsExactly(true, false);
+        assertThat(health.tolerance()).isEqualTo(new Tolerance(0, null, null));
+    }
+
+    @Test
+    void pausedMemberIsNotSaidToHaveExited() {
+        assertThat(only(diagnose(new Silence("request timed out", false))).nextStep())
+                .contains("paused")
+                .doesNotContain("exited");
+    }
+
+    @Test
+    void memberWhoseAdminPortIsUnknownStillCountsIfTheLeaderHearsIt() {
+        Health health = diagnose(SERVING, SERVING, new Silence("no endpoint", true));
+        assertThat(only(health).code()).isEqualTo(Code.MemberUnreachable);
+        assertThat(health.tolerance()).isEqualTo(new Tolerance(1, null, null));
+    }
+
+    @Test
+    void silenceIsNoProofOfALostQuorum() {
+        Health health = diagnose(DOWN, DOWN, DOWN);
+        assertThat(health.problems()).map(Problem::code).containsOnly(Code.MemberUnreachable);
+        assertThat(health.tolerance()).isNull();
+    }
+
+    /** Each letter is the zone of a voter. A capital one is down. */
+    @ParameterizedTest
+    @CsvSource({
+        "a, 0, 0, false",
+        "abc, 1, 1, false",
+        "abb, 1, 0, true",
+        "aaa, 1, 0, true",
+        "abC, 0, 0, false",
+        "aabc, 1, 0, true",
+        "aabbc, 2, 1, false",
+        "aabbC, 1, 0, false",
+        "abcde, 2, 2, false",
+        "aaabc, 2, 0, true"
+    })
+    void toleranceAssumesTheWorstFailures(String layout, int members, int domains, boolean crowded) {
+        var voters = new ArrayList<Observation>();
+        for (int i = 0; i < layout.length(); i++) {
+            char letter = layout.charAt(i);
+            String domain = String.valueOf(Character.toLowerCase(letter));
+            Response response = Character.isLowerCase(letter) ? SERVING : DOWN;
+            voters.add(new Observation(voters.size() + 1, "Member", true, domain, domain, response));
+        }
+        voters.add(new Observation(9, "Observer", false, "a", null, SERVING));
+        Health health = Health.of(voters, Platform.KUBERNETES);
+
+        assertThat(health.tolerance()).isEqualTo(new Tolerance(members, domains, domains));
+        assertThat(health.problems())
+                .filteredOn(problem -> problem.code().name().startsWith("Majority"))
+                .hasSize(crowded ? 2 : 0)
+                .noneMatch(Problem::failsStatus);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "3, 800000, TreeNearLimit, false, has reached 75% of its size limit of 1 MiB",
+        "3, 950000, TreeNearLimit, true, has reached 90%",
+        "3, 1048500, TreeFull, true, The tree is full and refuses writes",
+        "1, 2000000, TreeNearLimit, true, has reached 90%"
+    })
+    void treeHasOneProblemForAllMembers(int level, long bytes, Code code, boolean failsStatus, String message) {
+        Problem problem = only(diagnose(tree(level, bytes), tree(level, bytes), tree(level, bytes)));
+        assertThat(problem.code()).isEqualTo(code);
+        assertThat(problem.failsStatus()).isEqualTo(failsStatus);
+        assertThat(problem.message()).contains(message);
+        assertThat(problem.nextStep()).contains("quorate du");
+    }
+
+    @Test
+    void tenantIsNamedWithItsLimit() {
+        Response full = limit("bytes", (64 << 20) - 100, 64 << 20, false);
+        Problem problem = only(diagnose(full, full, SERVING));
+        assertThat(problem.message()).startsWith("Tenant solr is at its limit of 64 MiB,");
+        assertThat(problem.nextStep()).contains("quorate tenant solr --max-bytes");
+        assertThat(problem.failsStatus()).isFalse();
+    }
+
+    @Test
+    void refusalOnOneMemberOutranksAWarningOfAnother() {
+        Problem problem = only(diagnose(limit("watches", 80, 100, false), limit("watches", 100, 100, true), SERVING));
+        assertThat(problem.code()).isEqualTo(Code.TenantAtLimit);
+        assertThat(problem.member()).isEqualTo(2);
+    }
+
+    @Test
+    void textDoesNotChangeWithTheLoad() {
+        assertThat(limit("znodes", 76, 100, false)).isEqualTo(limit("znodes", 89, 100, false));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void everyLimitIsAProblemAtAndBeforeIt(Limit limit) {
+        Problem at = only(diagnose(limit(limit.id(), 0, 0, true)));
+        Problem near = only(diagnose(limit(limit.id(), 80, 100, false)));
+        assertThat(at.code()).isIn(Code.AtLimit, Code.TenantAtLimit, Code.TreeFull);
+        assertThat(near.code()).isIn(Code.NearLimit, Code.TenantNearLimit, Code.TreeNearLimit);
+        assertThat(List.of(at, near)).allSatisfy(problem -> {
+            assertThat(problem.limit()).isEqualTo(limit.id());
+            assertThat(problem.tenant()).isEqualTo(limit == Limit.TREE_BYTES ? null : "solr");
+            assertThat(problem.failsStatus()).isFalse();
+        });
+    }
+
+    @Test
+    void limitOfALaterReleaseIsReportedByItsName() {
+        Problem problem = only(diagnose(limit("quorate.laterLimit", 0, 0, true)));
+        assertThat(problem.code()).isEqualTo(Code.AtLimit);
+        assertThat(problem.message()).contains("quorate.laterLimit", "solr");
+    }
+}

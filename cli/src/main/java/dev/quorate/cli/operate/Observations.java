@@ -1,0 +1,69 @@
+package dev.quorate.cli.operate;
+
+import dev.quorate.admin.MemberStatus;
+import dev.quorate.admin.diagnosis.Lag;
+import dev.quorate.admin.diagnosis.Observation;
+import dev.quorate.admin.diagnosis.Platform;
+import dev.quorate.admin.diagnosis.Vitals;
+import dev.quorate.cli.connect.Admin;
+import dev.quorate.cli.connect.MemberReport;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Turns the reports of one poll into the input of the diagnosis. */
+final class Observations {
+    private static final Pattern HOST = Pattern.compile("(\\[[^]]+]|[^:]+):");
+    private static final Pattern LOOPBACK = Pattern.compile("localhost|127[.\\d]+|\\[::1]");
+
+    private final Platform platform;
+    private final List<MemberStatus.Member> configuration;
+    private final List<MemberStatus.Learner> learners;
+
+    Observations(List<Admin.Member> responding, @Nullable MemberStatus leader, Platform platform) {
+        this.platform = platform;
+        this.configuration = responding.stream()
+                .map(Admin.Member::status)
+                .max(Comparator.comparingLong(MemberStatus::configVersion))
+                .map(MemberStatus::members)
+                .orElse(List.of());
+        this.learners = leader == null ? List.of() : leader.learners();
+    }
+
+    Observation of(MemberReport report, boolean differsFromLeader, @Nullable Lag lag) {
+        MemberStatus status = report.status();
+        MemberStatus.Member configured = configuration.stream()
+                .filter(member -> Objects.equals(report.id(), member.id()))
+                .findFirst()
+                .orElse(null);
+        return new Observation(
+                report.id(),
+                report.id() == null ? Objects.requireNonNull(report.endpoint()).name() : "Member " + report.id(),
+                configured != null && configured.role().equals(MemberStatus.Member.VOTER),
+                node(report, configured),
+                zone(status),
+                status == null
+                        ? new Observation.Silence(String.valueOf(report.error()), isLearnerInSync(report))
+                        : new Observation.Answer(Vitals.of(status), differsFromLeader, lag));
+    }
+
+    static @Nullable String zone(@Nullable MemberStatus status) {
+        return status == null || "".equals(status.zone()) ? null : status.zone();
+    }
+
+    private boolean isLearnerInSync(MemberReport report) {
+        return learners.stream().anyMatch(learner -> learner.inSync() && Objects.equals(report.id(), learner.id()));
+    }
+
+    /** Members on loopback addresses are a trial on one machine, whose user needs no warning of that. */
+    private @Nullable String node(MemberReport report, MemberStatus.@Nullable Member configured) {
+        if (platform == Platform.KUBERNETES) {
+            return report.endpoint() == null ? null : report.endpoint().node();
+        }
+        Matcher host = HOST.matcher(configured == null ? "" : configured.address());
+        return host.lookingAt() && !LOOPBACK.matcher(host.group(1)).matches() ? host.group(1) : null;
+    }
+}
