@@ -327,8 +327,9 @@ spec:
                   \ is allowed, except for files, ports, addresses, secrets and those\
                   \ that the operator manages. Values are strings, so quote numbers\
                   \ and booleans. Running members apply maxClientCnxns, snapCount,\
-                  \ 4lw.commands.whitelist, quorate.logLevel and quorate.slowRequestMs\
-                  \ immediately. Changing any other setting causes a rolling restart."
+                  \ 4lw.commands.whitelist, quorate.logLevel, quorate.onDivergence\
+                  \ and quorate.slowRequestMs immediately. Changing any other setting\
+                  \ causes a rolling restart."
                 maxProperties: 128
                 type: "object"
                 x-kubernetes-validations:
@@ -344,7 +345,7 @@ spec:
                     \ quorate.containerCheckMs, quorate.diskReserveBytes, quorate.drainMs,\
                     \ quorate.handshakeTimeoutMs, quorate.logFormat, quorate.logLevel,\
                     \ quorate.logRetentionMinutes, quorate.networkThreads, quorate.noQuorumLimitMs,\
-                    \ quorate.outstandingBytesLimit, quorate.peerQueueBytesLimit,\
+                    \ quorate.onDivergence, quorate.outstandingBytesLimit, quorate.peerQueueBytesLimit,\
                     \ quorate.peerTimeoutMs, quorate.replyBytesLimit, quorate.sessionWatchBytesLimit,\
                     \ quorate.slowClientTimeoutMs, quorate.slowRequestMs, quorate.treeBytesLimit,\
                     \ quorate.unappliedLimit, quorate.unreadBytesLimit, quorate.watchBytesLimit,\
@@ -365,7 +366,7 @@ spec:
                     \ 'quorate.containerCheckMs', 'quorate.diskReserveBytes', 'quorate.drainMs',\
                     \ 'quorate.handshakeTimeoutMs', 'quorate.logFormat', 'quorate.logLevel',\
                     \ 'quorate.logRetentionMinutes', 'quorate.networkThreads', 'quorate.noQuorumLimitMs',\
-                    \ 'quorate.outstandingBytesLimit', 'quorate.peerQueueBytesLimit',\
+                    \ 'quorate.onDivergence', 'quorate.outstandingBytesLimit', 'quorate.peerQueueBytesLimit',\
                     \ 'quorate.peerTimeoutMs', 'quorate.replyBytesLimit', 'quorate.sessionWatchBytesLimit',\
                     \ 'quorate.slowClientTimeoutMs', 'quorate.slowRequestMs', 'quorate.treeBytesLimit',\
                     \ 'quorate.unappliedLimit', 'quorate.unreadBytesLimit', 'quorate.watchBytesLimit',\
@@ -380,19 +381,20 @@ spec:
                     \ audit.enable, enforceQuota, ensembleAuthName, extendedTypesEnabled,\
                     \ kerberos.removeHostFromPrincipal, kerberos.removeRealmFromPrincipal,\
                     \ letAnySaslUserDoX, quorate.adminDetails, quorate.logFormat,\
-                    \ quorate.logLevel, readonlymode.enabled, security.auth_to_local,\
-                    \ skipACL, ssl.ciphersuites, ssl.enabledProtocols, ssl.protocol,\
-                    \ ssl.quorum.ciphersuites, ssl.quorum.enabledProtocols, ssl.quorum.protocol,\
-                    \ superUser"
+                    \ quorate.logLevel, quorate.onDivergence, readonlymode.enabled,\
+                    \ security.auth_to_local, skipACL, ssl.ciphersuites, ssl.enabledProtocols,\
+                    \ ssl.protocol, ssl.quorum.ciphersuites, ssl.quorum.enabledProtocols,\
+                    \ ssl.quorum.protocol, superUser"
                   rule: "self.all(key, key in ['4lw.commands.whitelist', 'DigestAuthenticationProvider.digestAlg',\
                     \ 'DigestAuthenticationProvider.enabled', 'X509AuthenticationProvider.superUser',\
                     \ 'allowSaslFailedClients', 'audit.enable', 'enforceQuota', 'ensembleAuthName',\
                     \ 'extendedTypesEnabled', 'kerberos.removeHostFromPrincipal',\
                     \ 'kerberos.removeRealmFromPrincipal', 'letAnySaslUserDoX', 'quorate.adminDetails',\
-                    \ 'quorate.logFormat', 'quorate.logLevel', 'readonlymode.enabled',\
-                    \ 'security.auth_to_local', 'skipACL', 'ssl.ciphersuites', 'ssl.enabledProtocols',\
-                    \ 'ssl.protocol', 'ssl.quorum.ciphersuites', 'ssl.quorum.enabledProtocols',\
-                    \ 'ssl.quorum.protocol', 'superUser'] || self[key].matches('^(-1|[0-9]{1,19})$'))"
+                    \ 'quorate.logFormat', 'quorate.logLevel', 'quorate.onDivergence',\
+                    \ 'readonlymode.enabled', 'security.auth_to_local', 'skipACL',\
+                    \ 'ssl.ciphersuites', 'ssl.enabledProtocols', 'ssl.protocol',\
+                    \ 'ssl.quorum.ciphersuites', 'ssl.quorum.enabledProtocols', 'ssl.quorum.protocol',\
+                    \ 'superUser'] || self[key].matches('^(-1|[0-9]{1,19})$'))"
                 - message: "config.minSessionTimeout must not be greater than config.maxSessionTimeout"
                   rule: "!['minSessionTimeout', 'maxSessionTimeout'].all(key, key\
                     \ in self && self[key].matches('^[1-9][0-9]{0,9}$')) || self['minSessionTimeout'].size()\

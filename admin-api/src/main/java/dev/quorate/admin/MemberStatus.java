@@ -46,6 +46,7 @@ import org.jspecify.annotations.Nullable;
  * @param handedOverEpoch the last epoch in which this process accepted a hand-over request, or 0; null before release
  *     0.3.0
  * @param limits the limits that are nearly used up or have recently refused a client; null before release 0.4.0
+ * @param divergence the members whose trees differ; null if none is known to, and before release 0.4.0
  * @param settings the runtime settings that are set, by zoo.cfg key
  */
 public record MemberStatus(
@@ -96,6 +97,7 @@ public record MemberStatus(
         @MayBeAbsent @Nullable Boolean diskSlow,
         @MayBeAbsent @Nullable Long handedOverEpoch,
         @MayBeAbsent @Nullable List<LimitStatus> limits,
+        @MayBeAbsent @Nullable Divergence divergence,
         SortedMap<String, String> settings) {
 
     /** The version of the admin API. */
@@ -110,6 +112,16 @@ public record MemberStatus(
     public boolean supportsZones() {
         return zone != null;
     }
+
+    /**
+     * A difference between the members' trees. All members report the same one.
+     *
+     * @param zxid where the difference was first seen
+     * @param members the members that disagree with a majority, or with each other if there is no majority
+     * @param outvoted those of them that a majority of their own release contradicts. They still vote, but serve no
+     *     clients unless {@code quorate.onDivergence} is {@code alarm}
+     */
+    public record Divergence(@HexNumber long zxid, List<Integer> members, List<Integer> outvoted) {}
 
     /** The JVM's heap. {@code usedBytes} includes garbage that is not collected yet. */
     public record Heap(long usedBytes, long maxBytes) {}

@@ -69,7 +69,8 @@ public record EnsembleSpec(
         @JsonPropertyDescription("Server settings by their names in zoo.cfg. Every setting is allowed, except for "
                 + "files, ports, addresses, secrets and those that the operator manages. Values are strings, so quote "
                 + "numbers and booleans. Running members apply maxClientCnxns, snapCount, 4lw.commands.whitelist, "
-                + "quorate.logLevel and quorate.slowRequestMs immediately. Changing any other setting causes a "
+                + "quorate.logLevel, quorate.onDivergence and quorate.slowRequestMs immediately. "
+                + "Changing any other setting causes a "
                 + "rolling restart.")
         @Nullable
         @ValidationRule(

@@ -21,6 +21,7 @@ import dev.quorate.sim.fault.FaultCounts;
 import dev.quorate.sim.history.Call;
 import dev.quorate.sim.inject.CutOffScenario;
 import dev.quorate.sim.inject.DiskFaults;
+import dev.quorate.sim.inject.DivergenceScenario;
 import dev.quorate.sim.inject.FaultInjector;
 import dev.quorate.sim.inject.MigrationDriver;
 import dev.quorate.sim.inject.RollbackFaults;
@@ -94,6 +95,7 @@ public final class Simulation {
     private final FaultInjector faults;
     private final SimRandom phases;
     private final CutOffScenario cutOff;
+    private final DivergenceScenario divergence;
 
     /** Null if the run has no migration. */
     private final @Nullable MigrationDriver migration;
@@ -181,6 +183,7 @@ public final class Simulation {
         SimRandom readBackRandom = root.split();
         clients.forEach(client -> client.readBackThrough(clients, readBackRandom));
         cutOff = new CutOffScenario(context, members, clients, options.clients().timeoutMs(), root.split());
+        divergence = new DivergenceScenario(context, members, clients, root.split());
     }
 
     /** A migration needs feature level 2 from the start and an empty tree, so it replaces the upgrade and tenants. */
@@ -287,6 +290,10 @@ public final class Simulation {
         }
         if (!options.faults().has(Fault.RUIN) || forceRecovery()) {
             verify();
+            if (options.faults().has(Fault.DIVERGENCE)) {
+                awaitCalm();
+                divergence.run();
+            }
         } else {
             clients.forEach(SimClient::stop);
         }
@@ -358,13 +365,17 @@ public final class Simulation {
         clients.forEach(client -> client.paused(false));
     }
 
-    private void checkCutOff(boolean ofLeader) {
+    private void awaitCalm() {
         await(
                 "pauses, stalls and network delays to end",
                 scheduler.nowNs() + QUIET_LIMIT_NS,
                 () -> members.stream().noneMatch(each -> each.isPaused() || each.isLogStalled())
                         && !network.isClogged());
         awaitASecondInSync();
+    }
+
+    private void checkCutOff(boolean ofLeader) {
+        awaitCalm();
         cutOff.run(ofLeader);
         await(
                 "members to converge",

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -212,6 +213,20 @@ class SimulationTest {
         }
         assertThat(reads).isGreaterThanOrEqualTo(10);
         assertThat(cuts).isGreaterThanOrEqualTo(4);
+    }
+
+    /** Each corruption fails its run unless all members notice it, and stop exactly the member that they should. */
+    @Test
+    @Tag("full")
+    void corruptTreeIsNoticedInEveryRole() {
+        var missing = new TreeSet<>(List.of("leader", "follower", "observer", "no majority"));
+        for (long seed = 1; seed <= 200 && !missing.isEmpty(); seed++) {
+            Simulation.Result result =
+                    Simulation.run(new Schedule(seed, 1, only(Fault.DIVERGENCE).withClients(1)), null);
+            assertThat(result.failure()).as("seed " + seed).isNull();
+            missing.removeIf(role -> result.faults().byName().containsKey(Fault.DIVERGENCE.flag() + " " + role));
+        }
+        assertThat(missing).isEmpty();
     }
 
     /** Each rollback fails its run unless the member is detected, quarantines its data and is readmitted. */

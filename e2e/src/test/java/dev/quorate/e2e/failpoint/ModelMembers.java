@@ -216,6 +216,7 @@ final class ModelMembers {
                 null,
                 null,
                 null,
+                null,
                 new TreeMap<>()));
     }
 }

@@ -10,6 +10,7 @@ import dev.quorate.ensemble.member.port.DataLoss;
 import dev.quorate.ensemble.member.port.QuarantinedData;
 import dev.quorate.ensemble.zab.ConfigMember;
 import dev.quorate.ensemble.zab.MemberIds;
+import dev.quorate.ensemble.zab.MemberMessage.DigestVerdict;
 import dev.quorate.ensemble.zab.PeerView;
 import java.util.List;
 import java.util.SortedMap;
@@ -107,7 +108,15 @@ final class StatusPage {
                 disk.isSlow(),
                 view.handedOverEpoch(),
                 view.limits().statuses(),
+                divergence(view.status().divergence()),
                 settings.get());
+    }
+
+    private static MemberStatus.@Nullable Divergence divergence(DigestVerdict verdict) {
+        return verdict.differing().isEmpty()
+                ? null
+                : new MemberStatus.Divergence(
+                        verdict.zxid(), MemberIds.numbers(verdict.differing()), MemberIds.numbers(verdict.outvoted()));
     }
 
     private static MemberStatus.Heap heap() {

@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.config;
 
+import dev.quorate.admin.BuildInfo;
 import dev.quorate.admin.MemberStatus;
 import dev.quorate.admin.MigrationStatus;
 import dev.quorate.ensemble.member.port.ClientSecurity;
@@ -60,6 +61,7 @@ public final class ComponentSettings {
                 .treeBytes(config.memory()::treeBytes)
                 .clusterId(config.identity().clusterId())
                 .clientPortListener(clientPortListener)
+                .release(BuildInfo.load().text())
                 .security(security)
                 .build();
     }

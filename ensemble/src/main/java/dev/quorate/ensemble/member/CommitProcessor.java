@@ -72,9 +72,17 @@ final class CommitProcessor implements Replica.ApplyListener {
         requests.onApplied(entry, txn, outcome);
     }
 
-    /** Continues the snapshot in progress, which is exact only between transactions. */
-    void endBatch() {
-        history.snapshots().step(roles.view().inSync() || leadsWithCommittedTree());
+    /**
+     * Continues the snapshot in progress, which is exact only between transactions.
+     *
+     * @param outvoted a snapshot would then store a wrong tree, and purge the history that shows how it came about
+     */
+    void endBatch(boolean outvoted) {
+        if (outvoted) {
+            history.snapshots().abandonIfUnwritten();
+        } else {
+            history.snapshots().step(roles.view().inSync() || leadsWithCommittedTree());
+        }
         if (!replica.isLoading()) {
             migrationLog.observe(replica.tree());
         }

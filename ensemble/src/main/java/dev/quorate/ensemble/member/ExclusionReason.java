@@ -46,7 +46,10 @@ public record ExclusionReason(Code code, String message) {
         /** The member was removed from the ensemble. */
         REMOVED("Removed"),
         /** A forced recovery continued the ensemble without this member's data. */
-        SUPERSEDED("Superseded");
+        SUPERSEDED("Superseded"),
+
+        /** The member's tree differs from that of a majority of its own release. */
+        TREE_DIVERGED("TreeDiverged");
 
         private final String value;
 
@@ -66,6 +69,12 @@ public record ExclusionReason(Code code, String message) {
             case Exclusion.DiskFailed failed ->
                 new ExclusionReason(Code.DISK_FAILED, "The disk failed: " + failed.operation());
             case Exclusion.LogDamaged damaged -> logDamaged(damaged);
+            case Exclusion.TreeDiverged unused ->
+                new ExclusionReason(
+                        Code.TREE_DIVERGED,
+                        "The tree of this member differs from that of a majority. It still votes, but serves no clients,"
+                                + " does not lead and takes no snapshots. Copy its data directory for a bug report,"
+                                + " then replace its data");
             case Exclusion.Superseded unused ->
                 new ExclusionReason(
                         Code.SUPERSEDED,

@@ -6,6 +6,7 @@ import dev.quorate.ensemble.member.client.ClientTable;
 import dev.quorate.ensemble.member.client.RequestSampler;
 import dev.quorate.ensemble.member.client.SyncRequests;
 import dev.quorate.ensemble.member.client.TenantStatus;
+import dev.quorate.ensemble.member.divergence.DigestMonitor;
 import dev.quorate.ensemble.member.health.DiskHealth;
 import dev.quorate.ensemble.member.health.DiskPressure;
 import dev.quorate.ensemble.member.health.TreeCapacity;
@@ -55,6 +56,7 @@ public final class Member implements Loop.Handler {
     private final LocalMembership membership;
     private final DiskHealth health;
     private final TreeCapacity capacity;
+    private final DigestMonitor digests;
     private final Forwarder forwarder;
     private final ClientTable clients;
     private final LocalHistory history;
@@ -84,6 +86,7 @@ public final class Member implements Loop.Handler {
 
         forwarder = new Forwarder(new Origin(settings.id(), disk.incarnation(), disk.boot()));
         capacity = new TreeCapacity(settings, replica, forwarder, transport);
+        digests = new DigestMonitor(context, driver, replica);
         var syncs = new SyncRequests();
         clients = new ClientTable(
                 settings,
@@ -97,14 +100,20 @@ public final class Member implements Loop.Handler {
         var requests = new PendingRequests(forwarder, syncs, clients, replica);
 
         meter = new ReplicationMeter(clock);
-        var catchUp =
-                new CatchUpSender(storage, settings.logQueueBytes(), transport, driver::step, this::requestSnapshot);
+        var catchUp = new CatchUpSender(
+                storage,
+                settings.logQueueBytes(),
+                transport,
+                driver::step,
+                this::requestSnapshot,
+                () -> driver.peer().isOutvoted());
         var catchUpLog = new CatchUpLog(clock, context.log());
         history = new LocalHistory(context, driver, replica, clients, catchUp, health, membership, meter.metrics());
         roles = new RoleManager(context, driver, replica, requests, clients, catchUp, health, membership);
         commits = new CommitProcessor(context, replica, history, requests, roles);
         effects = new EffectExecutor(transport, history, commits, roles, catchUp, catchUpLog, membership);
-        peerMessages = new PeerMessageHandler(driver, roles, membership, history, catchUp, catchUpLog, capacity);
+        peerMessages =
+                new PeerMessageHandler(driver, roles, membership, history, catchUp, catchUpLog, capacity, digests);
     }
 
     /** Starts loading the data from disk. The member connects to its peers when that is done. */
@@ -136,6 +145,7 @@ public final class Member implements Loop.Handler {
         driver.step(new Event.Tick());
         history.tick();
         health.tick(nowMs);
+        digests.tick();
         roles.duties().tick(nowMs);
         if (roles.view().inSync()) {
             capacity.announceIfChanged(nowMs);
@@ -153,7 +163,8 @@ public final class Member implements Loop.Handler {
         }
         clients.serveWaiting();
         roles.duties().submitPending();
-        commits.endBatch();
+        digests.endBatch();
+        commits.endBatch(driver.peer().isOutvoted());
         clients.flush();
         context.transport().flush();
     }
@@ -245,7 +256,8 @@ public final class Member implements Loop.Handler {
                 work,
                 disk,
                 context.storage().quarantinedData(),
-                clients.isReadOnly());
+                clients.isReadOnly(),
+                digests.verdict());
     }
 
     /** Any thread may call this. */
@@ -264,6 +276,9 @@ public final class Member implements Loop.Handler {
     private void execute(Effect effect) {
         meter.observe(effect);
         effects.execute(effect);
+        if (effect instanceof Effect.Send send) {
+            digests.onSent(send);
+        }
     }
 
     private void startProtocol() {

@@ -2,6 +2,7 @@ package dev.quorate.ensemble.member;
 
 import dev.quorate.ensemble.member.catchup.CatchUpLog;
 import dev.quorate.ensemble.member.catchup.CatchUpSender;
+import dev.quorate.ensemble.member.divergence.DigestMonitor;
 import dev.quorate.ensemble.member.health.TreeCapacity;
 import dev.quorate.ensemble.member.history.LocalHistory;
 import dev.quorate.ensemble.member.membership.LocalMembership;
@@ -24,6 +25,7 @@ final class PeerMessageHandler implements Transport.Listener {
     private final CatchUpSender catchUp;
     private final CatchUpLog catchUpLog;
     private final TreeCapacity capacity;
+    private final DigestMonitor digests;
 
     PeerMessageHandler(
             PeerDriver driver,
@@ -32,7 +34,8 @@ final class PeerMessageHandler implements Transport.Listener {
             LocalHistory history,
             CatchUpSender catchUp,
             CatchUpLog catchUpLog,
-            TreeCapacity capacity) {
+            TreeCapacity capacity,
+            DigestMonitor digests) {
         this.driver = driver;
         this.roles = roles;
         this.membership = membership;
@@ -40,12 +43,14 @@ final class PeerMessageHandler implements Transport.Listener {
         this.catchUp = catchUp;
         this.catchUpLog = catchUpLog;
         this.capacity = capacity;
+        this.digests = digests;
     }
 
     @Override
     public void onLinkUp(int peer, long link, PeerInfo info, String clusterId) {
         catchUp.onLinkUp(peer, link);
         capacity.onLinkUp(peer, link, info);
+        digests.onLinkUp(peer, link, info);
         membership.onLinkUp(peer, link, info, clusterId);
         driver.step(new Event.LinkUp(peer, link, info));
     }
@@ -53,6 +58,7 @@ final class PeerMessageHandler implements Transport.Listener {
     @Override
     public void onLinkDown(int peer, long link) {
         catchUp.onLinkDown(peer, link);
+        digests.onLinkDown(peer, link);
         membership.onLinkDown(peer, link);
         driver.step(new Event.LinkDown(peer, link));
     }
@@ -93,6 +99,9 @@ final class PeerMessageHandler implements Transport.Listener {
                 }
             }
             case MemberMessage.Capacity size -> capacity.onPeerCapacity(peer, size.bytes());
+            case MemberMessage.DigestRequest request -> digests.onRequest(peer, link, request);
+            case MemberMessage.DigestReply reply -> digests.onReply(peer, link, reply);
+            case MemberMessage.DigestVerdict verdict -> digests.onVerdict(verdict);
             case MemberMessage.SyncRequest sync -> roles.duties().onSyncRequest(peer, link, sync.token());
             case MemberMessage.SyncReply reply -> roles.onSyncReply(reply);
             case MemberMessage.SnapshotChunk chunk -> {

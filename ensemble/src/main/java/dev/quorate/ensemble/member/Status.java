@@ -7,6 +7,7 @@ import dev.quorate.ensemble.tree.model.Membership;
 import dev.quorate.ensemble.tree.model.MigrationReport;
 import dev.quorate.ensemble.zab.ConfigMember;
 import dev.quorate.ensemble.zab.Configuration;
+import dev.quorate.ensemble.zab.MemberMessage.DigestVerdict;
 import dev.quorate.ensemble.zab.PeerView;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param peer the state of the protocol
  * @param quarantinedData data that the member will not use without authorization; null if there is none
  * @param readOnly whether the member has no quorum and serves clients in read-only mode
+ * @param divergence the members whose trees differ
  */
 public record Status(
         MemberInfo identity,
@@ -27,11 +29,12 @@ public record Status(
         Work work,
         Disk disk,
         @Nullable QuarantinedData quarantinedData,
-        boolean readOnly) {
+        boolean readOnly,
+        DigestVerdict divergence) {
 
     /** Creates the status of a member that has no quarantined data and is not in read-only mode. */
     public Status(MemberInfo identity, PeerView peer, MembershipInfo membership, Tree tree, Work work, Disk disk) {
-        this(identity, peer, membership, tree, work, disk, null, false);
+        this(identity, peer, membership, tree, work, disk, null, false, DigestVerdict.NONE);
     }
 
     /**

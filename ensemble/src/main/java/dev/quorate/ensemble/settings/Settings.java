@@ -162,6 +162,13 @@ public final class Settings {
             integer(100, 3_600_000, "ms"),
             "5000",
             "How long clients stay connected while this member has no quorum.");
+    public static final Setting<OnDivergence> ON_DIVERGENCE = define(
+            "quorate.onDivergence",
+            oneOf(OnDivergence.class),
+            "stop",
+            "With `stop`, a member whose [tree differs](../internals/protocol.md#divergence) from a majority's serves "
+                    + "no clients, and the operator holds its changes. `alarm` only reports it.",
+            LIVE);
     public static final Setting<Integer> DRAIN_MS = define(
             "quorate.drainMs",
             integer(0, 600_000, "ms"),

@@ -49,6 +49,9 @@ import java.util.function.ToIntFunction;
  * 30 ELECTABLE           epoch
  * 31 CAPACITY            bytes
  * 32 LEADER_ACK          epoch, zxid
+ * 33 DIGEST_REQUEST      zxid
+ * 34 DIGEST_REPLY        zxid, digest
+ * 35 DIGEST_VERDICT      version, zxid, list of differing member ids 4, list of outvoted member ids 4
  *
  * list    = count 4, elements
  * entry   = zxid, timeMs, payload
@@ -93,7 +96,10 @@ public final class PeerCodec {
         RECORDS(29),
         ELECTABLE(30),
         CAPACITY(31),
-        LEADER_ACK(32);
+        LEADER_ACK(32),
+        DIGEST_REQUEST(33),
+        DIGEST_REPLY(34),
+        DIGEST_VERDICT(35);
 
         private static final List<Kind> ALL = List.of(values());
 
@@ -127,6 +133,8 @@ public final class PeerCodec {
             case Message.BootstrapProposal m -> 16 + m.members().size() * INITIAL_MEMBER_BYTES;
             case Message.InitialMembers m -> 16 + m.members().size() * INITIAL_MEMBER_BYTES;
             case Message.Ballot m -> 32 + m.heard().size() * Integer.BYTES;
+            case MemberMessage.DigestVerdict m ->
+                32 + (m.differing().size() + m.outvoted().size()) * Integer.BYTES;
             case Message.Protocol unused -> 48;
             case MemberMessage unused -> 32;
         };
@@ -207,6 +215,14 @@ public final class PeerCodec {
             case MemberMessage.TouchAck m ->
                 begin(Kind.TOUCH_ACK, out).writeLong(m.round()).writeBoolean(m.refusing());
             case MemberMessage.Capacity m -> begin(Kind.CAPACITY, out).writeLong(m.bytes());
+            case MemberMessage.DigestRequest m ->
+                begin(Kind.DIGEST_REQUEST, out).writeLong(m.zxid());
+            case MemberMessage.DigestReply m -> writeLongs(Kind.DIGEST_REPLY, m.zxid(), m.digest(), out);
+            case MemberMessage.DigestVerdict m -> {
+                writeLongs(Kind.DIGEST_VERDICT, m.version(), m.zxid(), out);
+                writeIds(m.differing(), out);
+                writeIds(m.outvoted(), out);
+            }
             case MemberMessage.SyncRequest m -> begin(Kind.SYNC_REQUEST, out).writeLong(m.token());
             case MemberMessage.SyncReply m -> writeLongs(Kind.SYNC_REPLY, m.token(), m.zxid(), out);
             case MemberMessage.SnapshotChunk m -> {
@@ -238,9 +254,13 @@ public final class PeerCodec {
     private static void writeBallot(Message.Ballot m, ByteBuf out) {
         writeLongs(Kind.BALLOT, m.currentEpoch(), m.lastZxid(), out)
                 .writeBoolean(m.viable())
-                .writeInt(m.vote())
-                .writeInt(m.heard().size());
-        for (int id : m.heard()) {
+                .writeInt(m.vote());
+        writeIds(m.heard(), out);
+    }
+
+    private static void writeIds(List<Integer> ids, ByteBuf out) {
+        out.writeInt(ids.size());
+        for (int id : ids) {
             out.writeInt(id);
         }
     }
@@ -273,8 +293,7 @@ public final class PeerCodec {
         return switch (kind) {
             case BOOTSTRAP_PROPOSAL -> new Message.BootstrapProposal(members(in));
             case INITIAL_MEMBERS -> new Message.InitialMembers(members(in));
-            case BALLOT ->
-                new Message.Ballot(in.i64(), in.i64(), in.bool(), in.i32(), in.list(Integer.BYTES, PeerReader::i32));
+            case BALLOT -> new Message.Ballot(in.i64(), in.i64(), in.bool(), in.i32(), ids(in));
             case HAS_LEADER -> new Message.HasLeader(in.i32(), in.i64());
             case LEAD -> new Message.Lead(in.i64(), in.bool(), in.i64(), in.i64());
             case RESIGNED -> new Message.Resigned();
@@ -298,6 +317,9 @@ public final class PeerCodec {
             case TOUCH -> new MemberMessage.Touch(in.i64(), in.bool(), in.longs());
             case TOUCH_ACK -> new MemberMessage.TouchAck(in.i64(), in.bool());
             case CAPACITY -> new MemberMessage.Capacity(in.i64());
+            case DIGEST_REQUEST -> new MemberMessage.DigestRequest(in.i64());
+            case DIGEST_REPLY -> new MemberMessage.DigestReply(in.i64(), in.i64());
+            case DIGEST_VERDICT -> new MemberMessage.DigestVerdict(in.i64(), in.i64(), ids(in), ids(in));
             case SYNC_REQUEST -> new MemberMessage.SyncRequest(in.i64());
             case SYNC_REPLY -> new MemberMessage.SyncReply(in.i64(), in.i64());
             case SNAPSHOT_CHUNK -> snapshotChunk(in);
@@ -306,6 +328,10 @@ public final class PeerCodec {
             case RECORDS -> new Message.Records(in.i64(), in.list(ENTRY_HEADER_BYTES, PeerCodec::entry));
             case ELECTABLE -> new Message.Electable(in.i64());
         };
+    }
+
+    private static List<Integer> ids(PeerReader in) throws MalformedPacketException {
+        return in.list(Integer.BYTES, PeerReader::i32);
     }
 
     private static List<InitialMember> members(PeerReader in) throws MalformedPacketException {

@@ -1,16 +1,21 @@
 package dev.quorate.ensemble.zab;
 
+import java.util.List;
+
 /** Decides whether this member is currently willing and fit to become the leader, and counts its failed attempts. */
 final class Candidacy {
+    private final int id;
     private final long suspensionMs;
     private final StepTime time;
     private final LogState log;
     private final EpochState epochs;
+    private List<Integer> outvoted = List.of();
     private int failedAttempts;
     private long candidateFromMs = Long.MIN_VALUE;
     private long successorFromMs = Long.MIN_VALUE;
 
     Candidacy(PeerSettings settings, StepTime time, LogState log, EpochState epochs) {
+        this.id = settings.id();
         this.suspensionMs = 2 * settings.peerTimeoutMs();
         this.time = time;
         this.log = log;
@@ -49,7 +54,21 @@ final class Candidacy {
 
     /** Returns whether this member takes over when a leader hands over to it. The caller checks that it is a voter. */
     boolean acceptsHandOver() {
-        return time.nowMs() >= successorFromMs && hasUsableHistory() && log.hasTree();
+        return time.nowMs() >= successorFromMs && hasUsableHistory() && hasUsableTree();
+    }
+
+    /** See {@link Event.Outvoted}. */
+    void setOutvoted(List<Integer> members) {
+        outvoted = members;
+    }
+
+    boolean isOutvoted(int member) {
+        return !outvoted.isEmpty() && outvoted.contains(member);
+    }
+
+    /** Returns whether this member's tree is loaded, and no majority contradicts it. */
+    boolean hasUsableTree() {
+        return log.hasTree() && !isOutvoted(id);
     }
 
     private boolean hasUsableHistory() {

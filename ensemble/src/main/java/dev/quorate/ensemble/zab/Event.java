@@ -111,6 +111,12 @@ public sealed interface Event {
         }
     }
 
+    /**
+     * A majority contradicts the trees of exactly these members. They vote and replicate, but serve no client, and lead
+     * only as a member without a tree does.
+     */
+    record Outvoted(List<Integer> members) implements Event {}
+
     /** A learner has reported its sessions. It does so only while it serves clients, so it has loaded its tree. */
     record LearnerServes(int peer) implements Event {}
 

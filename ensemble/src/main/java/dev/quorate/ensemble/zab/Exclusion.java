@@ -24,6 +24,9 @@ public sealed interface Exclusion {
     record LogDamaged(List<Hole> holes, List<Integer> connected, List<Integer> unreachableVoters)
             implements Exclusion {}
 
+    /** The member's tree differs from that of a majority. It keeps its vote. */
+    record TreeDiverged() implements Exclusion {}
+
     /** A forced recovery continued the ensemble without this member's data. */
     record Superseded() implements Exclusion {}
 

@@ -124,7 +124,7 @@ final class Following implements Role {
                 .removeIf(ballotMs ->
                         context.nowMs() - ballotMs > context.settings().peerTimeoutMs());
         return context.membership().isVoter()
-                && context.log().hasTree()
+                && context.candidacy().hasUsableTree()
                 && context.candidacy().mayBeCandidate()
                 && context.configuration()
                         .isQuorum((id, incarnation) -> context.isSelf(id, incarnation)

@@ -50,6 +50,7 @@ final class HandOver {
      */
     boolean isEligibleSuccessor(Learner learner) {
         return !exceptTo.contains(learner.id())
+                && !context.candidacy().isOutvoted(learner.id())
                 && learner.isSynced()
                 && !learner.isLoadingSince(context.nowMs() - context.settings().peerTimeoutMs() / 2)
                 && learner.countsIn(epoch)

@@ -15,7 +15,7 @@ final class Leading implements Role {
     private LeaderPhase phase;
     private long nextRoundMs;
     private boolean successorAnnounced;
-    /** It had no tree when it was activated. It then proposes nothing, serves no client and hands over at once. */
+    /** It is activated without a usable tree. It then proposes nothing, serves no client and hands over at once. */
     private boolean interim;
 
     Leading(Context context) {
@@ -372,9 +372,8 @@ final class Leading implements Role {
         context.log().commit(epoch, lastZxid);
         learners.send(Learner::isSynced, new Message.UpToDate(epoch, lastZxid));
         beginRound();
-        if (!context.log().hasTree()) {
-            interim = true;
-            return broadcast.beginHandOver(List.of()) ? completeHandOverIfReady() : stepDown(null, 0);
+        if (!context.candidacy().hasUsableTree()) {
+            return becomeInterim(broadcast);
         }
         context.effects().emitLast(new Effect.Activated(epoch, lastZxid == Zxid.NONE));
         return Next.STAY;
@@ -426,6 +425,16 @@ final class Leading implements Role {
             return broadcast.beginHandOver(exceptTo) ? completeHandOverIfReady() : Next.STAY;
         }
         return stepDown(null, 0);
+    }
+
+    @Override
+    public Next onOutvoted() {
+        return phase instanceof Broadcast broadcast ? becomeInterim(broadcast) : Next.STAY;
+    }
+
+    private Next becomeInterim(Broadcast broadcast) {
+        interim = true;
+        return broadcast.beginHandOver(List.of()) ? completeHandOverIfReady() : stepDown(null, 0);
     }
 
     @Override

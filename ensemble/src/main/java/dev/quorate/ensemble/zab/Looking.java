@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * counts the votes by its own configuration. That may be a joint configuration with a voter that does not know about it
  * yet.
  *
- * <p>A member that is loading its tree votes like any other. It is a candidate only to pass on log entries that the
- * other voters lack, because it cannot vote for them until they have those entries.
+ * <p>A member that is loading its tree, or whose tree is outvoted, votes like any other. It is a candidate only to
+ * pass on log entries that the other voters lack, because it cannot vote for them until they have those entries.
  */
 final class Looking implements Role {
     private static final long NEVER = -1;
@@ -322,7 +322,8 @@ final class Looking implements Role {
         NavigableMap<Integer, Message.Ballot> mutual = mutual(heard);
         int me = context.id();
         boolean quorum = context.membership().mayLead() && isQuorum(id -> mayFollow(mutual.get(id)));
-        boolean fit = context.candidacy().mayBeCandidate() && (context.log().hasTree() || blocksElection(mutual));
+        boolean fit =
+                context.candidacy().mayBeCandidate() && (context.candidacy().hasUsableTree() || blocksElection(mutual));
         ownBallot = updateBallot(heard, quorum && fit && context.nowMs() >= viableFromMs);
         IntPredicate supports = id -> votesFor(me, mutual.get(id));
         if (ownBallot.vote() != me || !isQuorum(supports)) {

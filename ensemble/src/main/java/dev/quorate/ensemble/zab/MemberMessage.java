@@ -42,6 +42,26 @@ public sealed interface MemberMessage extends Message {
     /** To any peer that supports feature level 2, when the link comes up: how large a tree the sender can hold. */
     record Capacity(long bytes) implements MemberMessage {}
 
+    /** Leader to a learner that names its release: report the tree's digest after the transaction with this zxid. */
+    record DigestRequest(long zxid) implements MemberMessage {}
+
+    /** Learner to leader: answers a {@link DigestRequest}. */
+    record DigestReply(long zxid, long digest) implements MemberMessage {}
+
+    /**
+     * To any peer that names its release: the members whose trees differ.
+     *
+     * @param version has the form of a zxid, with the epoch of the leader that judged; the highest one is current
+     * @param zxid where the difference was first seen; 0 if there is none
+     * @param differing the members that disagree with a majority, or with each other if there is no majority; ascending
+     * @param outvoted those of them that a majority of their own release contradicts; ascending
+     */
+    record DigestVerdict(long version, long zxid, List<Integer> differing, List<Integer> outvoted)
+            implements MemberMessage {
+        /** No difference has ever been seen. */
+        public static final DigestVerdict NONE = new DigestVerdict(0, 0, List.of(), List.of());
+    }
+
     /**
      * Leader to learner: one chunk of a snapshot. Chunks are sent in order, starting at offset 0.
      *

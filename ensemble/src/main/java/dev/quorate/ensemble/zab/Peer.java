@@ -135,7 +135,12 @@ public final class Peer {
 
     /** A removed member keeps replicating, which is how it learns of its removal, but it serves no clients. */
     private boolean isServing() {
-        return role.isInSync() && context.membership().removal() == null;
+        return role.isInSync() && context.membership().removal() == null && !isOutvoted();
+    }
+
+    /** Returns whether a majority contradicts this member's tree. */
+    public boolean isOutvoted() {
+        return context.candidacy().isOutvoted(context.id());
     }
 
     private @Nullable Exclusion exclusion() {
@@ -143,7 +148,10 @@ public final class Peer {
         if (reason == null) {
             reason = context.membership().removal();
         }
-        return reason != null ? reason : IncarnationMismatch.detect(context, dataLoss, role.isInSync());
+        if (reason == null) {
+            reason = IncarnationMismatch.detect(context, dataLoss, role.isInSync());
+        }
+        return reason == null && isOutvoted() ? new Exclusion.TreeDiverged() : reason;
     }
 
     /** Returns whether this is an activated leader that a quorum answered within the peer timeout. */
@@ -180,6 +188,12 @@ public final class Peer {
      */
     public ForcedRecoveryResult evaluateForcedRecovery(List<Integer> lost) {
         Configuration present = context.configuration();
+        if (!role.isInSync() && isOutvoted()) {
+            return new ForcedRecoveryResult.Refused(
+                    ForcedRecoveryResult.Reason.DAMAGED,
+                    "The tree of this member differs from that of a majority. Stop it, declare it lost and recover"
+                            + " another member. To continue with this tree, set quorate.onDivergence=alarm");
+        }
         if (!role.isInSync()) {
             return role.name() == PeerView.RoleName.STOPPED || role.name() == PeerView.RoleName.BOOTSTRAPPING
                     ? new ForcedRecoveryResult.Refused(
@@ -262,6 +276,10 @@ public final class Peer {
             case Event.SyncRequested e -> role.onSyncRequested(e.token());
             case Event.HandOver e -> role.onHandOverRequested(e.exceptTo());
             case Event.LearnerServes e -> role.onLearnerServes(e.peer());
+            case Event.Outvoted e -> {
+                context.candidacy().setOutvoted(e.members());
+                yield isOutvoted() ? role.onOutvoted() : Next.STAY;
+            }
             case Event.NewEpochWanted e -> role.onNewEpochWanted(e.floorEpoch());
             case Event.Appended e -> isCurrent(e.generation()) ? role.onAppended(e.zxid()) : Next.STAY;
             case Event.EpochsSaved e -> isCurrent(e.generation()) ? role.onEpochsSaved() : Next.STAY;

@@ -7,5 +7,11 @@ package dev.quorate.ensemble.zab;
  * @param boot the number of starts on this disk, from 1
  * @param bootstrapped whether it durably holds the initial members (see {@link RecoveredState})
  * @param level the highest feature level that its build supports
+ * @param release identifies its build; empty before release 0.4.0
  */
-public record PeerInfo(long incarnation, long boot, boolean bootstrapped, int level) {}
+public record PeerInfo(long incarnation, long boot, boolean bootstrapped, int level, String release) {
+    /** Describes a peer that does not name its release. */
+    public PeerInfo(long incarnation, long boot, boolean bootstrapped, int level) {
+        this(incarnation, boot, bootstrapped, level, "");
+    }
+}

@@ -129,6 +129,11 @@ interface Role {
         return Next.STAY;
     }
 
+    /** A majority contradicts this member's tree. */
+    default Next onOutvoted() {
+        return Next.STAY;
+    }
+
     default Next onNewEpochWanted(long floorEpoch) {
         return Next.STAY;
     }

@@ -18,6 +18,7 @@ import dev.quorate.ensemble.metrics.SessionMetrics;
 import dev.quorate.ensemble.zab.ConfigMember;
 import dev.quorate.ensemble.zab.Configuration;
 import dev.quorate.ensemble.zab.Exclusion;
+import dev.quorate.ensemble.zab.MemberMessage.DigestVerdict;
 import dev.quorate.ensemble.zab.PeerView;
 import dev.quorate.ensemble.zab.PeerView.LearnerView;
 import dev.quorate.ensemble.zab.PeerView.RoleName;
@@ -74,7 +75,7 @@ class AdminPagesTest {
                                 + "\"outstandingBytes\":10,\"unreadBytes\":30},\"migration\":{\"phase\":\"none\",\"attempt\":\"0x0\",\"batches\":0,"
                                 + "\"sourceZxid\":\"0x0\",\"empty\":true,\"contentDigest\":\"0x0\",\"sessionsNotExportable\":0,"
                                 + "\"support\":{\"ttlZnodes\":true,\"hardQuotas\":false,\"sasl\":false,\"maxRequestBytes\":1024}},"
-                                + "\"zone\":\"eu-1a\",\"diskSlow\":false,\"handedOverEpoch\":1,\"limits\":[],\"settings\":{\"snapCount\":\"500\"}}\n");
+                                + "\"zone\":\"eu-1a\",\"diskSlow\":false,\"handedOverEpoch\":1,\"limits\":[],\"divergence\":null,\"settings\":{\"snapCount\":\"500\"}}\n");
         assertThat(fields(page.substring(page.indexOf('{')))).contains("stayOutReason", "digest");
     }
 
@@ -96,7 +97,8 @@ class AdminPagesTest {
                 status.work(),
                 status.disk(),
                 new QuarantinedData("it is a copy", 2, 0x200000003L, null),
-                false);
+                false,
+                DigestVerdict.NONE);
         assertThat(get(Runnable::run, quarantined, "/v1/status"))
                 .contains("\"setAside\":{\"reason\":\"it is a copy\","
                         + "\"epoch\":2,\"lastZxid\":\"0x200000003\",\"damage\":null},");

@@ -39,6 +39,7 @@ public final class Invariants {
     private final List<ConfigurationAt> configurations = new ArrayList<>();
 
     private final MigrationCheck migration = new MigrationCheck();
+    private final DivergenceCheck divergence = new DivergenceCheck();
 
     private final LogMatchingCheck proposals = new LogMatchingCheck();
     private final LeaderReadCheck leaderReads = new LeaderReadCheck(committed);
@@ -139,6 +140,7 @@ public final class Invariants {
         PeerView view = status.peer();
         ProcessState process = processes[member];
         checkLeader(member, process, view);
+        divergence.afterBatch(member, status);
         if (process.reachable) {
             recordWatermark(new DiskWatermark(
                     member, process.incarnation, process.boot, process.nonce, view.durableCommittedZxid()));
@@ -312,11 +314,18 @@ public final class Invariants {
             return; // recovery applies the whole log, and its uncommitted tail may still be truncated
         }
         migration.onApplied(member, tree.appliedZxid(), tree.migration());
+        if (divergence.mayDiffer(member)) {
+            return;
+        }
         Long other = digestAt.putIfAbsent(tree.appliedZxid(), tree.digest());
         InvariantViolation.unless(
                 other == null || other == tree.digest(),
                 () -> "Member %d has a different tree at %s: digest %x instead of %x"
                         .formatted(member, Zxid.text(tree.appliedZxid()), tree.digest(), other));
+    }
+
+    public DivergenceCheck divergence() {
+        return divergence;
     }
 
     /** The voter counts of all committed configurations that are not joint. */

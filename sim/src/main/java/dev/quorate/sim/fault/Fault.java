@@ -90,7 +90,9 @@ public enum Fault {
     /** Tenants are created, changed and deleted from feature level 3, and the clients join and leave them. */
     TENANTS(Timing.OWN_SCHEDULE),
     /** In the last quiet phase a learner, and then the leader, loses all its links while the clients are idle. */
-    CUT_OFF(Timing.AFTER_FAULTS);
+    CUT_OFF(Timing.AFTER_FAULTS),
+    /** At the end of the run, one member's tree is corrupted. The members must notice that. */
+    DIVERGENCE(Timing.AFTER_FAULTS);
 
     /** When a kind of fault applies. */
     public enum Timing {

@@ -67,8 +67,8 @@ public final class FaultInjector {
         allMembers.forEach(member -> member.onBatch(jointFaults));
         upgrades = new UpgradeFaults(
                 members, allMembers, member -> crash(member, false, disks), context.scheduler()::nowNs, buildRandom);
-        for (Fault fault :
-                EnumSet.complementOf(EnumSet.of(Fault.MIGRATION, Fault.CATCH_UP, Fault.TENANTS, Fault.CUT_OFF))) {
+        for (Fault fault : EnumSet.complementOf(
+                EnumSet.of(Fault.MIGRATION, Fault.CATCH_UP, Fault.TENANTS, Fault.CUT_OFF, Fault.DIVERGENCE))) {
             SimRandom own = random.split();
             if (fault == Fault.UPGRADE && options.has(fault)) {
                 // From feature level 1, few runs would reach the level of tenants.

@@ -105,9 +105,14 @@ final class CheckedTransport implements Transport {
                         .onTouch(member, touch.sessions(), context.scheduler().nowNs());
             }
             InvariantViolation.unless(
-                    !(message instanceof Message.LeaderAck) || process.build() >= FeatureLevel.THREE,
-                    () -> "The build of member %d cannot decode %s".formatted(member, message));
+                    canDecode(message), () -> "The build of member %d cannot decode %s".formatted(member, message));
             listener.onMessage(peer, link, message);
+        }
+
+        private boolean canDecode(Message message) {
+            return (message instanceof MemberMessage.DigestRequest || message instanceof MemberMessage.DigestVerdict)
+                    ? SimBuilds.comparesDigests(process.build())
+                    : !(message instanceof Message.LeaderAck) || process.build() >= FeatureLevel.THREE;
         }
 
         @Override

@@ -193,6 +193,7 @@ public final class SimProcess implements NetworkHost {
                 .security(new ClientSecurity(tenants -> SimProcess::acceptSaslUser, () -> "", null))
                 .maxUnappliedBytes(1 << 30)
                 .levels(SimBuilds.levels(owner.build()))
+                .release(SimBuilds.release(owner.build()))
                 .build();
     }
 
@@ -215,6 +216,10 @@ public final class SimProcess implements NetworkHost {
         stopped = true;
         inputs.clear();
         log.stop();
+    }
+
+    public void corruptTree() {
+        post("corrupt tree", 0, null, () -> TreeCorruption.plant(started()));
     }
 
     void handOver() {

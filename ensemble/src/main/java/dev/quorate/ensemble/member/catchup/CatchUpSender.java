@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -40,6 +41,7 @@ public final class CatchUpSender {
     private final Consumer<Event> step;
     private final LogRepairSource repairs;
     private final Runnable requestSnapshot;
+    private final BooleanSupplier isOutvoted;
     private final Map<Long, Transfer> transfers = new HashMap<>();
     /**
      * The read token of each peer's completed snapshot transfer. It keeps the log after the snapshot from being purged
@@ -50,15 +52,24 @@ public final class CatchUpSender {
     private final Map<Integer, Long> links = new HashMap<>();
     private long lastToken;
 
-    /** @param requestSnapshot called when a learner needs a snapshot and there is no intact one on disk */
+    /**
+     * @param requestSnapshot called when a learner needs a snapshot and there is no intact one on disk
+     * @param isOutvoted whether a majority contradicts this member's tree, which its snapshots may then hold
+     */
     public CatchUpSender(
-            Storage storage, long logQueueBytes, Transport transport, Consumer<Event> step, Runnable requestSnapshot) {
+            Storage storage,
+            long logQueueBytes,
+            Transport transport,
+            Consumer<Event> step,
+            Runnable requestSnapshot,
+            BooleanSupplier isOutvoted) {
         this.logQueueBytes = logQueueBytes;
         this.storage = storage;
         this.transport = transport;
         this.step = step;
         this.repairs = new LogRepairSource(storage, transport);
         this.requestSnapshot = requestSnapshot;
+        this.isOutvoted = isOutvoted;
     }
 
     /** One transfer on one link. {@code position} is the last zxid sent, or the offset in the snapshot. */
@@ -144,6 +155,11 @@ public final class CatchUpSender {
     public void onSnapshotRead(long token, long zxid, long offset, Payload bytes, boolean last) {
         Transfer transfer = transfers.get(token);
         if (transfer == null) {
+            return;
+        }
+        if (isOutvoted.getAsBoolean()) {
+            finish(token);
+            transport.disconnect(transfer.peer, transfer.link, "A member whose tree differs sends no snapshot");
             return;
         }
         if (zxid == Zxid.NONE) {

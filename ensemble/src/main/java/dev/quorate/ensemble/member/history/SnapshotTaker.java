@@ -202,6 +202,13 @@ public final class SnapshotTaker {
                 writtenBytes);
     }
 
+    /** Discards the snapshot in progress, unless all of it has already gone to the disk. */
+    public void abandonIfUnwritten() {
+        if (walked != null) {
+            abandon();
+        }
+    }
+
     /** Discards the snapshot in progress. Must be called before the tree is replaced. */
     void abandon() {
         finishing = false;

@@ -112,7 +112,8 @@ public final class LocalMembership {
                 disk.incarnation(),
                 disk.boot(),
                 bootstrapped,
-                context.settings().levels().highest());
+                context.settings().levels().highest(),
+                context.settings().release());
         return new Transport.LocalInfo(context.settings().id(), clusterId, info);
     }
 }

@@ -34,6 +34,7 @@ public final class MemberSettings {
     private final IntToLongFunction treeBytes;
     private final IntConsumer clientPortListener;
     private final FeatureLevels levels;
+    private final String release;
     private final ClientSecurity security;
 
     private MemberSettings(Builder builder) {
@@ -49,6 +50,7 @@ public final class MemberSettings {
         treeBytes = builder.treeBytes;
         clientPortListener = builder.clientPortListener;
         levels = builder.levels;
+        release = builder.release;
         security = builder.security;
     }
 
@@ -158,6 +160,11 @@ public final class MemberSettings {
         return levels;
     }
 
+    /** Returns what identifies this build to its peers. They send no digest messages to a member without one. */
+    public String release() {
+        return release;
+    }
+
     public ClientSecurity security() {
         return security;
     }
@@ -233,6 +240,7 @@ public final class MemberSettings {
         private IntToLongFunction treeBytes;
         private IntConsumer clientPortListener = port -> {};
         private FeatureLevels levels = FeatureLevels.SUPPORTED;
+        private String release = "";
         private ClientSecurity security = ClientSecurity.NONE;
 
         private Builder(int id, String clientAddress, Supplier<SettingValues> values) {
@@ -286,6 +294,11 @@ public final class MemberSettings {
 
         public Builder levels(FeatureLevels levels) {
             this.levels = levels;
+            return this;
+        }
+
+        public Builder release(String release) {
+            this.release = release;
             return this;
         }
 

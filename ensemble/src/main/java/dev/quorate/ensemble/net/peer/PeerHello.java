@@ -35,6 +35,7 @@ record PeerHello(LocalInfo member, DiskWatermark start, boolean authenticates, b
         out.writeBoolean(authenticates);
         writeText(member.clusterId(), out);
         out.writeBytes(nonce);
+        writeText(member.info().release(), out); // every release ignores the bytes after the fields that it knows
     }
 
     /** @throws CorruptedFrameException if the bytes are not a hello of this protocol version */
@@ -49,13 +50,17 @@ record PeerHello(LocalInfo member, DiskWatermark start, boolean authenticates, b
                         + VERSION + ". Run releases that share a protocol version");
             }
             int id = in.readInt();
-            var info = new PeerInfo(in.readLong(), in.readLong(), in.readBoolean(), in.readInt());
-            var start = new DiskWatermark(id, info.incarnation(), info.boot(), in.readLong(), in.readLong());
+            long incarnation = in.readLong();
+            long boot = in.readLong();
+            boolean bootstrapped = in.readBoolean();
+            int level = in.readInt();
+            var start = new DiskWatermark(id, incarnation, boot, in.readLong(), in.readLong());
             boolean authenticates = in.readBoolean();
-            var member = new LocalInfo(id, readText(in), info);
+            String clusterId = readText(in);
             byte[] nonce = new byte[NONCE_BYTES];
             in.readBytes(nonce);
-            return new PeerHello(member, start, authenticates, nonce);
+            var info = new PeerInfo(incarnation, boot, bootstrapped, level, in.isReadable() ? readText(in) : "");
+            return new PeerHello(new LocalInfo(id, clusterId, info), start, authenticates, nonce);
         } catch (IndexOutOfBoundsException tooShort) {
             throw new CorruptedFrameException("Truncated hello", tooShort);
         }

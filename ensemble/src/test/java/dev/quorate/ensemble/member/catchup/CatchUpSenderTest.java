@@ -15,8 +15,14 @@ import org.junit.jupiter.api.Test;
 /** Tests how long the log is retained for a learner that is catching up. */
 class CatchUpSenderTest {
     private final List<String> calls = new ArrayList<>();
+    private boolean outvoted;
     private final CatchUpSender sender = new CatchUpSender(
-            recorded(Storage.class), Storage.MAX_QUEUED_BYTES, recorded(Transport.class), event -> {}, () -> {});
+            recorded(Storage.class),
+            Storage.MAX_QUEUED_BYTES,
+            recorded(Transport.class),
+            event -> {},
+            () -> {},
+            () -> outvoted);
 
     /** Returns a proxy that records each call as {@code name(first argument)}. */
     private <T> T recorded(Class<T> type) {
@@ -43,6 +49,15 @@ class CatchUpSenderTest {
         sendSnapshot();
         sender.sendHistory(new Effect.SendHistory(2, 7, 3, 100, 200));
         assertThat(calls).containsExactly("readHistory(2)", "endRead(1)");
+    }
+
+    @Test
+    void outvotedMemberEndsASnapshotTransfer() {
+        sender.onLinkUp(2, 7);
+        sender.sendSnapshot(new Effect.SendSnapshot(2, 7));
+        outvoted = true;
+        sender.onSnapshotRead(1, 100, 0, new Payload(new byte[10]), true);
+        assertThat(calls).containsExactly("readSnapshot(1)", "endRead(1)", "disconnect(2)");
     }
 
     @Test
