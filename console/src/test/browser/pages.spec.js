@@ -116,24 +116,61 @@ test('watch a leader change', async ({ page, request, writable }) => {
   await expect(page.getByRole('heading', { name: 'Healthy' })).toBeVisible();
 });
 
-test('every page fits 1280 pixels in both themes', async ({ page, writable }, { outputDir }) => {
-  await open(page, writable);
-  const pages = {
-    overview: '/',
-    tree: '/tree/services/payments/config',
-    space: '/tree?tab=space',
-    history: '/history/app',
-    clients: '/clients',
-  };
-  for (const [name, path] of Object.entries(pages)) {
-    await visit(page, writable.origin + path);
-    await expect(page.locator('main').locator('tbody tr, pre').first()).toBeVisible();
-    for (let i = 0; i < 2; i++) {
-      await page.keyboard.press('t');
-      const theme = await page.locator('html').getAttribute('data-theme');
-      await page.screenshot({ path: `${outputDir}/${name}-${theme}.png` });
-      expect(await page.locator('main').evaluate((main) => main.scrollWidth)).toBeLessThanOrEqual(1280);
+for (const width of [1280, 420]) {
+  test(`every page fits ${width} pixels in both themes`, async ({ page, writable }, { outputDir }) => {
+    await page.setViewportSize({ width, height: 1400 });
+    await open(page, writable);
+    const pages = {
+      overview: '/',
+      tree: '/tree/services/payments/config',
+      space: '/tree?tab=space',
+      history: '/history/app',
+      clients: '/clients',
+      slow: '/clients?tab=slow',
+      locks: '/clients?tab=locks',
+    };
+    for (const [name, path] of Object.entries(pages)) {
+      await visit(page, writable.origin + path);
+      await expect(page.locator('main').locator('tbody tr, pre').first()).toBeVisible();
+      await expect(page.locator('.skeleton')).toHaveCount(0);
+      await expect(page.getByRole('heading', { level: 1 })).toHaveCount(1);
+      for (let i = 0; i < 2; i++) {
+        await page.keyboard.press('t');
+        const theme = await page.locator('html').getAttribute('data-theme');
+        await page.screenshot({ path: `${outputDir}/${name}-${theme}.png` });
+      }
+      const cutOff = await page
+        .locator('.top a, .card, .card header *, td, button, input')
+        .evaluateAll((all) =>
+          all.filter((each) => each.getBoundingClientRect().right > innerWidth).map((each) => each.textContent),
+        );
+      expect(cutOff, name).toEqual([]);
     }
+  });
+}
+
+test('Escape asks before it discards typed text', async ({ page, writable }) => {
+  await open(page, writable, '/tree/services/search/config');
+  await press(page, 'Edit');
+  await page.getByRole('textbox', { name: 'Data' }).fill('Typed');
+  await page.keyboard.press('Escape');
+  await page.keyboard.press('Escape');
+  await expect(page.getByRole('textbox', { name: 'Data' })).toHaveValue('Typed');
+  await press(page, 'Discard');
+  await expect(page.getByRole('dialog')).toBeHidden();
+});
+
+test("a tenant's subtree gets no verdict", async ({ page, writable }) => {
+  await open(page, writable, '/history/tenants/kafka?kind=deletes');
+  await press(page, 'Details');
+  await press(page, 'Preview the undo');
+  await expect(page.getByRole('dialog')).toContainText(/2 znodes could not be compared.*belongs to tenant kafka/);
+  await expect(page.getByText('Nothing to bring back')).toBeHidden();
+
+  for (const path of ['/tree/tenants/kafka', '/tree/tenants?tab=space', '/tree/tenants?tab=search&text=none']) {
+    await visit(page, writable.origin + path);
+    await expect(page.locator('.znode'), path).toContainText(/belongs to tenant kafka.*--digest-user super/);
+    await expect(page.locator('.znode'), path).not.toContainText(/ACL|Nothing/);
   }
 });
 

@@ -20,6 +20,7 @@ test('an editor returns the bytes that it was given', () => {
     utf8('a\nb'),
     utf8('a\r\nb\r\n'),
     utf8('a\r\nb\n'),
+    utf8('␍\r'),
     utf8('\ufeffbom'),
     Uint8Array.of(0, 255, 13),
     utf8(''),
@@ -28,6 +29,7 @@ test('an editor returns the bytes that it was given', () => {
     assert.ok(!text.includes('\r'), 'a text field would drop it');
     assert.deepEqual(fromEditable(text, encoding), data);
   }
+  assert.deepEqual(toEditable(utf8('a\r\nb\n')), { text: 'a␍\nb\n', encoding: 'mixed' });
   assert.equal(fromEditable('0g', 'hex'), null);
   assert.equal(fromEditable('012', 'hex'), null);
 });

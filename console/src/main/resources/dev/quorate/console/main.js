@@ -155,7 +155,12 @@ const app = component([], () => {
               el('b', 'The console does not answer, so this page is no longer current. '),
               'If its command has exited, run it again and open the new address.',
             ),
-          el('main', { class: route.value.page }, currentPage().view({})),
+          el(
+            'main',
+            { class: route.value.page },
+            ['history', 'clients'].includes(route.value.page) && el('h1.unseen', currentPage().title),
+            currentPage().view({}),
+          ),
           el('.toasts', { role: 'status' }, toast.value && el('.toast', icon('check'), toast.value)),
           helpOpen.value && help(),
         ];

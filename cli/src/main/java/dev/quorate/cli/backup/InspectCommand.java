@@ -9,6 +9,7 @@ import dev.quorate.cli.backup.inspect.MemberFiles;
 import dev.quorate.cli.backup.inspect.Report;
 import dev.quorate.cli.backup.store.Location;
 import dev.quorate.cli.backup.store.S3Options;
+import dev.quorate.cli.backup.store.SizedInput;
 import dev.quorate.cli.command.CliCommand;
 import dev.quorate.cli.command.Connects;
 import dev.quorate.cli.command.Examples;
@@ -160,7 +161,7 @@ public final class InspectCommand extends CliCommand {
         BackupKey key = keyOption.read();
         try (Location location = Location.parseBackup(text, s3);
                 InputStream in = location.open();
-                var progress = terminal().progress("Verifying", Progress.UNKNOWN, Progress.Unit.BYTES)) {
+                var progress = terminal().progress("Verifying", SizedInput.totalBytes(in), Progress.Unit.BYTES)) {
             var reader = new BackupReader(in, location.toString(), progress::advance);
             boolean readable = key != null || !reader.header().encrypted();
             if (readable) {

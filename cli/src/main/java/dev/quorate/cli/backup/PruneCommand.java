@@ -5,6 +5,7 @@ import dev.quorate.cli.backup.format.BackupReader;
 import dev.quorate.cli.backup.store.BackupStore;
 import dev.quorate.cli.backup.store.Location;
 import dev.quorate.cli.backup.store.S3Options;
+import dev.quorate.cli.backup.store.SizedInput;
 import dev.quorate.cli.command.ConfirmOption;
 import dev.quorate.cli.command.Examples;
 import dev.quorate.cli.terminal.CliException;
@@ -168,7 +169,7 @@ public final class PruneCommand extends JobCommand {
 
     private boolean isIntact(BackupStore store, String name) throws IOException {
         try (InputStream in = store.open(name);
-                var progress = terminal().progress("Verifying", Progress.UNKNOWN, Progress.Unit.BYTES)) {
+                var progress = terminal().progress("Verifying", SizedInput.totalBytes(in), Progress.Unit.BYTES)) {
             new BackupReader(in, store.locate(name), progress::advance).finish();
             return true;
         } catch (CliException e) {

@@ -244,10 +244,7 @@ public final class RestoreCommand extends JobCommand {
         } catch (KeeperException e) {
             CliException cause = ZooKeeperErrors.explain(e);
             throw new CliException(
-                    cause.exitCode(),
-                    cause.getMessage() + ". The subtree is incomplete: repeat the command"
-                            + (e.code() == KeeperException.Code.NOAUTH ? " as its owner or as the superuser" : ""),
-                    e);
+                    cause.exitCode(), cause.getMessage() + ". The subtree is incomplete: repeat the command", e);
         }
         warnings.forEach(terminal()::note);
         return new Result(

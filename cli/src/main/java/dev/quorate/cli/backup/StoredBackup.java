@@ -4,6 +4,7 @@ import dev.quorate.cli.backup.format.BackupHeader;
 import dev.quorate.cli.backup.format.BackupKey;
 import dev.quorate.cli.backup.format.BackupReader;
 import dev.quorate.cli.backup.store.Location;
+import dev.quorate.cli.backup.store.SizedInput;
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Progress;
@@ -32,7 +33,7 @@ public record StoredBackup(BackupSummary summary, BackupHeader header, OfflineTr
 
     static StoredBackup read(
             InputStream in, Location location, Terminal terminal, Function<BackupReader, OfflineTree> treeOf) {
-        try (var progress = terminal.progress("Verifying", Progress.UNKNOWN, Progress.Unit.BYTES)) {
+        try (var progress = terminal.progress("Verifying", SizedInput.totalBytes(in), Progress.Unit.BYTES)) {
             var reader = new BackupReader(in, location.toString(), progress::advance);
             OfflineTree tree = treeOf.apply(reader);
             return new StoredBackup(

@@ -1,11 +1,15 @@
 package dev.quorate.cli.command;
 
+import dev.quorate.cli.connect.Denials;
+import dev.quorate.cli.connect.KnownTenants;
 import dev.quorate.cli.connect.Target;
+import dev.quorate.cli.connect.ZooKeeperErrors;
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Terminal;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import org.apache.zookeeper.KeeperException;
 import org.jspecify.annotations.Nullable;
 
 /** The base class of commands. A command reports a failure by throwing {@link CliException}. */
@@ -36,10 +40,19 @@ public abstract class CliCommand implements Callable<Integer> {
         try (Target connections = target()) {
             try {
                 run();
+            } catch (KeeperException.NoAuthException e) {
+                throw withReasons(ZooKeeperErrors.explain(e), connections);
+            } catch (CliException e) {
+                throw Denials.isDenial(e) ? withReasons(e, connections) : e;
             } finally {
                 terminal().flush();
             }
         }
         return ExitCode.OK.code();
+    }
+
+    private static CliException withReasons(CliException denial, Target target) throws InterruptedException {
+        return target.denials(target.zooKeeper(), new KnownTenants(target::impliedAdmin))
+                .explain(denial);
     }
 }

@@ -7,6 +7,7 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -33,6 +34,18 @@ final class AdminOptions {
 
     boolean isGiven() {
         return given != null;
+    }
+
+    /** Reads the options' variables, which the parser does only for a command that has these options. */
+    void fillFrom(Map<String, String> environment) {
+        String endpoints = environment.getOrDefault("QUORATE_ENDPOINTS", "");
+        if (given == null && !endpoints.isEmpty()) {
+            given = List.of(endpoints.split(","));
+        }
+        String file = environment.getOrDefault("QUORATE_TOKEN_FILE", "");
+        if (tokenFile == null && !file.isEmpty()) {
+            tokenFile = Path.of(file);
+        }
     }
 
     void setDefault(List<String> hosts) {

@@ -1,6 +1,7 @@
 package dev.quorate.cli.connect;
 
 import dev.quorate.cli.terminal.Terminal;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -56,9 +57,10 @@ public final class DirectTarget implements Target {
     /** If only one of --server and --endpoints is given, gives the other the same hosts with its default port. */
     public void shareHosts() {
         if (server.connectString != null) {
-            endpoints.setDefault(Arrays.stream(server.connectString.split(","))
-                    .map(address -> address.strip().replaceFirst(":\\d+$", ""))
-                    .toList());
+            endpoints.setDefault(
+                    Arrays.stream(server.connectString.replaceFirst("/.*", "").split(","))
+                            .map(address -> address.strip().replaceFirst(":\\d+$", ""))
+                            .toList());
         } else if (endpoints.isGiven()) {
             server.connectString = endpoints.endpoints(false).stream()
                     .map(endpoint -> endpoint.uri().getHost() + ":" + DEFAULT_CLIENT_PORT)
@@ -95,6 +97,24 @@ public final class DirectTarget implements Target {
                     timeout.timeout());
         }
         return admin;
+    }
+
+    @Override
+    public Admin impliedAdmin() {
+        endpoints.fillFrom(terminal.environment());
+        shareHosts();
+        return admin();
+    }
+
+    @Override
+    public Duration timeout() {
+        return timeout.timeout();
+    }
+
+    @Override
+    public Denials denials(ZooKeeper zooKeeper, KnownTenants tenants) {
+        String chroot = connectString().replaceFirst("^[^/]*(/$)?", "");
+        return new Denials(zooKeeper, chroot, "with --digest-user super", tenants);
     }
 
     @Override

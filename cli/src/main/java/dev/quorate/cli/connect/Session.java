@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import javax.security.auth.login.AppConfigurationEntry;
 import javax.security.auth.login.AppConfigurationEntry.LoginModuleControlFlag;
 import javax.security.auth.login.Configuration;
+import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.Watcher.Event.KeeperState;
 import org.apache.zookeeper.ZooKeeper;
@@ -58,6 +59,46 @@ public final class Session implements AutoCloseable {
     /** Connects, and waits until the session is established and SASL has finished. */
     public static Session open(String connectString, @Nullable Tls tls, Login login, Duration timeout)
             throws InterruptedException {
+        if (!(login instanceof Login.Password given)
+                || given.password().equals(given.password().strip())) {
+            return connect(connectString, tls, login, timeout);
+        }
+        // Members and the tenant command ignore white space around a password, but it counts in a digest ACL.
+        var stripped = new Login.Password(given.user(), given.password().strip(), given.sasl());
+        try {
+            Session session = connect(connectString, tls, given, timeout);
+            if (session.isAccepted()) {
+                if (given.user().equals("super")) { // whose wrong digest password is an ordinary login
+                    session.addDigest(stripped);
+                }
+                return session;
+            }
+            session.close();
+        } catch (CliException e) {
+            if (e.exitCode() != ExitCode.DENIED) {
+                throw e;
+            }
+        }
+        return connect(connectString, tls, stripped, timeout);
+    }
+
+    private boolean isAccepted() throws InterruptedException {
+        try {
+            zooKeeper.exists("/", false);
+            return true;
+        } catch (KeeperException e) {
+            return e.code() == KeeperException.Code.NOAUTH;
+        }
+    }
+
+    private void addDigest(Login login) {
+        if (login instanceof Login.Password user && !user.sasl()) {
+            zooKeeper.addAuthInfo("digest", (user.user() + ":" + user.password()).getBytes(StandardCharsets.UTF_8));
+        }
+    }
+
+    private static Session connect(String connectString, @Nullable Tls tls, Login login, Duration timeout)
+            throws InterruptedException {
         var config = new ZKClientConfig();
         config.setProperty(ZKConfig.JUTE_MAXBUFFER, Integer.toString(MAX_RESPONSE_BYTES));
         // Also bounds the wait for a server that stops responding while the session closes.
@@ -79,10 +120,7 @@ public final class Session implements AutoCloseable {
             throw new CliException(ExitCode.FAILED, "Cannot set up the client: " + CliException.describe(e), e);
         }
         try {
-            if (login instanceof Login.Password user && !user.sasl()) {
-                session.zooKeeper.addAuthInfo(
-                        "digest", (user.user() + ":" + user.password()).getBytes(StandardCharsets.UTF_8));
-            }
+            session.addDigest(login);
             awaitState(states, sasl, connectString, tls, timeout);
             return session;
         } catch (RuntimeException | InterruptedException e) {

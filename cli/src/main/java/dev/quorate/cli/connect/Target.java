@@ -1,5 +1,6 @@
 package dev.quorate.cli.connect;
 
+import java.time.Duration;
 import java.util.List;
 import org.apache.zookeeper.ZooKeeper;
 
@@ -16,6 +17,17 @@ public interface Target extends AutoCloseable {
 
     /** Returns the members' admin ports. */
     Admin admin();
+
+    /** Returns how long a command waits for one response. */
+    Duration timeout();
+
+    /** Returns what explains the denials of a session from {@link #zooKeeper}. */
+    Denials denials(ZooKeeper session, KnownTenants tenants);
+
+    /** Returns the admin ports for a command that may lack the options for them. */
+    default Admin impliedAdmin() {
+        return admin();
+    }
 
     /** Returns how the user starts another command on this ensemble, for advice in messages. */
     default String commandLine(String command) {

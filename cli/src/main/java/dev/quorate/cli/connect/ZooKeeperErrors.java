@@ -18,8 +18,18 @@ public final class ZooKeeperErrors {
             case BADVERSION -> conflict(path + " does not have the expected version", e);
             case NOCHILDRENFOREPHEMERALS -> conflict("The parent of " + path + " is ephemeral", e);
             case QUOTAEXCEEDED ->
-                conflict("The write to " + path + " exceeds a quota or the size limit of the tree", e);
-            case NOAUTH -> new CliException(ExitCode.DENIED, "An ACL denies this operation on " + path, e);
+                conflict(
+                        "The write to " + path
+                                + " exceeds a limit of its tenant, a quota, or the size limit of the tree. The status command names the limit",
+                        e);
+            case SYSTEMERROR ->
+                new CliException(
+                        ExitCode.FAILED,
+                        "The server responded " + e.code() + " for " + path
+                                + ". If it is at a limit, such as that on watches, the status command names it",
+                        e);
+            // Denials finds the reason.
+            case NOAUTH -> new CliException(ExitCode.DENIED, "Access to " + path + " is denied", e);
             case AUTHFAILED -> new CliException(ExitCode.DENIED, "The server rejected the credentials", e);
             case SESSIONCLOSEDREQUIRESASLAUTH ->
                 new CliException(ExitCode.DENIED, "The server requires authentication: see --sasl-user", e);

@@ -3,6 +3,7 @@ package dev.quorate.cli.console;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import dev.quorate.admin.BuildInfo;
 import dev.quorate.cli.backup.history.PointInTime;
+import dev.quorate.cli.connect.Denials;
 import dev.quorate.cli.connect.ZooKeeperErrors;
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
@@ -16,6 +17,7 @@ import org.apache.zookeeper.KeeperException;
 /** The calls that the pages make. They are internal: {@code types.d.ts} of the same build describes their JSON. */
 final class Api {
     private final Map<String, Call> calls = new HashMap<>();
+    private final Connections connections;
     private final boolean allowWrites;
 
     private interface Call {
@@ -33,6 +35,7 @@ final class Api {
     record About(String ensemble, String version, boolean allowWrites) {}
 
     Api(Connections connections, Monitor monitor, boolean allowWrites) {
+        this.connections = connections;
         this.allowWrites = allowWrites;
         var browser = new TreeBrowser(connections);
         var scans = new SubtreeScans(connections);
@@ -93,7 +96,13 @@ final class Api {
         if (call == null) {
             throw CliException.usage("The console has no such call: reload the page");
         }
-        return call.run(body, feedback);
+        try {
+            return call.run(body, feedback);
+        } catch (KeeperException.NoAuthException e) {
+            throw connections.denials().explain(ZooKeeperErrors.explain(e));
+        } catch (CliException e) {
+            throw Denials.isDenial(e) ? connections.denials().explain(e) : e;
+        }
     }
 
     /** Returns a path that a page has sent, if it is valid. */

@@ -1,7 +1,9 @@
 package dev.quorate.cli.console;
 
 import dev.quorate.cli.connect.Admin;
+import dev.quorate.cli.connect.Denials;
 import dev.quorate.cli.connect.DirectTarget;
+import dev.quorate.cli.connect.KnownTenants;
 import dev.quorate.cli.connect.Target;
 import dev.quorate.cli.kube.KubeTarget;
 import dev.quorate.cli.kube.OperatorView;
@@ -22,6 +24,7 @@ final class Connections {
     private final Target target;
     private final String name;
     private final ReentrantLock sessionLock = new ReentrantLock();
+    private final KnownTenants tenants = new KnownTenants(this::admin);
     private volatile long sessionId;
 
     private Connections(Target target, String name) {
@@ -60,6 +63,10 @@ final class Connections {
         } finally {
             sessionLock.unlock();
         }
+    }
+
+    Denials denials() throws InterruptedException {
+        return target.denials(zooKeeper(), tenants);
     }
 
     /** Returns the id of the console's own session, or 0. */

@@ -60,7 +60,8 @@ final class HistoryCalls {
             @Nullable Value past,
             @Nullable Value present) {}
 
-    record Preview(SubtreeUndo.Counts counts, String fingerprint, List<Difference> differences) {}
+    /** @param denied why subtrees were not compared */
+    record Preview(SubtreeUndo.Counts counts, String fingerprint, List<Difference> differences, List<String> denied) {}
 
     /** @param fingerprint that of the {@link Preview} which the user has confirmed */
     record Undo(String path, String zxid, boolean overwrite, String fingerprint) {}
@@ -129,7 +130,8 @@ final class HistoryCalls {
                                 each.otherAcl(),
                                 value(each.past()),
                                 value(each.present())))
-                        .toList());
+                        .toList(),
+                connections.denials().reasons(undo.denied()));
     }
 
     private static @Nullable Value value(SubtreeUndo.@Nullable Data data) {

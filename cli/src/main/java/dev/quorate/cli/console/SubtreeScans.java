@@ -38,14 +38,18 @@ final class SubtreeScans {
 
     /**
      * @param complete false if the search stopped at {@link #MAX_MATCHES}
-     * @param denied the znodes that ACLs have hidden, each with its subtree
+     * @param denied why subtrees were not searched
      */
-    record Matches(List<Match> matches, long searched, boolean complete, int denied) {}
+    record Matches(List<Match> matches, long searched, boolean complete, List<String> denied) {}
 
-    /** @param parts the largest subtrees by bytes and by znodes; the totals include the others */
-    record Space(String path, long znodes, long bytes, List<Space> parts) {}
+    /**
+     * @param partial whether a part of the subtree could not be read, so that the totals are too low
+     * @param parts the largest subtrees by bytes and by znodes; the totals include the others
+     */
+    record Space(String path, long znodes, long bytes, boolean partial, List<Space> parts) {}
 
-    record Measured(Space top, int denied) {}
+    /** @param denied why subtrees were not measured */
+    record Measured(Space top, List<String> denied) {}
 
     private static final class EnoughMatches extends RuntimeException {}
 
@@ -84,7 +88,8 @@ final class SubtreeScans {
             complete = false;
         }
         matches.sort(Comparator.comparing(Match::path));
-        return new Matches(matches, searched.get(), complete, walk.deniedCount());
+        return new Matches(
+                matches, searched.get(), complete, connections.denials().reasons(walk.denied()));
     }
 
     private static void searchData(String path, int code, byte @Nullable [] data, Pattern text, List<Match> matches)
@@ -121,16 +126,17 @@ final class SubtreeScans {
         Usage total = Objects.requireNonNull(sizes.remove(top));
         Map<String, List<Usage>> byParent =
                 sizes.values().stream().collect(Collectors.groupingBy(usage -> ZnodePath.parent(usage.path())));
-        return new Measured(space(total, byParent), walk.deniedCount());
+        return new Measured(
+                space(total, byParent, walk.denied()), connections.denials().reasons(walk.denied()));
     }
 
-    private static Space space(Usage usage, Map<String, List<Usage>> byParent) {
+    private static Space space(Usage usage, Map<String, List<Usage>> byParent, List<String> denied) {
         List<Usage> children = byParent.getOrDefault(usage.path(), List.of());
         List<Space> parts = Stream.of(Comparator.comparingLong(Usage::bytes), Comparator.comparingLong(Usage::znodes))
                 .flatMap(order -> children.stream().sorted(order.reversed()).limit(MAX_PARTS))
                 .distinct()
-                .map(child -> space(child, byParent))
+                .map(child -> space(child, byParent, denied))
                 .toList();
-        return new Space(usage.path(), usage.znodes(), usage.bytes(), parts);
+        return new Space(usage.path(), usage.znodes(), usage.bytes(), usage.holdsAny(denied), parts);
     }
 }

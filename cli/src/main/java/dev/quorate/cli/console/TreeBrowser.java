@@ -32,7 +32,7 @@ final class TreeBrowser {
      */
     record ChildrenQuery(String path, String filter, int offset, String reveal) {}
 
-    /** @param stat null if an ACL denies reading it */
+    /** @param stat null if the session may not read it */
     record Child(String name, @Nullable ZnodeStat stat) {}
 
     record Children(int total, int matches, int offset, int pageSize, List<Child> children) {}

@@ -2,7 +2,9 @@ package dev.quorate.cli.kube;
 
 import dev.quorate.admin.tls.Pem;
 import dev.quorate.cli.connect.Admin;
+import dev.quorate.cli.connect.Denials;
 import dev.quorate.cli.connect.Endpoint;
+import dev.quorate.cli.connect.KnownTenants;
 import dev.quorate.cli.connect.Login;
 import dev.quorate.cli.connect.LoginOptions;
 import dev.quorate.cli.connect.SecretFiles;
@@ -35,6 +37,7 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
@@ -147,6 +150,16 @@ public final class KubeTarget implements Target {
             session.close();
             session = null;
         }
+    }
+
+    @Override
+    public Duration timeout() {
+        return timeout.timeout();
+    }
+
+    @Override
+    public Denials denials(ZooKeeper zooKeeper, KnownTenants tenants) {
+        return new Denials(zooKeeper, "", "without login options, once spec.auth.superUserSecret is set", tenants);
     }
 
     /** Without login options, this is the super user if the Ensemble has one. */

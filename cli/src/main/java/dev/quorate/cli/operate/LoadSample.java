@@ -1,5 +1,7 @@
 package dev.quorate.cli.operate;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.quorate.admin.SessionsRequest;
 import dev.quorate.admin.TopRequest;
 import dev.quorate.admin.TopResponse;
 import dev.quorate.cli.connect.Admin;
@@ -10,9 +12,11 @@ import dev.quorate.cli.terminal.Units;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** The operations during one sample, summed over the members. This record is the JSON of {@code top}. */
 public record LoadSample(
@@ -24,8 +28,54 @@ public record LoadSample(
         List<TopResponse.PathLoad> paths,
         List<TopResponse.TenantLoad> tenants) {
 
-    /** The operations of one session. */
-    public record ClientLoad(int member, String sessionId, String address, long reads, long writes) {}
+    /**
+     * The operations of one session.
+     *
+     * @param tenant null if it has none, or that is not known
+     */
+    public record ClientLoad(
+            int member,
+            String sessionId,
+            String address,
+            long reads,
+            long writes,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            String tenant) {}
+
+    /** Asks the members for the tenant of each client. A client that has disconnected since the sample gets none. */
+    LoadSample withTenantsOfClients(Admin admin, List<MemberReport> reports) {
+        if (tenants.isEmpty() || clients.isEmpty()) {
+            return this;
+        }
+        var tenantBySession = new HashMap<String, String>();
+        Admin.readAll(
+                        reports,
+                        member -> admin.client()
+                                .sessions(member.endpoint().uri(), admin.token(), new SessionsRequest(false)),
+                        new ArrayList<>())
+                .values()
+                .stream()
+                .flatMap(response -> response.sessions().stream())
+                .forEach(session -> {
+                    if (session.connection() != null
+                            && !session.connection().tenant().isEmpty()) {
+                        tenantBySession.put(
+                                Units.hex(session.sessionId()),
+                                session.connection().tenant());
+                    }
+                });
+        List<ClientLoad> named = clients.stream()
+                .map(each -> new ClientLoad(
+                        each.member,
+                        each.sessionId,
+                        each.address,
+                        each.reads,
+                        each.writes,
+                        tenantBySession.get(each.sessionId)))
+                .toList();
+        return new LoadSample(durationMs, reads, writes, approximate, named, paths, tenants);
+    }
 
     /**
      * Lets all members count at once.
@@ -56,7 +106,7 @@ public record LoadSample(
         responses.forEach((id, response) -> {
             for (var client : response.clients()) {
                 clients.add(new ClientLoad(
-                        id, Units.hex(client.sessionId()), client.address(), client.reads(), client.writes()));
+                        id, Units.hex(client.sessionId()), client.address(), client.reads(), client.writes(), null));
             }
             response.paths().forEach(path -> paths.merge(path.path(), path, LoadSample::sum));
         });

@@ -143,7 +143,8 @@ final class TenantOptions {
     private List<String> passwordHashes(TenantSpec current) {
         var hashes = new LinkedHashSet<>(current.passwordHashes());
         if (passwordFile != null) {
-            String password = SecretFiles.read("--add-password-file", passwordFile);
+            String password =
+                    SecretFiles.read("--add-password-file", passwordFile).strip();
             if (password.length() < MIN_PASSWORD_CHARS || !password.chars().allMatch(c -> c > ' ' && c <= '~')) {
                 throw CliException.usage("The password in " + passwordFile + " must have at least " + MIN_PASSWORD_CHARS
                         + " ASCII characters and no white space. Create one with: head -c 24 /dev/urandom | base64");

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param passwordConnections for each password, oldest first, the connections to all members that use it
  * @param connections those to the member that has the most, because the limit applies to each; likewise the watches
  */
-record TenantReport(
+public record TenantReport(
         String name,
         String path,
         List<String> identities,
@@ -28,7 +28,7 @@ record TenantReport(
         TenantSpec.Limits limits) {
 
     /** Combines the responses of the members. The first one decides which tenants exist. */
-    static List<TenantReport> of(List<TenantsResponse> responses) {
+    public static List<TenantReport> of(List<TenantsResponse> responses) {
         Map<String, List<TenantsResponse.Tenant>> byName = responses.stream()
                 .flatMap(response -> response.tenants().stream())
                 .collect(Collectors.groupingBy(tenant -> tenant.spec().name()));

@@ -8,12 +8,16 @@ import dev.quorate.cli.command.OutputOption;
 import dev.quorate.cli.command.Positive;
 import dev.quorate.cli.command.WatchOptions;
 import dev.quorate.cli.connect.Admin;
+import dev.quorate.cli.connect.MemberReport;
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.Table;
+import dev.quorate.cli.terminal.Terminal;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -52,16 +56,19 @@ public final class TopCommand extends CliCommand {
         watch.repeat(terminal(), output, Duration.ofMillis(200), () -> {
             var remarks = new ArrayList<String>();
             Admin admin = target().admin();
-            LoadSample result = LoadSample.take(admin, admin.token(), admin.poll(), duration, limit, remarks);
+            String token = admin.token();
+            List<MemberReport> reports = admin.poll();
+            LoadSample result = LoadSample.take(admin, token, reports, duration, limit, remarks)
+                    .withTenantsOfClients(admin, reports);
             return () -> {
-                print(result);
+                print(result, remarks);
                 terminal().flush();
                 remarks.forEach(terminal()::note);
             };
         });
     }
 
-    private void print(LoadSample result) {
+    private void print(LoadSample result, List<String> remarks) {
         if (output.isJson()) {
             terminal().printJson(result);
             return;
@@ -69,11 +76,7 @@ public final class TopCommand extends CliCommand {
         terminal()
                 .println(rate(result.reads()) + " reads/s and " + rate(result.writes()) + " writes/s"
                         + (result.approximate() ? ", over so many paths that the rates below may be too low" : ""));
-        var clients = new Table("READS/S", "WRITES/S", "MEMBER", "SESSION", "ADDRESS");
-        for (var client : result.clients()) {
-            clients.row(
-                    rate(client.reads()), rate(client.writes()), client.member(), client.sessionId(), client.address());
-        }
+        Table clients = clientTable(result, remarks);
         var paths = new Table("READS/S", "WRITES/S", "PATH");
         result.paths().forEach(path -> paths.row(rate(path.reads()), rate(path.writes()), path.path()));
         for (Table table : List.of(clients, paths)) {
@@ -84,6 +87,32 @@ public final class TopCommand extends CliCommand {
             terminal().println("");
             terminal().print(TenantLoads.table(result.tenants(), this::rate));
         }
+    }
+
+    /** Scripts rely on the released columns, so only a terminal gets one for the tenant. */
+    private Table clientTable(LoadSample result, List<String> remarks) {
+        String[] headers = {"READS/S", "WRITES/S", "MEMBER", "SESSION", "ADDRESS", "TENANT"};
+        boolean hasTenantColumn =
+                !result.tenants().isEmpty() && terminal().devices().out() == Terminal.Device.TERMINAL;
+        int columns = hasTenantColumn ? headers.length : headers.length - 1;
+        var table = new Table(Arrays.copyOf(headers, columns));
+        for (var client : result.clients()) {
+            @Nullable
+            Object[] cells = {
+                rate(client.reads()),
+                rate(client.writes()),
+                client.member(),
+                client.sessionId(),
+                client.address(),
+                client.tenant()
+            };
+            table.row(Arrays.copyOf(cells, columns));
+            if (!hasTenantColumn && client.tenant() != null) {
+                remarks.add("Session " + client.sessionId() + " from " + client.address() + " belongs to tenant "
+                        + client.tenant());
+            }
+        }
+        return table;
     }
 
     private String rate(long count) {

@@ -6,6 +6,7 @@ import dev.quorate.cli.command.Examples;
 import dev.quorate.cli.command.OutputOption;
 import dev.quorate.cli.command.Positive;
 import dev.quorate.cli.terminal.Table;
+import dev.quorate.cli.terminal.Terminal;
 import dev.quorate.cli.terminal.Units;
 import java.util.Comparator;
 import java.util.List;
@@ -58,10 +59,12 @@ public final class DiskUsageCommand extends CliCommand {
     protected void run() throws KeeperException, InterruptedException {
         var walk = new TreeWalk(target().zooKeeper(), terminal());
         Map<String, Usage> subtrees = Usage.measure(walk, path, depth);
-        print(subtrees.values().stream()
-                .sorted(largestFirst())
-                .limit(limit + 1L)
-                .toList());
+        print(
+                subtrees.values().stream()
+                        .sorted(largestFirst())
+                        .limit(limit + 1L)
+                        .toList(),
+                walk.denied());
         if (subtrees.size() > limit + 1) {
             terminal().flush();
             terminal().note("Not listed: " + Units.count(subtrees.size() - limit - 1L, "smaller subtree"));
@@ -77,13 +80,22 @@ public final class DiskUsageCommand extends CliCommand {
                 .thenComparing(Usage::path);
     }
 
-    private void print(List<Usage> largest) {
+    private void print(List<Usage> largest, List<String> denied) {
         if (output.isJson()) {
             terminal().printJson(largest);
             return;
         }
         var table = new Table("ZNODES", "DATA", "PATH");
-        largest.forEach(usage -> table.row(usage.znodes(), Units.bytes(usage.bytes()), usage.path()));
+        // Scripts get plain numbers, and learn from the exit code that some are too low.
+        List<String> unread = terminal().devices().out() == Terminal.Device.TERMINAL ? denied : List.of();
+        for (Usage usage : largest) {
+            String bound = usage.holdsAny(unread) ? ">= " : "";
+            if (unread.contains(usage.path())) {
+                table.row("?", "?", usage.path());
+            } else {
+                table.row(bound + usage.znodes(), bound + Units.bytes(usage.bytes()), usage.path());
+            }
+        }
         terminal().print(table);
     }
 }

@@ -39,7 +39,7 @@ public final class SubtreeDelete {
         }
     }
 
-    /** Reads the subtree. It fails if an ACL hides a part of it. */
+    /** Reads the subtree. It fails if the session may not read a part of it. */
     public static SubtreeDelete list(ZooKeeper zooKeeper, Feedback feedback, String top)
             throws KeeperException, InterruptedException {
         requireDeletable(top);

@@ -67,7 +67,7 @@ public final class TreeCommand extends CliCommand {
         if (output.isJson()) {
             terminal().printJson(paths);
         }
-        walk.requireComplete("their children are missing");
+        walk.requireComplete("the tree is incomplete");
     }
 
     private static void pushChildren(Line parent, List<String> children, Deque<Line> unprinted) {

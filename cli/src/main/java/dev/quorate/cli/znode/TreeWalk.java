@@ -1,5 +1,6 @@
 package dev.quorate.cli.znode;
 
+import dev.quorate.cli.connect.Denials;
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Feedback;
@@ -7,7 +8,6 @@ import dev.quorate.cli.terminal.Progress;
 import dev.quorate.cli.terminal.Units;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
 import org.apache.zookeeper.KeeperException;
@@ -27,7 +27,7 @@ public final class TreeWalk {
      * A visited znode.
      *
      * @param depth 0 for the top of the walk
-     * @param stat null if the znode's ACL denies reading it
+     * @param stat null if the session may not read the znode
      */
     public record Visit(String path, int depth, @Nullable Stat stat) {}
 
@@ -90,18 +90,18 @@ public final class TreeWalk {
         }
     }
 
-    /** Returns the number of znodes that an ACL has hidden, each with its subtree. */
-    public int deniedCount() {
-        return denied.size();
+    /** Returns the tops of the subtrees that the session may not read. */
+    public List<String> denied() {
+        return denied;
     }
 
-    /** Fails if an ACL has hidden a part of the subtree. */
+    /** Fails if the session may not read a part of the subtree. */
     void requireComplete(String consequence) {
         if (!denied.isEmpty()) {
             throw new CliException(
                     ExitCode.DENIED,
-                    "ACLs deny reading " + Units.count(denied.size(), "znode") + ", such as " + Collections.min(denied)
-                            + ", so " + consequence);
+                    Units.count(denied.size(), "subtree") + " could not be read, so " + consequence,
+                    new Denials.Unread(denied));
         }
     }
 }

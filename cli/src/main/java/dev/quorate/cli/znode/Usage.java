@@ -1,6 +1,7 @@
 package dev.quorate.cli.znode;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.apache.zookeeper.KeeperException;
 
@@ -21,6 +22,12 @@ public record Usage(String path, long znodes, long bytes) {
             }
         });
         return subtrees;
+    }
+
+    /** Returns whether the subtree has one of these znodes. */
+    public boolean holdsAny(List<String> paths) {
+        String prefix = path.equals(ZnodePath.ROOT) ? path : path + "/";
+        return paths.stream().anyMatch(each -> each.equals(path) || each.startsWith(prefix));
     }
 
     private Usage plus(Usage other) {

@@ -52,7 +52,7 @@ public final class WatchCommand extends CliCommand {
         var events = new LinkedBlockingQueue<WatchedEvent>();
         target().zooKeeper()
                 .addWatch(path, events::add, recursive ? AddWatchMode.PERSISTENT_RECURSIVE : AddWatchMode.PERSISTENT);
-        terminal().note("Watching " + path);
+        terminal().note("Watching " + path + (recursive ? ", except for the znodes that this login may not read" : ""));
         long printed = 0;
         while (count == null || printed < count) {
             WatchedEvent event = events.take();

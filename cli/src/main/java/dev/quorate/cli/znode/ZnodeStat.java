@@ -34,7 +34,7 @@ public record ZnodeStat(
                 stat.getNumChildren());
     }
 
-    /** A path with its stat, which is null if an ACL denies reading it. */
+    /** A path with its stat, which is null if the session may not read it. */
     record Entry(String path, @Nullable ZnodeStat stat) {
         static Entry of(String path, @Nullable Stat stat) {
             return new Entry(path, stat == null ? null : ZnodeStat.of(stat));

@@ -49,6 +49,7 @@ class ConsoleBrowserTest {
             beforeMigration.writeData();
             application.writeData();
             application.writeMarkup();
+            application.writeTenant(ensemble.cli(), folder);
             application.startClients();
             application.startSlowClient(ensemble.socketAddress(2));
             runInBrowser(

@@ -6,6 +6,7 @@ import static org.apache.zookeeper.CreateMode.EPHEMERAL_SEQUENTIAL;
 import static org.apache.zookeeper.CreateMode.PERSISTENT;
 import static org.apache.zookeeper.ZooDefs.Ids.OPEN_ACL_UNSAFE;
 
+import dev.quorate.cli.Cli;
 import dev.quorate.cli.connect.Login;
 import dev.quorate.cli.connect.Session;
 import dev.quorate.testkit.RawClient;
@@ -13,6 +14,8 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,8 +52,11 @@ final class ExampleApplication implements AutoCloseable {
     }
 
     ZooKeeper connect(String user) throws InterruptedException {
-        var session =
-                Session.open(servers, null, new Login.Password(user, "secret-password", false), Duration.ofMinutes(1));
+        return connect(user, "secret-password");
+    }
+
+    private ZooKeeper connect(String user, String password) throws InterruptedException {
+        var session = Session.open(servers, null, new Login.Password(user, password, false), Duration.ofMinutes(1));
         sessions.add(session);
         return session.zooKeeper();
     }
@@ -92,6 +98,23 @@ final class ExampleApplication implements AutoCloseable {
         }
         createChildren(deployer, "/queue/emails", 2500, "job-%010d"::formatted, 60);
         ZKUtil.deleteRecursive(connect("cleanup-job"), "/app/config");
+    }
+
+    /** Creates the tenant {@code kafka}, which then deletes a subtree of its own. */
+    void writeTenant(Cli cli, Path folder) throws IOException, KeeperException, InterruptedException {
+        String password = "the-password-of-kafka";
+        cli.ok(
+                "tenant",
+                "kafka",
+                "--path=/tenants/kafka",
+                "--max-znodes=100",
+                "--max-bytes=64Mi",
+                "--add-password-file=" + Files.writeString(folder.resolve("kafka"), password));
+        ZooKeeper kafka = connect("kafka", password);
+        kafka.create("/tenants/kafka/brokers", new byte[0], OPEN_ACL_UNSAFE, PERSISTENT);
+        kafka.create("/tenants/kafka/brokers/ids", new byte[0], OPEN_ACL_UNSAFE, PERSISTENT);
+        ZKUtil.deleteRecursive(kafka, "/tenants/kafka/brokers");
+        repeat(Duration.ofMillis(50), () -> kafka.exists("/tenants/kafka/controller", false));
     }
 
     void writeMarkup() throws KeeperException, InterruptedException {

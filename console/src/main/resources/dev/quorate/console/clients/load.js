@@ -10,7 +10,7 @@ import { blank, polled } from '../widgets/states.js';
 
 /** @type {Column[]} */
 const RATE_COLUMNS = [
-  { title: 'Share', width: '96px' },
+  { title: 'Share', width: '84px' },
   { title: 'Reads/s', numeric: true, width: '72px' },
   { title: 'Writes/s', numeric: true, width: '84px' },
 ];

@@ -56,12 +56,14 @@ export const sessionsTable = component(
   (/** @type {SessionsProps} */ props) => {
     const open = ref('');
     /** @param {string} title @param {SessionOrder} order */
-    const sorter = (title, order) =>
-      el(
+    const sorter = (title, order) => ({
+      title,
+      control: el(
         'button.sorter',
         { type: 'button', 'aria-pressed': props.order === order, onClick: () => props.onOrder(order) },
         title,
-      );
+      ),
+    });
 
     /** @param {SessionRow} row */
     function sessionRow(row) {
@@ -97,13 +99,13 @@ export const sessionsTable = component(
       }
       const columns = [
         { title: '', width: '36px' },
-        { title: sorter('Session', 'NEWEST'), width: '170px' },
+        { ...sorter('Session', 'NEWEST'), width: '170px' },
         { title: 'Client' },
         { title: 'Member', numeric: true, width: '90px' },
         { title: 'Timeout', numeric: true, width: '100px' },
-        { title: sorter('Ephemerals', 'EPHEMERALS'), numeric: true, width: '120px' },
-        { title: sorter('Watches', 'WATCHES'), numeric: true, width: '110px' },
-        { title: sorter('Queued requests', 'QUEUED'), numeric: true, width: '150px' },
+        { ...sorter('Ephemerals', 'EPHEMERALS'), numeric: true, width: '120px' },
+        { ...sorter('Watches', 'WATCHES'), numeric: true, width: '110px' },
+        { ...sorter('Queued requests', 'QUEUED'), numeric: true, width: '150px' },
       ];
       return [
         table(columns, page.rows.flatMap(sessionRow)),

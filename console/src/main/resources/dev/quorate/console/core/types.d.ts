@@ -105,9 +105,9 @@ export type Matches = {
   matches: { path: string; excerpt: string | null }[];
   searched: number;
   complete: boolean;
-  denied: number;
+  denied: string[];
 };
-export type Space = { path: string; znodes: number; bytes: number; parts: Space[] };
+export type Space = { path: string; znodes: number; bytes: number; partial: boolean; parts: Space[] };
 export type DeletePreview = { znodes: number; bytes: number; ephemerals: number; newestCzxid: string; paths: string[] };
 
 export type ChangeKind = 'CREATE' | 'SET_DATA' | 'SET_ACL' | 'DELETE' | 'DELETE_CHILDREN';
@@ -136,6 +136,7 @@ export type UndoPreview = {
   counts: { missing: number; changed: number; unchanged: number; ephemerals: number; unreadable: number };
   fingerprint: string;
   differences: Difference[];
+  denied: string[];
 };
 
 export type Client = { sessionId: string; address: string | null; identities: string[]; tenant: string; own: boolean };
@@ -187,7 +188,7 @@ export type Calls = {
   children: [{ path: string; filter: string; offset: number; reveal: string }, Children];
   znode: [{ path: string; knownMzxid: string }, Znode];
   search: [{ path: string; text: string; inData: boolean }, Matches];
-  usage: [{ path: string }, { top: Space; denied: number }];
+  usage: [{ path: string }, { top: Space; denied: string[] }];
   history: [{ path: string; sinceMs: number; toZxid: string; kinds: ChangeKind[]; session: string }, ChangePage];
   sessions: [{ filter: string; order: SessionOrder; offset: number }, Sessions];
   load: [object, Load];

@@ -8,7 +8,7 @@ import { count, dateTime, number } from '../logic/format.js';
 import { lineage } from '../logic/paths.js';
 import { badge, checkbox, expandableRow, select, table } from '../widgets/controls.js';
 import { dialog } from '../widgets/dialog.js';
-import { awaited, blank, failureNotice, notice, progress } from '../widgets/states.js';
+import { awaited, blank, deniedNotice, failureNotice, notice, progress } from '../widgets/states.js';
 import { valueDiff } from '../widgets/value.js';
 /** @import { Change, Difference, UndoPreview } from '../core/types.js' */
 
@@ -65,25 +65,32 @@ export const undoDialog = component(
       );
 
     /** @param {UndoPreview} result */
-    function effects({ counts: { missing, changed, unchanged, ephemerals, unreadable }, differences }) {
+    function effects({ counts: { missing, changed, unchanged, ephemerals, unreadable }, differences, denied }) {
       const tally = /** @type {const} */ ([
         [missing, 'missing'],
         [changed, 'changed since'],
         [unchanged, 'unchanged'],
         [ephemerals, 'ephemeral, skipped'],
+        [unreadable, 'not compared'],
       ]);
+      const notCompared = deniedNotice(
+        `${count(unreadable, 'znode')} could not be compared, and may be missing or changed.`,
+        denied,
+      );
+      if (unreadable > 0 && missing + changed + unchanged === 0) return notCompared;
       return [
+        notCompared,
         el(
           '.tally',
-          tally.map(([value, label]) => el('.figure', el('b', number(value)), el('span.muted', label))),
+          tally
+            .filter(([value, label]) => value > 0 || label !== 'not compared')
+            .map(([value, label]) => el('.figure', el('b', number(value)), el('span.muted', label))),
         ),
         differences.length > 0
           ? el('.listing', table(COLUMNS, differences.flatMap(row)))
-          : blank('check', 'Nothing to bring back', 'The subtree already has this state.'),
+          : unreadable === 0 && blank('check', 'Nothing to bring back', 'The subtree already has this state.'),
         missing + changed > differences.length &&
           el('p.muted', `The list has the first ${number(differences.length)} znodes.`),
-        unreadable > 0 &&
-          notice('warn', `ACLs deny reading ${count(unreadable, 'znode')}, which could not be compared.`),
         changed > 0 &&
           checkbox(
             `Give the ${count(changed, 'changed znode')} the earlier data and ACL`,

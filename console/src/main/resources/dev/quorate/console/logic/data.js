@@ -43,7 +43,10 @@ export const hexDump = (data, start = 0) =>
     text: Array.from(row, (byte) => (byte >= 32 && byte < 127 ? String.fromCharCode(byte) : '.')).join(''),
   }));
 
-/** @typedef {'text' | 'crlf' | 'hex'} Encoding */
+/** @typedef {'text' | 'crlf' | 'mixed' | 'hex'} Encoding */
+
+/** Unicode's picture of that character. */
+export const CARRIAGE_RETURN = '␍';
 
 /**
  * Returns the data as a text field can hold it. Such a field turns every line break into a line feed.
@@ -53,11 +56,15 @@ export function toEditable(data) {
   const text = asText(data);
   if (text !== null && !text.includes('\r')) return { text, encoding: 'text' };
   if (text !== null && !/\r(?!\n)|(?<!\r)\n/.test(text)) return { text: text.replaceAll('\r', ''), encoding: 'crlf' };
+  if (text !== null && !text.includes(CARRIAGE_RETURN)) {
+    return { text: text.replaceAll('\r', CARRIAGE_RETURN), encoding: 'mixed' };
+  }
   return { text: hexRows(data).map(hexBytes).join('\n'), encoding: 'hex' };
 }
 
 /** Reverses toEditable. Returns null for invalid hex. @param {string} text @param {Encoding} encoding */
 export function fromEditable(text, encoding) {
+  if (encoding === 'mixed') return new TextEncoder().encode(text.replaceAll(CARRIAGE_RETURN, '\r'));
   if (encoding !== 'hex') return new TextEncoder().encode(encoding === 'crlf' ? text.replaceAll('\n', '\r\n') : text);
   const digits = text.replace(/\s/g, '');
   if (digits.length % 2 || /[^\da-f]/i.test(digits)) return null;

@@ -74,6 +74,7 @@ export const aclDialog = component(
       return dialog(
         {
           title: `Set the ACL of ${path}`,
+          edited: changed,
           onClose,
           action: { label: 'Set ACL', run, disabled: !changed || acl.length === 0 || save.running },
         },

@@ -5,7 +5,7 @@ import { component, el, valueOf } from '../core/dom.js';
 import { address, go } from '../core/router.js';
 import { announce } from '../core/store.js';
 import { useTask } from '../core/task.js';
-import { fromEditable, indented, isJson, toBase64, toEditable } from '../logic/data.js';
+import { CARRIAGE_RETURN, fromEditable, indented, isJson, toBase64, toEditable } from '../logic/data.js';
 import { bytes, count } from '../logic/format.js';
 import { childOf, parentOf } from '../logic/paths.js';
 import { button, checkbox, input } from '../widgets/controls.js';
@@ -55,6 +55,7 @@ export const createDialog = component(
       dialog(
         {
           title: `New child of ${path}`,
+          edited: Boolean(name.value || text.value),
           onClose,
           action: { label: 'Create', run, disabled: !name.value || create.running },
         },
@@ -107,6 +108,7 @@ export const editDialog = component(
       return dialog(
         {
           title: `Edit ${path}`,
+          edited: text.value !== original,
           onClose,
           action: { label, run, danger: conflict, disabled: invalid || save.running || text.value === original },
         },
@@ -127,6 +129,7 @@ export const editDialog = component(
           el(
             'p.muted',
             encoding === 'hex' && 'The data is binary, so you edit it as hex. ',
+            encoding === 'mixed' && `The line ends are mixed, so ${CARRIAGE_RETURN} stands for a carriage return. `,
             gzip && 'It is compressed again. ',
             `It is saved only if the version is still ${base.value.stat.version}.`,
           ),

@@ -68,7 +68,6 @@ function item(row) {
     key: path,
     id: selected ? 'selected-znode' : null,
     role: 'treeitem',
-    'aria-label': nameOf(path),
     'aria-level': depth + 1,
     'aria-selected': selected,
     'aria-expanded': parent ? Boolean(branch) : null,

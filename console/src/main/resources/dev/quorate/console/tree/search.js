@@ -6,7 +6,7 @@ import { address, route, setQuery } from '../core/router.js';
 import { useTask } from '../core/task.js';
 import { count } from '../logic/format.js';
 import { card, checkbox, form, input } from '../widgets/controls.js';
-import { awaited, blank } from '../widgets/states.js';
+import { awaited, blank, deniedNotice } from '../widgets/states.js';
 /** @import { Matches } from '../core/types.js' */
 
 /** @param {string} text @param {string} wanted */
@@ -22,7 +22,10 @@ const results = ({ matches, searched, complete, denied }, wanted) =>
   card(
     count(matches.length, 'match', 'matches'),
     el('span.muted', `${count(searched, 'znode')} searched`),
-    matches.length === 0 && blank('search', 'Nothing matches', 'Try a shorter text, or search from a parent.'),
+    deniedNotice('A part of this subtree was not searched.', denied),
+    matches.length === 0 &&
+      denied.length === 0 &&
+      blank('search', 'Nothing matches', 'Try a shorter text, or search from a parent.'),
     el(
       'ul.matches',
       matches.map(({ path, excerpt }) =>
@@ -33,12 +36,7 @@ const results = ({ matches, searched, complete, denied }, wanted) =>
         ),
       ),
     ),
-    (!complete || denied > 0) &&
-      el(
-        'footer',
-        !complete && 'The search stopped here. Use a longer text, or a smaller subtree. ',
-        denied > 0 && `ACLs hide ${count(denied, 'subtree')}.`,
-      ),
+    !complete && el('footer', 'The search stopped here. Use a longer text, or a smaller subtree.'),
   );
 
 export const searchTab = component(['path'], (/** @type {{ path: string }} */ { path }) => {

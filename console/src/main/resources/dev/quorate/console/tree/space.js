@@ -3,11 +3,11 @@ import { call } from '../core/api.js';
 import { component, el } from '../core/dom.js';
 import { address, route, setQuery } from '../core/router.js';
 import { useTask } from '../core/task.js';
-import { bytes, count, number } from '../logic/format.js';
+import { bytes, count, NONE, number } from '../logic/format.js';
 import { nameOf } from '../logic/paths.js';
 import { squarify, sum } from '../logic/treemap.js';
 import { bar, card, choice, table } from '../widgets/controls.js';
-import { awaited, blank } from '../widgets/states.js';
+import { awaited, blank, deniedNotice } from '../widgets/states.js';
 /** @import { VNodeChild } from '/lib/vue.js' */
 /** @import { Space } from '../core/types.js' */
 /** @import { Box } from '../logic/treemap.js' */
@@ -84,10 +84,11 @@ function tiles(space, measure, area, colour) {
   });
 }
 
-/** @param {Space} top @param {number} denied */
+/** @param {Space} top @param {string[]} denied */
 function picture(top, denied) {
   const measure = route.value.query.by === 'znodes' ? 'znodes' : 'bytes';
   const parts = largestParts(top, measure);
+  const rows = [...parts.slice(0, MAX_TABLE_ROWS), ...top.parts.filter((part) => part.partial && part[measure] === 0)];
   const columns = [
     { title: 'Largest subtrees' },
     { title: 'Share', width: '220px' },
@@ -97,7 +98,10 @@ function picture(top, denied) {
   return card(
     'Space',
     [
-      el('span.muted', `${count(top.znodes, 'znode')} with ${bytes(top.bytes)} of data`),
+      el(
+        'span.muted',
+        `${top.partial ? 'At least ' : ''}${count(top.znodes, 'znode')} with ${bytes(top.bytes)} of data`,
+      ),
       choice(
         'segments',
         [
@@ -108,37 +112,36 @@ function picture(top, denied) {
         (by) => setQuery({ by }),
       ),
     ],
+    deniedNotice('The picture and the totals leave out what could not be read.', denied),
     parts.length === 0
-      ? blank(
-          'tree',
-          'Nothing to draw',
-          top.znodes > 1 ? 'The znodes below this one have no data.' : 'This znode has no children.',
-        )
+      ? !top.partial &&
+          blank(
+            'tree',
+            'Nothing to draw',
+            top.znodes > 1 ? 'The znodes below this one have no data.' : 'This znode has no children.',
+          )
       : [
           el('.treemap', { 'aria-hidden': true }, tiles(top, measure, AREA)),
           table(
             columns,
-            parts
-              .slice(0, MAX_TABLE_ROWS)
-              .map((part, i) =>
+            rows.map((part, i) =>
+              el(
+                'tr',
+                el('td', el('a.mono', { href: spaceAddress(part.path, measure) }, part.path)),
                 el(
-                  'tr',
-                  el('td', el('a.mono', { href: spaceAddress(part.path, measure) }, part.path)),
+                  'td',
                   el(
-                    'td',
-                    el(
-                      '.row',
-                      bar([COLOURS[i % COLOURS.length] ?? '', part[measure] / top[measure]]),
-                      el('span.share', `${((100 * part[measure]) / top[measure]).toFixed(1)}%`),
-                    ),
+                    '.row',
+                    bar([COLOURS[i % COLOURS.length] ?? '', part[measure] / top[measure]]),
+                    el('span.share', top.partial ? NONE : `${((100 * part[measure]) / top[measure]).toFixed(1)}%`),
                   ),
-                  el('td.numeric', number(part.znodes)),
-                  el('td.numeric', bytes(part.bytes)),
                 ),
+                el('td.numeric', part.partial && '≥ ', number(part.znodes)),
+                el('td.numeric', part.partial && '≥ ', bytes(part.bytes)),
               ),
+            ),
           ),
         ],
-    denied > 0 && el('footer', `ACLs hide ${count(denied, 'subtree')}, so the totals are too low.`),
   );
 }
 

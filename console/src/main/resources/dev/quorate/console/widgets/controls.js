@@ -1,8 +1,10 @@
 // The small parts that every page is made of.
+import { isVNode } from '/lib/vue.js';
 import { el, valueOf } from '../core/dom.js';
 import { address } from '../core/router.js';
 import { about } from '../core/store.js';
 import { ago, number, time } from '../logic/format.js';
+import { sum } from '../logic/treemap.js';
 import { icon } from './icons.js';
 /** @import { VNodeChild } from '/lib/vue.js' */
 /** @import { IconName } from './icons.js' */
@@ -88,21 +90,34 @@ export function form(selector, onSubmit, ...fields) {
   return el(`form${selector}`, { onSubmit: submit }, ...fields);
 }
 
-/** @typedef {{ title: VNodeChild, numeric?: boolean, width?: string }} Column */
+/** @typedef {{ title: string, control?: VNodeChild, numeric?: boolean, width?: string }} Column */
 
-/** Columns without a width share the rest. @param {Column[]} columns @param {VNodeChild} rows */
-export const table = (columns, rows) =>
-  el(
-    'table',
-    el(
-      'thead',
-      el(
-        'tr',
-        columns.map(({ title, numeric, width }) => el('th', { class: { numeric }, style: { width } }, title)),
-      ),
-    ),
-    el('tbody', rows),
+/** Returns the pixels that a column needs at least. @param {Column} column */
+const minWidth = ({ width }) => (!width ? 180 : width.endsWith('px') ? parseInt(width) : 115);
+
+/** @param {unknown} children */
+const elements = (children) => [children].flat(Infinity).filter(isVNode);
+
+/**
+ * Columns without a width share the rest. Where they do not fit, each row becomes a block of labelled cells.
+ * @param {Column[]} columns The one without a title has the buttons of expandable rows. @param {VNodeChild} rows
+ */
+export function table(columns, rows) {
+  for (const row of elements(rows)) {
+    elements(row.children).forEach(({ props }, i) => {
+      const { title, width } = columns[i] ?? {};
+      if (props && !props.colspan) Object.assign(props, { 'data-label': title, 'data-long': !width?.endsWith('px') });
+    });
+  }
+  /** @param {Column} column */
+  const header = ({ title, control, numeric, width }) =>
+    el('th', { class: { numeric }, style: { width } }, control ?? (title || el('span.unseen', 'Details')));
+  return el(
+    '.table',
+    { style: { '--min-width': `${sum(columns.map(minWidth))}px` } },
+    el('table', el('thead', el('tr', columns.map(header))), el('tbody', rows)),
   );
+}
 
 /**
  * A row, and the details below it while it is open.
@@ -159,17 +174,22 @@ export const pathLink = (path) => el('a.mono', { href: address('tree', path), ti
 export const sessionLink = (id) => el('a.mono', { href: address('clients', '/', { filter: id }) }, id);
 
 /**
- * Names a client by its tenant, its identities and its address.
+ * Names a client by its tenant, its identities and its address. One login can prove several identities with the same
+ * name, so each name stands once.
  * @param {string[]} identities @param {string | null} ip @param {string} [tenant]
  */
-export const clientName = (identities, ip, tenant) =>
-  el(
+export function clientName(identities, ip, tenant) {
+  const names = identities.map((identity) => identity.slice(identity.indexOf(':') + 1));
+  return el(
     'span.client',
     { title: [...identities, ip].join(' ') },
     tenant ? badge(tenant, 'plain', 'The tenant') : null,
-    identities.map((identity) => {
-      const nameAt = identity.indexOf(':') + 1;
-      return el('span', el('span.faint', identity.slice(0, nameAt)), el('b', identity.slice(nameAt)));
-    }),
+    names.map(
+      (name, i) =>
+        name !== tenant &&
+        names.indexOf(name) === i &&
+        el('span', el('span.faint', identities[i]?.slice(0, -name.length)), el('b', name)),
+    ),
     ip && el('span.mono', { class: { muted: identities.length } }, ip),
   );
+}

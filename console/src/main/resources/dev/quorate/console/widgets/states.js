@@ -11,7 +11,7 @@ import { icon } from './icons.js';
 
 /** @param {IconName} name @param {string} title @param {VNodeChild} text @param {VNodeChild[]} actions */
 export const blank = (name, title, text, ...actions) =>
-  el('.blank', el('.halo', icon(name)), el('h3', title), el('p', text), actions.length > 0 && el('.actions', actions));
+  el('.blank', el('.halo', icon(name)), el('h2', title), el('p', text), actions.length > 0 && el('.actions', actions));
 
 /** @param {Tone} tone @param {VNodeChild[]} content */
 export const notice = (tone, ...content) =>
@@ -53,6 +53,8 @@ export function progress({ progress: state, cancel }) {
   );
 }
 
+const OTHER_LOGIN = 'For another login, start the console again.';
+
 /** @type {Partial<Record<Failure['code'], string>>} */
 const TITLES = {
   CANCELLED: 'Cancelled',
@@ -68,8 +70,21 @@ export const failed = ({ code, message }, retry) =>
   blank(
     code === 'DENIED' ? 'lock' : code === 'CANCELLED' ? 'close' : 'alert',
     TITLES[code] ?? 'That did not work',
-    sentence(message),
+    code === 'DENIED' ? `${sentence(message)} ${OTHER_LOGIN}` : sentence(message),
     button('Try again', retry, { icon: 'refresh' }),
+  );
+
+/**
+ * Says that a result leaves out what the console's login may not read.
+ * @param {string} consequence @param {string[]} reasons
+ */
+export const deniedNotice = (consequence, reasons) =>
+  reasons.length > 0 &&
+  notice(
+    'warn',
+    el('b', consequence),
+    reasons.map((reason) => el('p', sentence(reason))),
+    el('p', OTHER_LOGIN),
   );
 
 /**

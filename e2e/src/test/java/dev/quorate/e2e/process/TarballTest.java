@@ -75,6 +75,7 @@ class TarballTest {
     void exampleConfigurationRunsThreeMembersThatTheCliCanUse() throws Exception {
         Files.writeString(folder.resolve("peer.key"), "k".repeat(64) + "\n");
         Files.writeString(folder.resolve("admin.token"), "t".repeat(64) + "\n");
+        Files.writeString(folder.resolve("super.password"), "s".repeat(64) + "\n");
         String config = Files.readString(home.resolve("conf/zoo.cfg")).replace("/etc/quorate", folder.toString());
         List<String> servers = new ArrayList<>();
         List<String> endpoints = new ArrayList<>();

@@ -16,8 +16,10 @@ import dev.quorate.ensemble.tree.model.SnapshotRecord;
 import dev.quorate.ensemble.tree.model.ZnodeState;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooKeeper;
@@ -36,11 +38,11 @@ public final class SubtreeUndo {
     private final String top;
     private final Pipeline pipeline = new Pipeline();
     private final List<Difference> listed = new ArrayList<>();
+    private final Set<String> unreadablePaths = new HashSet<>();
     private long missing;
     private long changed;
     private long unchanged;
     private long ephemerals;
-    private long unreadable;
     private long fingerprint;
 
     /** The start of a znode's data, which has {@code size} bytes in all. */
@@ -64,7 +66,7 @@ public final class SubtreeUndo {
      * The numbers of the earlier subtree's znodes, by their state now.
      *
      * @param ephemerals belonged to a session then, or do now, and are left alone
-     * @param unreadable exist, but an ACL denies comparing them
+     * @param unreadable are not compared, because the session may not read them; they may be missing
      */
     public record Counts(long missing, long changed, long unchanged, long ephemerals, long unreadable) {}
 
@@ -152,7 +154,7 @@ public final class SubtreeUndo {
                 missing++;
                 list(true, null);
             } else if (Pipeline.isDenied(code)) {
-                unreadable++;
+                unreadablePaths.add(path);
             } else {
                 Pipeline.check(code, path);
                 if (stat.getEphemeralOwner() != 0) {
@@ -176,7 +178,14 @@ public final class SubtreeUndo {
     }
 
     public Counts counts() {
-        return new Counts(missing, changed, unchanged, ephemerals, unreadable);
+        return new Counts(missing, changed, unchanged, ephemerals, unreadablePaths.size());
+    }
+
+    /** Returns the tops of the subtrees that could not be compared. */
+    public List<String> denied() {
+        return unreadablePaths.stream()
+                .filter(path -> path.equals(top) || !unreadablePaths.contains(ZnodePath.parent(path)))
+                .toList();
     }
 
     /** Returns a value that changes when a client writes one of the znodes that differ. */
@@ -192,7 +201,7 @@ public final class SubtreeUndo {
     /** Creates the missing znodes. It deletes nothing, so znodes that were created since stay. */
     public SubtreeRestore.Result apply(boolean overwrite, Consumer<String> warnings)
             throws KeeperException, InterruptedException {
-        long total = missing + changed + unchanged + unreadable;
+        long total = missing + changed + unchanged + unreadablePaths.size();
         try (var progress = feedback.progress("Restoring znodes", total, Progress.Unit.ITEMS)) {
             return new SubtreeRestore(past, client, overwrite, progress).run(top, top, warnings);
         }

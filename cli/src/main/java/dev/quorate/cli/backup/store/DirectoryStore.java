@@ -2,7 +2,6 @@ package dev.quorate.cli.backup.store;
 
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
-import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -75,7 +74,7 @@ final class DirectoryStore implements BackupStore {
             output.flush();
             channel.force(true);
             channel.close();
-            return new BufferedInputStream(Files.newInputStream(partial));
+            return SizedInput.of(partial);
         }
 
         @Override
@@ -103,7 +102,7 @@ final class DirectoryStore implements BackupStore {
     @Override
     public InputStream open(String name) throws IOException {
         try {
-            return new BufferedInputStream(Files.newInputStream(directory.resolve(name)));
+            return SizedInput.of(directory.resolve(name));
         } catch (NoSuchFileException missing) {
             throw new CliException(ExitCode.NOT_FOUND, locate(name) + " does not exist", missing);
         }

@@ -3,7 +3,6 @@ package dev.quorate.cli.backup.store;
 import dev.quorate.admin.ReplyText;
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
-import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -240,8 +239,9 @@ final class S3Store implements BackupStore {
 
     @Override
     public InputStream open(String name) {
-        return new BufferedInputStream(call(
-                "read", name, () -> s3.getObject(get -> get.bucket(bucket).key(prefix + name))));
+        var body =
+                call("read", name, () -> s3.getObject(get -> get.bucket(bucket).key(prefix + name)));
+        return new SizedInput(body, Objects.requireNonNullElse(body.response().contentLength(), 0L));
     }
 
     @Override

@@ -2,7 +2,10 @@ package dev.quorate.cli.backup.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CyclicBarrier;
@@ -14,6 +17,14 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests that only one of two backups that finish at the same moment gets their common name. */
 class DirectoryStoreTest {
     private static final int ROUNDS = 500;
+
+    @Test
+    void progressKnowsTheSizeOfABackup(@TempDir Path stored) throws IOException {
+        Files.writeString(stored.resolve("a.qbk"), "12345");
+        try (InputStream in = new DirectoryStore(stored).open("a.qbk")) {
+            assertThat(SizedInput.totalBytes(in)).isEqualTo(5);
+        }
+    }
 
     @Test
     void concurrentBackupIsNotReplaced(@TempDir Path folder) throws Exception {
