@@ -165,6 +165,12 @@ public final class AdminClient implements AutoCloseable {
                 .thenApply(response -> AdminJson.readResponse(response.body(), SlowResponse.class));
     }
 
+    /** Fetches a member's settings, recent log and thread dump. */
+    public CompletableFuture<DiagnosticsResponse> diagnostics(URI member, String token) {
+        return send(command(member, Routes.DIAGNOSTICS, token, ""), statusTimeout, MAX_LIST_BYTES)
+                .thenApply(response -> AdminJson.readResponse(response.body(), DiagnosticsResponse.class));
+    }
+
     /** Fetches a member's metrics in the Prometheus text format. */
     public CompletableFuture<String> metrics(URI member) {
         return send(HttpRequest.newBuilder(member.resolve(Routes.METRICS)).build(), statusTimeout, MAX_LIST_BYTES)

@@ -44,6 +44,9 @@ public final class Routes {
     /** POST with any body: a {@link SlowResponse}. */
     public static final String SLOW = "/v1/slow";
 
+    /** POST nothing: a {@link DiagnosticsResponse}, even if the member's event loop does not respond. */
+    public static final String DIAGNOSTICS = "/v1/diagnostics";
+
     /** POST a {@link MigrationRequest}: a {@link MigrationStatus}, once the step is applied. */
     public static final String MIGRATION = "/v1/migration";
 

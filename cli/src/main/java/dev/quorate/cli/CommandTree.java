@@ -12,18 +12,26 @@ import dev.quorate.cli.terminal.Terminal;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.function.Function;
 import picocli.AutoComplete;
 import picocli.CommandLine;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
+import picocli.CommandLine.Model.UsageMessageSpec;
+import picocli.CommandLine.TypeConversionException;
 
 /** Builds picocli's model of {@code quorate} or {@code kubectl quorate}: commands, connection options and help. */
 public final class CommandTree {
     private static final int HELP_WIDTH = 100;
+    private static final ITypeConverter<Long> LONGS = wholeNumbers(Long::valueOf);
+    private static final ITypeConverter<Integer> INTEGERS = wholeNumbers(Integer::valueOf);
 
     private CommandTree() {}
 
@@ -32,17 +40,53 @@ public final class CommandTree {
         var root = new CommandLine(new RootCommand()).setCommandName(plugin ? "kubectl quorate" : "quorate");
         root.getCommandSpec().versionProvider(() ->
                 new String[] {"quorate " + BuildInfo.load().text()});
-        for (CliCommand command : plugin ? Commands.plugin() : Commands.standalone()) {
-            root.addSubcommand(plugin ? forPlugin(command, terminal) : standalone(command, terminal));
+        var groupByCommand = new HashMap<String, String>();
+        for (Commands.Group group : plugin ? Commands.plugin() : Commands.standalone()) {
+            for (CliCommand command : group.commands()) {
+                CommandSpec spec = plugin ? forPlugin(command, terminal) : standalone(command, terminal);
+                root.addSubcommand(spec);
+                groupByCommand.put(spec.name(), group.title());
+            }
         }
+        root.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING, help -> "");
+        root.getHelpSectionMap()
+                .put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, help -> commandList(help, groupByCommand));
         if (!plugin) {
             root.addSubcommand(new AutoComplete.GenerateCompletion());
         }
         return root.registerConverter(Duration.class, new DurationConverter())
+                .registerConverter(Long.class, LONGS)
+                .registerConverter(Long.TYPE, LONGS)
+                .registerConverter(Integer.class, INTEGERS)
+                .registerConverter(Integer.TYPE, INTEGERS)
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setExpandAtFiles(false) // znode data may start with @
                 .setUsageHelpWidth(HELP_WIDTH)
                 .setUsageHelpLongOptionsMaxWidth(30);
+    }
+
+    /** picocli's own messages name Java's types. */
+    private static <T> ITypeConverter<T> wholeNumbers(Function<String, T> parser) {
+        return text -> {
+            try {
+                return parser.apply(text);
+            } catch (NumberFormatException e) {
+                throw new TypeConversionException(
+                        "'" + text + (text.matches("[-+]?[0-9]+") ? "' is out of range" : "' is not a whole number"));
+            }
+        };
+    }
+
+    private static String commandList(CommandLine.Help help, Map<String, String> groupByCommand) {
+        var groups = new LinkedHashMap<String, Map<String, CommandLine.Help>>();
+        help.subcommands()
+                .forEach((name, command) -> groups.computeIfAbsent(
+                                groupByCommand.getOrDefault(name, "Shell"), title -> new LinkedHashMap<>())
+                        .put(name, command));
+        var text = new StringBuilder();
+        groups.forEach((title, commands) ->
+                text.append(help.createHeading("%n" + title + ":%n")).append(help.commandList(commands)));
+        return text.toString();
     }
 
     private static CommandSpec standalone(CliCommand command, Terminal terminal) {

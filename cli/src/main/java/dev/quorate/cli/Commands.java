@@ -28,6 +28,7 @@ import dev.quorate.cli.operate.SlowCommand;
 import dev.quorate.cli.operate.StatusCommand;
 import dev.quorate.cli.operate.TenantCommand;
 import dev.quorate.cli.operate.TopCommand;
+import dev.quorate.cli.report.ReportCommand;
 import dev.quorate.cli.znode.AclCommand;
 import dev.quorate.cli.znode.CreateCommand;
 import dev.quorate.cli.znode.DeleteCommand;
@@ -39,64 +40,65 @@ import dev.quorate.cli.znode.SetCommand;
 import dev.quorate.cli.znode.StatCommand;
 import dev.quorate.cli.znode.TreeCommand;
 import dev.quorate.cli.znode.WatchCommand;
-import java.util.ArrayList;
 import java.util.List;
 
-/** The commands of {@code quorate} and of {@code kubectl quorate}, in the order of the help. */
+/** The commands of {@code quorate} and of {@code kubectl quorate}, in the groups and the order of the help. */
 final class Commands {
+    record Group(String title, List<CliCommand> commands) {}
+
     private Commands() {}
 
     /** Returns the commands of {@code quorate}. */
-    static List<CliCommand> standalone() {
-        var commands = new ArrayList<>(znodeCommands());
-        commands.add(new StatusCommand());
-        commands.add(new TopCommand());
-        commands.add(new SlowCommand());
-        commands.add(new UiCommand());
-        commands.add(new ChangeMembersCommand());
-        commands.add(new HandOverCommand());
-        commands.add(new RebalanceCommand());
-        commands.add(new TenantCommand());
-        commands.add(new RaiseLevelCommand());
-        commands.add(new RecoverCommand());
-        commands.add(new BackupCommand());
-        commands.add(new BackupsCommand());
-        commands.add(new PruneCommand());
-        commands.add(new RestoreCommand());
-        commands.add(new InspectCommand());
-        commands.add(new MigrateCommand());
-        commands.add(new BridgeCommand());
-        commands.add(new ImportCommand());
-        commands.add(new ExportCommand());
-        return commands;
+    static List<Group> standalone() {
+        return List.of(
+                znodes(),
+                diagnosis(new StatusCommand()),
+                group(
+                        "Administration",
+                        new ChangeMembersCommand(),
+                        new HandOverCommand(),
+                        new RebalanceCommand(),
+                        new TenantCommand(),
+                        new RaiseLevelCommand(),
+                        new RecoverCommand()),
+                group(
+                        "Backups",
+                        new BackupCommand(),
+                        new BackupsCommand(),
+                        new PruneCommand(),
+                        new RestoreCommand(),
+                        new InspectCommand()),
+                group(
+                        "Migration",
+                        new MigrateCommand(),
+                        new BridgeCommand(),
+                        new ImportCommand(),
+                        new ExportCommand()));
     }
 
     /** Returns the commands of {@code kubectl quorate}. */
-    static List<CliCommand> plugin() {
-        var commands = new ArrayList<>(znodeCommands());
-        commands.add(new EnsembleStatusCommand());
-        commands.add(new TopCommand());
-        commands.add(new SlowCommand());
-        commands.add(new UiCommand());
-        commands.add(new MembersCommand());
-        commands.add(new HandOverCommand());
-        commands.add(new RebalanceCommand());
-        commands.add(new TenantCommand());
-        commands.add(new LevelCommand());
-        commands.add(new RestartCommand());
-        commands.add(new RolloutCommand());
-        commands.add(new ReplaceCommand());
-        commands.add(new AuthorizeRecoveryCommand());
-        commands.add(new BackupCommand());
-        commands.add(new RestoreCommand());
-        commands.add(new InspectCommand());
-        commands.add(new ExportCommand());
-        commands.add(new MigrateStatefulSetCommand());
-        return commands;
+    static List<Group> plugin() {
+        return List.of(
+                znodes(),
+                diagnosis(new EnsembleStatusCommand()),
+                group(
+                        "Administration",
+                        new MembersCommand(),
+                        new HandOverCommand(),
+                        new RebalanceCommand(),
+                        new TenantCommand(),
+                        new LevelCommand(),
+                        new RestartCommand(),
+                        new RolloutCommand(),
+                        new ReplaceCommand(),
+                        new AuthorizeRecoveryCommand()),
+                group("Backups", new BackupCommand(), new RestoreCommand(), new InspectCommand()),
+                group("Migration", new ExportCommand(), new MigrateStatefulSetCommand()));
     }
 
-    private static List<CliCommand> znodeCommands() {
-        return List.of(
+    private static Group znodes() {
+        return group(
+                "Znodes",
                 new ListCommand(),
                 new TreeCommand(),
                 new GetCommand(),
@@ -108,5 +110,13 @@ final class Commands {
                 new QuotaCommand(),
                 new WatchCommand(),
                 new DiskUsageCommand());
+    }
+
+    private static Group diagnosis(CliCommand status) {
+        return group("Diagnosis", status, new TopCommand(), new SlowCommand(), new UiCommand(), new ReportCommand());
+    }
+
+    private static Group group(String title, CliCommand... commands) {
+        return new Group(title, List.of(commands));
     }
 }

@@ -59,11 +59,11 @@ public final class Main {
     }
 
     private static int reportUsage(Terminal terminal, ParameterException failure) {
-        List<String> similar =
-                failure instanceof UnmatchedArgumentException unmatched ? unmatched.getSuggestions() : List.of();
-        terminal.note("Error: " + String.valueOf(failure.getMessage()).replaceFirst("^Error: ", "")
-                + (similar.isEmpty() ? "." : ". Did you mean " + similar.getFirst() + "?")
-                + " See '" + failure.getCommandLine().getCommandSpec().qualifiedName() + " --help'.");
+        String message = failure instanceof UnmatchedArgumentException unmatched
+                ? Suggestions.describe(unmatched)
+                : String.valueOf(failure.getMessage()).replaceFirst("^Error: ", "") + ".";
+        terminal.note("Error: " + message + " See '"
+                + failure.getCommandLine().getCommandSpec().qualifiedName() + " --help'.");
         return ExitCode.USAGE.code();
     }
 

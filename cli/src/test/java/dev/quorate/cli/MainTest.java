@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the tool's help, and its errors for bad arguments and unreachable servers. */
 class MainTest {
@@ -52,6 +54,30 @@ class MainTest {
                 .startsWith("Error: ")
                 .contains(message)
                 .hasLineCount(1));
+    }
+
+    @Test
+    void helpGroupsTheCommands() {
+        assertThat(cli.ok("--help").out())
+                .containsSubsequence("Znodes:", " ls ", "Diagnosis:", " status ", "Backups:", " restore ");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            stauts                     | Unknown command 'stauts'. Did you mean status?
+            version                    | Did you mean --version, which prints
+            snapshot save x            | Did you mean backup?
+            rm /a                      | Did you mean delete?
+            put /a b                   | Did you mean set?
+            ls -R /                    | Did you mean the command tree?
+            ls / --json                | Did you mean -o json?
+            status --endpoint=a        | Unknown option '--endpoint'. Did you mean --endpoints?
+            defrag                     | Unknown command 'defrag'. See
+            tenant a --max-znodes 1k   | '1k' is not a whole number
+            ui --port 99999999999      | '99999999999' is out of range
+            """)
+    void mistakeGetsTheRightSuggestion(String line, String expected) {
+        assertThat(unreachable().fails(ExitCode.USAGE, line.split(" "))).contains(expected);
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.localcluster.Cluster;
 import io.fabric8.kubernetes.api.model.Pod;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -43,7 +44,7 @@ class KubectlPluginTest {
     }
 
     @Test
-    void operatesAnEnsembleByItsName(@TempDir Path folder) {
+    void operatesAnEnsembleByItsName(@TempDir Path folder) throws IOException {
         cluster.startOperator();
         assertThat(plugin.run("status", "zk").exitCode()).isEqualTo(ExitCode.NOT_FOUND.code());
         cluster.client().resource(Clusters.ensemble(cluster, "zk", 3)).create();
@@ -58,6 +59,9 @@ class KubectlPluginTest {
         assertThat(plugin.ok("ls", "zk").out()).isEqualTo("app\nzookeeper\n");
         undoDelete(folder.resolve("before.qbk").toString());
         assertThat(plugin.ok("get", "zk", "/app/blob", "--raw").bytes()).isEqualTo(data);
+        plugin.ok("report", "zk", folder.resolve("report.zip").toString());
+        assertThat(PluginReportTest.read(folder.resolve("report.zip")))
+                .containsKeys("status.txt", "members/1/threads.txt", "kubernetes/logs/zk-1.log");
         assertThat(plugin.ok("handover", "zk").out()).contains("took over");
         assertThat(plugin.run("recover", "zk", "--lost", "9").exitCode()).isNotZero();
 

@@ -8,6 +8,7 @@ import dev.quorate.ensemble.admin.AdminPages;
 import dev.quorate.ensemble.admin.ClientCommands;
 import dev.quorate.ensemble.admin.CommandPages;
 import dev.quorate.ensemble.admin.Diagnostics;
+import dev.quorate.ensemble.admin.DiagnosticsRoute;
 import dev.quorate.ensemble.admin.FourLetterWords;
 import dev.quorate.ensemble.admin.HandOverCommand;
 import dev.quorate.ensemble.admin.HistoryRoute;
@@ -30,6 +31,7 @@ import dev.quorate.ensemble.lifecycle.GracefulShutdown;
 import dev.quorate.ensemble.lifecycle.SecurityServices;
 import dev.quorate.ensemble.lifecycle.WatermarkThread;
 import dev.quorate.ensemble.logging.Logging;
+import dev.quorate.ensemble.logging.RecentLog;
 import dev.quorate.ensemble.member.Loop;
 import dev.quorate.ensemble.member.Member;
 import dev.quorate.ensemble.member.port.DataLoss;
@@ -413,6 +415,7 @@ public final class Server implements AutoCloseable {
                         Map.entry(Routes.TOP, new TopCommand(ask, member.sampler(), member::tenants)::sample),
                         Map.entry(Routes.SESSIONS, clientCommands::sessions),
                         Map.entry(Routes.SLOW, clientCommands::slowRequests),
+                        Map.entry(Routes.DIAGNOSTICS, new DiagnosticsRoute(live::values, RecentLog.attach())::describe),
                         Map.entry(Routes.SETTINGS, new SettingsCommand(live)::set),
                         Map.entry(Routes.TENANTS, tenants::list),
                         Map.entry(Routes.SET_TENANT, tenants::set),

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import dev.quorate.admin.DeleteTenantRequest;
+import dev.quorate.admin.DiagnosticsResponse;
 import dev.quorate.admin.ErrorResponse;
 import dev.quorate.admin.HandOverRequest;
 import dev.quorate.admin.HandOverResponse;
@@ -175,6 +176,7 @@ final class DeclaredSurface {
         addJson("/v1/top response ", TopResponse.class);
         addJson("/v1/sessions request ", SessionsRequest.class);
         addJson("/v1/sessions response ", SessionsResponse.class);
+        addJson("/v1/diagnostics response ", DiagnosticsResponse.class);
         addJson("/v1/slow response ", SlowResponse.class);
         addJson("/v1/tenants response ", TenantsResponse.class);
         addJson("/v1/tenants/set request ", SetTenantRequest.class);

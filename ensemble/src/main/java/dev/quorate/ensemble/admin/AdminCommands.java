@@ -36,6 +36,14 @@ public final class AdminCommands {
         Action parse(String body);
     }
 
+    /** A request that is answered on the worker thread, without the loop. */
+    public record Answered(CommandResult result) implements Action {
+        @Override
+        public CompletionStage<CommandResult> start(MemberView view) {
+            return result.completed();
+        }
+    }
+
     /** A parsed request. */
     public interface Action {
         /** Starts the command. Runs on the loop. */
@@ -89,8 +97,16 @@ public final class AdminCommands {
         } else if (refusal != null) {
             send(refusal, reply);
         } else {
+            run(command.parse(body), reply);
+        }
+    }
+
+    private void run(Action action, Reply reply) {
+        if (action instanceof Answered answered) {
+            send(answered.result(), reply);
+        } else {
             loop.call(
-                    command.parse(body)::start,
+                    action::start,
                     result -> sendWhenDone(result, reply),
                     () -> send(CommandResult.error(503, LoopGateway.NO_RESPONSE), reply));
         }

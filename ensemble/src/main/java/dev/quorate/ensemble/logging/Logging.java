@@ -66,6 +66,7 @@ public final class Logging {
         if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
             APPENDERS.addAll(QueuedAppender.wrapAll(context, FLUSH_LIMIT));
         }
+        RecentLog.attach();
     }
 
     private static PrintStream queued(String name, FileDescriptor descriptor, Charset charset) {
