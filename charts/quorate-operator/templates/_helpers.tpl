@@ -79,12 +79,44 @@ helm upgrade --reuse-values from an older chart.
 {{- end -}}
 {{- end -}}
 
+{{- /* The namespaces to watch, as JSON. Those of the chart's own Ensemble's tenants need not be listed twice. */ -}}
+{{- define "operator.watched" -}}
+{{- $tenants := and (.Values.ensemble).create (((.Values.ensemble).spec).tenants).namespaces | default list -}}
+{{- concat (default (list .Release.Namespace) .Values.watch.namespaces) $tenants | uniq | toJson -}}
+{{- end -}}
+
+{{- /*
+The watched namespaces that cannot take a Role because they are gone or terminating, as JSON. A team that deletes its
+namespace must not block upgrades. Without a cluster none is left out: helm template knows no kinds, and under
+Argo CD lookup finds nothing.
+*/ -}}
+{{- define "operator.missingNamespaces" -}}
+{{- $watched := include "operator.watched" . | fromJsonArray -}}
+{{- $missing := list -}}
+{{- $connected := false -}}
+{{- if and .Values.rbac.create (not .Values.watch.allNamespaces) (gt (len $watched) 1) (.Capabilities.APIVersions.Has "v1/Namespace") -}}
+{{- range $watched -}}
+{{- $found := lookup "v1" "Namespace" "" . -}}
+{{- $connected = or $connected (not (empty $found)) -}}
+{{- $optional := and (ne . $.Release.Namespace) (or $.Release.IsUpgrade (not (has . (default list $.Values.watch.namespaces)))) -}}
+{{- if and $optional (ne (dig "status" "phase" "" $found) "Active") -}}
+{{- $missing = append $missing . -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- if and $missing (or $connected (lookup "v1" "Namespace" "" "kube-system")) -}}
+{{- toJson $missing -}}
+{{- else -}}
+[]
+{{- end -}}
+{{- end -}}
+
 {{- /* The value of QUORATE_NAMESPACES. */ -}}
 {{- define "operator.namespaces" -}}
 {{- if .Values.watch.allNamespaces -}}
 *
 {{- else -}}
-{{- default (list .Release.Namespace) .Values.watch.namespaces | uniq | join "," -}}
+{{- include "operator.watched" . | fromJsonArray | join "," -}}
 {{- end -}}
 {{- end -}}
 

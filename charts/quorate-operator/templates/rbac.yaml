@@ -28,7 +28,9 @@ subjects:
     name: {{ $account }}
     namespace: {{ .Release.Namespace | quote }}
 {{- else }}
-{{- range default (list .Release.Namespace) .Values.watch.namespaces | uniq }}
+{{- $missing := include "operator.missingNamespaces" . | fromJsonArray }}
+{{- range include "operator.watched" . | fromJsonArray }}
+{{- if not (has . $missing) }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
@@ -55,6 +57,7 @@ subjects:
   - kind: ServiceAccount
     name: {{ $account }}
     namespace: {{ $.Release.Namespace | quote }}
+{{- end }}
 {{- end }}
 {{- end }}
 ---

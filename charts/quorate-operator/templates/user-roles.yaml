@@ -43,4 +43,17 @@ rules:
   - apiGroups: [quorate.dev]
     resources: {{ toJson $writable }}
     verbs: [create, update, patch, delete, deletecollection]
+---
+# A controller of the Service Binding Specification aggregates this role, to read status.binding.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: {{ $name }}-service-bindings
+  labels:
+    {{- include "operator.labels" . | nindent 4 }}
+    servicebinding.io/controller: "true"
+rules:
+  - apiGroups: [quorate.dev]
+    resources: [ensembles, ensembletenants]
+    verbs: [get, list, watch]
 {{- end }}

@@ -80,6 +80,31 @@ metadata:
     app.kubernetes.io/version: "0.4.0"
     helm.sh/chart: "quorate-operator-0.4.0"
     team: "a"
+    servicebinding.io/controller: "true"
+  name: "quorate-system-quorate-quorate-operator-service-bindings"
+rules:
+- apiGroups:
+  - "quorate.dev"
+  resources:
+  - "ensembles"
+  - "ensembletenants"
+  verbs:
+  - "get"
+  - "list"
+  - "watch"
+---
+apiVersion: "rbac.authorization.k8s.io/v1"
+kind: "ClusterRole"
+metadata:
+  labels:
+    app.kubernetes.io/component: "operator"
+    app.kubernetes.io/instance: "quorate"
+    app.kubernetes.io/managed-by: "Helm"
+    app.kubernetes.io/name: "quorate-operator"
+    app.kubernetes.io/part-of: "quorate"
+    app.kubernetes.io/version: "0.4.0"
+    helm.sh/chart: "quorate-operator-0.4.0"
+    team: "a"
     rbac.authorization.k8s.io/aggregate-to-view: "true"
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
     rbac.authorization.k8s.io/aggregate-to-admin: "true"

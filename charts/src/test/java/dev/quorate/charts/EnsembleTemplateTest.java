@@ -32,6 +32,17 @@ class EnsembleTemplateTest {
                 .hasMessageContaining("ensemble.namespace is elsewhere, which the operator does not watch");
     }
 
+    @Test
+    void namespacesOfItsTenantsAreWatched() {
+        String chart = Chart.render(
+                "ensemble.create=true", "watch.namespaces[0]=platform", "ensemble.spec.tenants.namespaces[0]=shop");
+
+        assertThat(chart).contains("platform,shop");
+        assertThat(Chart.objects(chart))
+                .anyMatch(object -> object.getKind().equals("RoleBinding")
+                        && "shop".equals(object.getMetadata().getNamespace()));
+    }
+
     private static List<GenericKubernetesResource> hookRoles(String... values) {
         return Chart.objects(Chart.render(values)).stream()
                 .filter(object -> object.getKind().equals("Role"))

@@ -142,12 +142,16 @@ class RenderingTest {
             if (role.getKind().endsWith("Role")) {
                 assertThat(Serialization.asYaml(role)).doesNotContain("*");
             }
-            if (role.getKind().equals("ClusterRole") && !isForUsers(role)) {
+            if (role.getKind().equals("ClusterRole") && !isForUsers(role) && !isForServiceBindings(role)) {
                 assertThat(role.getMetadata().getName()).endsWith("-nodes");
                 assertThat(Serialization.asYaml(role.get("rules")))
                         .doesNotContain("create", "patch", "update", "delete", "secrets");
             }
         }
+    }
+
+    private static boolean isForServiceBindings(GenericKubernetesResource object) {
+        return "true".equals(object.getMetadata().getLabels().get("servicebinding.io/controller"));
     }
 
     private static boolean isForUsers(GenericKubernetesResource object) {
@@ -172,6 +176,15 @@ class RenderingTest {
             }
         });
         assertThat(Chart.render("rbac.aggregateRoles=false")).doesNotContain("aggregate-to");
+    }
+
+    @Test
+    void serviceBindingControllerMayReadBothProvisionedServices() {
+        assertThat(Chart.objects(Chart.render()))
+                .filteredOn(RenderingTest::isForServiceBindings)
+                .singleElement()
+                .satisfies(role -> assertThat(role.<List<String>>get("rules", 0, "resources"))
+                        .containsExactly("ensembles", "ensembletenants"));
     }
 
     /** {@code helm upgrade --reuse-values} does not add the defaults of new values. A null removes a value. */
