@@ -7,6 +7,8 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The complete definition of a tenant. A member returns it as it was sent, so {@link #equals} shows whether a change is
@@ -15,7 +17,7 @@ import java.util.Objects;
  * @param name also the user name of its passwords
  * @param path the root of its subtree, which never changes
  * @param identities proved by other means than its passwords: {@code sasl:USER}, {@code x509:SUBJECT} or
- *     {@code digest:USER:HASH}
+ *     {@code digest:USER:HASH}. One of them may be the mark of its {@link #owner}
  * @param passwordHashes the {@link #passwordHash} of each valid password. A hash suffices for a SASL login, so it is
  *     as secret as the password
  */
@@ -30,6 +32,12 @@ public record TenantSpec(
         List<String> passwordHashes,
 
         @MayBeAbsent Limits limits) {
+
+    private static final int MAX_IDENTITIES = 16;
+    private static final String OWNER_PREFIX = "digest:quorate.dev/owner/";
+
+    /** A SHA-1 hash of zeros, which no known password has. */
+    private static final String NO_PASSWORD = ":AAAAAAAAAAAAAAAAAAAAAAAAAAA=";
 
     /** Replaces absent fields with their defaults. */
     public TenantSpec {
@@ -68,6 +76,48 @@ public record TenantSpec(
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("The JDK does not provide MD5", e);
         }
+    }
+
+    /**
+     * Returns the uid of the Kubernetes namespace that the data belongs to. The operator stores it as an identity that no
+     * client can prove, because members of feature level 3 replicate and back up identities, and tenants cannot change them.
+     */
+    public Optional<String> owner() {
+        return identities.stream()
+                .filter(this::isOwnerMark)
+                .map(mark -> mark.substring(ownerPrefix().length(), mark.length() - NO_PASSWORD.length()))
+                .findFirst();
+    }
+
+    /** Returns the tenant with this {@link #owner}. One that already has the most identities stays without. */
+    public TenantSpec withOwner(String uid) {
+        List<String> credentials = credentialIdentities();
+        if (owner().equals(Optional.of(uid)) || credentials.size() >= MAX_IDENTITIES) {
+            return this;
+        }
+        List<String> marked = Stream.concat(credentials.stream(), Stream.of(ownerPrefix() + uid + NO_PASSWORD))
+                .toList();
+        return new TenantSpec(name, path, marked, passwordHashes, limits);
+    }
+
+    /** Returns the identities with which a client can log in. */
+    public List<String> credentialIdentities() {
+        return identities.stream().filter(identity -> !isOwnerMark(identity)).toList();
+    }
+
+    /** Returns the tenant without credentials. It keeps its {@link #owner}. */
+    public TenantSpec locked() {
+        return new TenantSpec(
+                name, path, identities.stream().filter(this::isOwnerMark).toList(), List.of(), limits);
+    }
+
+    /** Contains the name, because two tenants cannot share an identity. */
+    private String ownerPrefix() {
+        return OWNER_PREFIX + name + "/";
+    }
+
+    private boolean isOwnerMark(String identity) {
+        return identity.startsWith(ownerPrefix()) && identity.endsWith(NO_PASSWORD);
     }
 
     /** Leaves out the credentials. */

@@ -1,10 +1,13 @@
 package dev.quorate.operator;
 
 import dev.quorate.crds.Ensemble;
+import dev.quorate.operator.reconcile.shared.WatchedNamespaces;
 import io.fabric8.kubernetes.api.model.ListOptionsBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.javaoperatorsdk.operator.RegisteredController;
 import java.net.HttpURLConnection;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Executors;
@@ -17,7 +20,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Finds the configured namespaces in which the operator may not list Ensembles, so that it starts without them, and
  * checks them again periodically. A namespace that was deleted, or has no Role yet, must not block the others. When one
- * becomes readable, the operator must restart to watch it.
+ * becomes readable, the controllers begin to watch it.
  */
 final class NamespaceAccessMonitor implements AutoCloseable {
     private static final long CHECK_PERIOD_SECONDS = 30;
@@ -26,7 +29,22 @@ final class NamespaceAccessMonitor implements AutoCloseable {
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
             task -> Thread.ofPlatform().daemon().name("namespaces").unstarted(task));
 
-    private NamespaceAccessMonitor() {}
+    private final KubernetesClient client;
+    private final WatchedNamespaces namespaces;
+    private final List<RegisteredController<?>> controllers;
+    private final Consumer<Throwable> onRestartNeeded;
+
+    /** @param controllers those that watch the namespaces */
+    NamespaceAccessMonitor(
+            KubernetesClient client,
+            WatchedNamespaces namespaces,
+            List<RegisteredController<?>> controllers,
+            Consumer<Throwable> onRestartNeeded) {
+        this.client = client;
+        this.namespaces = namespaces;
+        this.controllers = List.copyOf(controllers);
+        this.onRestartNeeded = onRestartNeeded;
+    }
 
     /**
      * Returns the readable namespaces. If none is readable, returns all of them, so that the start fails with the API
@@ -59,32 +77,42 @@ final class NamespaceAccessMonitor implements AutoCloseable {
         }
     }
 
-    /** @param onReadable called once, when one of the namespaces becomes readable */
-    static NamespaceAccessMonitor watch(
-            KubernetesClient client, Set<String> unreadable, Consumer<Throwable> onReadable) {
-        var namespaces = new NamespaceAccessMonitor();
-        if (!unreadable.isEmpty()) {
-            var unused = namespaces.timer.scheduleWithFixedDelay(
-                    () -> namespaces.check(client, unreadable, onReadable),
-                    CHECK_PERIOD_SECONDS,
-                    CHECK_PERIOD_SECONDS,
-                    TimeUnit.SECONDS);
+    /** Starts the checks. A single namespace needs none, because the operator cannot start without it. */
+    NamespaceAccessMonitor start() {
+        if (namespaces.configured().size() > 1) {
+            var unused = timer.scheduleWithFixedDelay(
+                    this::check, CHECK_PERIOD_SECONDS, CHECK_PERIOD_SECONDS, TimeUnit.SECONDS);
         }
-        return namespaces;
+        return this;
     }
 
-    private void check(KubernetesClient client, Set<String> unreadable, Consumer<Throwable> onReadable) {
+    void check() {
+        var readable = new TreeSet<>(namespaces.configured());
         try {
-            unreadable.stream()
-                    .filter(namespace -> isReadable(client, namespace))
-                    .findFirst()
-                    .ifPresent(namespace -> {
-                        timer.shutdown();
-                        onReadable.accept(new IllegalStateException("Namespace " + namespace + " has become readable"));
-                    });
+            readable.removeIf(namespace -> !isReadable(client, namespace));
         } catch (KubernetesClientException e) {
-            LOG.debug("Failed to check access to the skipped namespaces", e);
+            LOG.debug("Failed to check the access to the namespaces", e);
+            return;
         }
+        var watched = new TreeSet<>(namespaces.watched());
+        if (watched.addAll(readable)) {
+            try {
+                controllers.forEach(controller -> controller.changeNamespaces(watched));
+            } catch (RuntimeException e) {
+                if (!timer.isShutdown()) {
+                    onRestartNeeded.accept(e);
+                }
+                return;
+            }
+        }
+        for (String namespace : namespaces.configured()) {
+            if (readable.contains(namespace) && namespaces.hasLostAccess(namespace)) {
+                LOG.info("Namespace {} has become readable, and is watched", namespace);
+            } else if (!readable.contains(namespace) && !namespaces.hasLostAccess(namespace)) {
+                LOG.warn("The operator is no longer allowed to list Ensembles in namespace {}", namespace);
+            }
+        }
+        namespaces.setReadable(readable);
     }
 
     @Override

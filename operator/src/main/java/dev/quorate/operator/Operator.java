@@ -11,6 +11,7 @@ import dev.quorate.operator.reconcile.backup.BackupReconciler;
 import dev.quorate.operator.reconcile.backup.EnsembleJobsReconciler;
 import dev.quorate.operator.reconcile.fleet.Fleet;
 import dev.quorate.operator.reconcile.rollout.RolloutReconciler;
+import dev.quorate.operator.reconcile.shared.WatchedNamespaces;
 import dev.quorate.operator.reconcile.tenant.TenantReconciler;
 import dev.quorate.operator.reconcile.tenant.TenantResources;
 import dev.quorate.operator.reconcile.tenant.TenantRevoker;
@@ -32,7 +33,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.slf4j.event.Level;
 
@@ -55,31 +55,31 @@ public final class Operator implements AutoCloseable {
 
     private final io.javaoperatorsdk.operator.Operator framework;
     private final Optional<OperatorHttp> http;
-    private final NamespaceAccessMonitor unreadable;
+    private final NamespaceAccessMonitor namespaceAccess;
     private final Optional<LeaderElection> election;
 
     private Operator(
             io.javaoperatorsdk.operator.Operator framework,
             Optional<OperatorHttp> http,
-            NamespaceAccessMonitor unreadable,
+            NamespaceAccessMonitor namespaceAccess,
             Optional<LeaderElection> election) {
         this.framework = framework;
         this.election = election;
         this.http = http;
-        this.unreadable = unreadable;
+        this.namespaceAccess = namespaceAccess;
     }
 
     /**
      * Starts an operator, and returns once it is watching. The caller owns the client and closes it.
      *
-     * @param onRestartNeeded called if a watch has failed permanently, another namespace has become readable, or the
-     *     Lease is lost
+     * @param onRestartNeeded called if a watch has failed permanently, or the Lease is lost
      * @throws io.javaoperatorsdk.operator.OperatorException if the API server is unreachable or denies access
      */
     public static Operator start(KubernetesClient connection, Settings settings, Consumer<Throwable> onRestartNeeded) {
         var election = settings.lease().map(lease -> new LeaderElection(connection, lease, onRestartNeeded));
         KubernetesClient client = ApiGuard.guard(connection, election.map(LeaderElection::fence));
         Set<String> readable = NamespaceAccessMonitor.readable(client, settings.namespaces());
+        var namespaces = new WatchedNamespaces(settings.namespaces(), readable);
         var registry = new CollectorRegistry();
         var framework = new io.javaoperatorsdk.operator.Operator(
                 overrider -> configure(overrider, client, election, onRestartNeeded));
@@ -101,17 +101,12 @@ public final class Operator implements AutoCloseable {
         controllers.add(framework.register(
                 reconciler,
                 overrider -> configure(overrider, readable).withOnUpdateFilter(Operator::isRelevantUpdate)));
-        if (hasRollouts) {
-            controllers.add(framework.register(
-                    new RolloutReconciler(client, fleet, registry, reconciler),
-                    overrider -> configure(overrider, Set.of(ownNamespace))));
-        }
         if (OptionalKinds.canList(client, readable, EnsembleTenant.class, "Tenants", Level.INFO)) {
-            var tenants = new TenantResources(client, readable, reconciler.shared());
+            var tenants = new TenantResources(client, namespaces, reconciler.shared());
             controllers.add(framework.register(
                     new TenantReconciler(client, tenants, reconciler), overrider -> configure(overrider, readable)));
-            controllers.add(
-                    framework.register(new TenantRevoker(tenants), overrider -> configure(overrider, readable)));
+            controllers.add(framework.register(
+                    new TenantRevoker(client, tenants), overrider -> configure(overrider, readable)));
         }
         var jobs = new EnsembleJobsReconciler(client, settings.toolsImage(), registry, access, reconciler.backups());
         if (BackupSupport.isAvailable(client, readable, settings.toolsImage())) {
@@ -122,15 +117,19 @@ public final class Operator implements AutoCloseable {
         } else {
             reconciler.backups().reportUnavailable();
         }
+        var monitor = new NamespaceAccessMonitor(client, namespaces, controllers, onRestartNeeded);
+        if (hasRollouts) {
+            controllers.add(framework.register(
+                    new RolloutReconciler(client, fleet, registry, reconciler),
+                    overrider -> configure(overrider, Set.of(ownNamespace))));
+        }
         Optional<OperatorHttp> http = Optional.empty();
         try {
             http = settings.http().map(address -> serve(address, registry, framework));
             framework.start();
-            var unreadable = new TreeSet<>(settings.namespaces());
-            unreadable.removeAll(readable);
-            return new Operator(
-                    framework, http, NamespaceAccessMonitor.watch(client, unreadable, onRestartNeeded), election);
+            return new Operator(framework, http, monitor.start(), election);
         } catch (RuntimeException e) {
+            monitor.close();
             http.ifPresent(OperatorHttp::close);
             election.ifPresent(LeaderElection::beginShutdown);
             cleanUpFailedStart(framework, controllers);
@@ -221,6 +220,10 @@ public final class Operator implements AutoCloseable {
         return Objects.requireNonNullElse(ensemble.getMetadata().getAnnotations(), Map.of());
     }
 
+    NamespaceAccessMonitor namespaceAccess() {
+        return namespaceAccess;
+    }
+
     /** Returns the port for health checks and metrics, if there is one. */
     public Optional<Integer> httpPort() {
         return http.map(OperatorHttp::port);
@@ -229,7 +232,7 @@ public final class Operator implements AutoCloseable {
     /** Stops immediately. The next operator detects and completes any unfinished step. */
     @Override
     public void close() {
-        unreadable.close();
+        namespaceAccess.close();
         http.ifPresent(OperatorHttp::close);
         election.ifPresent(LeaderElection::beginShutdown);
         stop(framework);

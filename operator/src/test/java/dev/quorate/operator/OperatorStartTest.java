@@ -21,9 +21,11 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
@@ -50,7 +52,8 @@ class OperatorStartTest {
     private HttpServer api;
     private KubernetesClient client;
     private String allowed = "";
-    private String forbidden = "nothing";
+    private volatile String forbidden = "nothing";
+    private final Set<String> watches = ConcurrentHashMap.newKeySet();
     private final ObjectNode lease = JSON.createObjectNode();
 
     /** Starts an API server that has no objects and denies access to some paths. */
@@ -92,6 +95,7 @@ class OperatorStartTest {
         }
         boolean mayRead = path.endsWith(allowed) && !path.contains(forbidden);
         if (mayRead && String.valueOf(exchange.getRequestURI().getQuery()).contains("watch=true")) {
+            watches.add(path);
             exchange.sendResponseHeaders(200, 0);
             exchange.getResponseBody().flush(); // The watch stays open and sends no event.
             return;
@@ -170,6 +174,26 @@ class OperatorStartTest {
                 .close();
         assertThatThrownBy(() -> Operator.start(client, Settings.forNamespaces("gone"), lost -> {}))
                 .isInstanceOf(OperatorException.class);
+    }
+
+    @Test
+    void namespaceThatBecomesReadableIsWatchedWithoutARestart() {
+        forbidden = "/namespaces/late/";
+        var restart = new CompletableFuture<Throwable>();
+        try (var operator = Operator.start(client, Settings.forNamespaces("default", "late"), restart::complete)) {
+            List<String> expected = watches.stream()
+                    .filter(path -> !path.endsWith("/ensemblerollouts"))
+                    .map(path -> path.replace("/default/", "/late/"))
+                    .toList();
+            forbidden = "nothing";
+
+            operator.namespaceAccess().check();
+
+            await().atMost(LIMIT)
+                    .untilAsserted(
+                            () -> assertThat(watches).hasSizeGreaterThan(7).containsAll(expected));
+            assertThat(restart).isNotDone();
+        }
     }
 
     @Test

@@ -117,7 +117,7 @@ final class TenantOptions {
         return new TenantSpec(
                 name,
                 Objects.requireNonNullElse(path, current.path()),
-                lock ? List.of() : identities(current),
+                lock ? current.locked().identities() : identities(current),
                 lock ? List.of() : passwordHashes(current),
                 new TenantSpec.Limits(
                         Objects.requireNonNullElse(znodes, limits.znodes()),

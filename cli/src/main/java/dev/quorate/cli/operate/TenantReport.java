@@ -42,7 +42,9 @@ public record TenantReport(
         return new TenantReport(
                 spec.name(),
                 spec.path(),
-                spec.identities().stream().map(TenantReport::withoutHash).toList(),
+                spec.credentialIdentities().stream()
+                        .map(TenantReport::withoutHash)
+                        .toList(),
                 spec.passwordHashes().stream()
                         .map(hash -> onMembers.stream()
                                 .mapToLong(each -> connectionsUsing(hash, each))

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.quorate.admin.TenantSpec;
+import dev.quorate.admin.TenantsResponse;
 import dev.quorate.cli.Cli;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.ensemble.InProcessEnsemble;
@@ -12,10 +14,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 /** Runs {@code quorate tenant} against real members, and checks what other commands do with tenants. */
 @Tag("full")
@@ -93,6 +97,19 @@ class TenantCommandTest {
             cli.fails(ExitCode.NOT_FOUND, "tenant", "app");
             cli.fails(ExitCode.NOT_FOUND, "get", "/app");
         }
+    }
+
+    @Test
+    void lockKeepsTheOwnerWhichIsNoCredential() {
+        TenantSpec owned = new TenantSpec("a.b", "/a", List.of("sasl:u"), List.of("hash"), TenantSpec.Limits.NONE)
+                .withOwner("uid");
+
+        TenantSpec locked =
+                CommandLine.populateCommand(new TenantOptions(), "--lock").applyTo("a.b", owned);
+
+        assertThat(locked.owner()).contains("uid");
+        var listed = new TenantsResponse(1, List.of(new TenantsResponse.Tenant(locked, 1, 0, 0, 0, List.of())));
+        assertThat(TenantReport.of(List.of(listed)).getFirst().identities()).isEmpty();
     }
 
     @Test

@@ -248,6 +248,27 @@ class SharedEnsembleTest {
         awaitRevoked(application);
         assertThat(shop.secret().get()).isNull();
 
+        // The Ensemble is recreated on its PVCs, which loses its annotations and its CA.
+        search.createTenant(spec -> spec);
+        search.awaitReason("Active");
+        String oldCa = search.binding("ca.crt");
+        var recreated = Clusters.ensemble(cluster, "zk", 1);
+        recreated.setSpec(ensemble.resource().require().getSpec());
+        ensemble.resource().delete();
+        search.awaitReason("EnsembleNotFound");
+        shop.awaitReason("EnsembleNotFound");
+        cluster.client().resource(recreated).create();
+        shop.awaitReason("NamespaceRecreated");
+        assertThat(shop.secret().get()).isNull();
+        search.awaitReason("Active");
+        assertThat(search.binding("ca.crt")).isNotEqualTo(oldCa);
+        await().atMost(LoadedEnsemble.LIMIT)
+                .until(() -> ensemble.resource()
+                        .require()
+                        .getMetadata()
+                        .getAnnotations()
+                        .containsKey("tenant-namespace.quorate.dev/" + shop.namespace()));
+
         ensemble.resource()
                 .patch(
                         PatchContext.of(PatchType.JSON_MERGE),

@@ -15,6 +15,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.net.HttpURLConnection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +53,8 @@ public final class TenantActuator {
             requireCurrentResource();
             switch (step) {
                 case TenantStep.Report report -> throw new IllegalArgumentException("A report changes nothing");
-                case TenantStep.RecordNamespace record -> recordNamespace(state);
+                case TenantStep.RecordNamespace record ->
+                    annotate(client, Objects.requireNonNull(ensemble), record.annotations());
                 case TenantStep.AddFinalizer add -> setFinalizers(Stream.of(Labels.DELETE_DATA));
                 case TenantStep.RemoveFinalizer remove -> setFinalizers(Stream.empty());
                 case TenantStep.SkipDeletion skip -> setFinalizers(Stream.empty());
@@ -90,13 +92,21 @@ public final class TenantActuator {
         }
     }
 
-    private void recordNamespace(TenantState state) {
-        Ensemble target = Objects.requireNonNull(ensemble);
+    /**
+     * Adds annotations to an Ensemble.
+     *
+     * @throws StaleViewException if it has changed since it was read
+     */
+    public static void annotate(KubernetesClient client, Ensemble target, Map<String, String> annotations) {
         ObjectNode patch = patchOf(target);
-        ApiCalls.metadata(patch)
-                .putObject("annotations")
-                .put(Labels.TENANT_NAMESPACE + state.name().namespace(), state.namespaceUid());
-        client.resource(target).patch(ApiCalls.merge(Actuator.FIELD_MANAGER), patch.toString());
+        annotations.forEach(ApiCalls.metadata(patch).putObject("annotations")::put);
+        try {
+            client.resource(target).patch(ApiCalls.merge(Actuator.FIELD_MANAGER), patch.toString());
+        } catch (KubernetesClientException e) {
+            throw e.getCode() == HttpURLConnection.HTTP_CONFLICT
+                    ? new StaleViewException("The Ensemble has changed")
+                    : e;
+        }
     }
 
     private void setFinalizers(Stream<String> own) {

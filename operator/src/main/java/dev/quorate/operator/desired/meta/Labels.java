@@ -126,6 +126,12 @@ public final class Labels {
      */
     public static final String IMAGE = "quorate.dev/image";
 
+    /**
+     * Annotation on data PVCs: the member's default memory request is its limit. Ensembles from before release 0.4.0 lack
+     * it and keep their smaller request, because a larger one might not fit the node of their volume.
+     */
+    public static final String FULL_MEMORY_REQUEST = "quorate.dev/full-memory-request";
+
     /** Annotation on data PVCs: the member keeps its transaction log on a second PVC. It never changes. */
     public static final String SEPARATE_LOG = "quorate.dev/separate-log";
 
@@ -149,6 +155,12 @@ public final class Labels {
      * got its first tenant. A later namespace of the same name gets no access.
      */
     public static final String TENANT_NAMESPACE = "tenant-namespace.quorate.dev/";
+
+    /**
+     * Annotation on Ensembles: the namespaces that have had a {@link #TENANT_NAMESPACE} annotation, separated by commas. It
+     * tells an annotation that was removed to admit a namespace from one that was lost with all the others.
+     */
+    public static final String TENANT_NAMESPACES = "quorate.dev/tenant-namespaces";
 
     /** Finalizer on EnsembleTenants whose data is deleted with them. */
     public static final String DELETE_DATA = "quorate.dev/delete-data";

@@ -10,23 +10,55 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What an Ensemble grants to namespaces.
  *
  * @param namespaceUids by the name of each namespace that has or had a tenant; see {@link Labels#TENANT_NAMESPACE}
+ * @param recorded see {@link Labels#TENANT_NAMESPACES}
  */
-public record TenantGrants(TenantsSpec spec, Map<String, String> namespaceUids) {
+public record TenantGrants(TenantsSpec spec, Map<String, String> namespaceUids, Set<String> recorded) {
     public static TenantGrants of(@Nullable TenantsSpec spec, ObjectMeta ensemble) {
         var uids = new HashMap<String, String>();
-        Objects.requireNonNullElse(ensemble.getAnnotations(), Map.<String, String>of())
-                .forEach((key, uid) -> {
-                    if (key.startsWith(Labels.TENANT_NAMESPACE)) {
-                        uids.put(key.substring(Labels.TENANT_NAMESPACE.length()), uid);
-                    }
-                });
-        return new TenantGrants(Objects.requireNonNullElse(spec, TenantsSpec.of(List.of())), uids);
+        Map<String, String> annotations = Objects.requireNonNullElse(ensemble.getAnnotations(), Map.of());
+        annotations.forEach((key, uid) -> {
+            if (key.startsWith(Labels.TENANT_NAMESPACE)) {
+                uids.put(key.substring(Labels.TENANT_NAMESPACE.length()), uid);
+            }
+        });
+        Set<String> recorded = Stream.of(
+                        annotations.getOrDefault(Labels.TENANT_NAMESPACES, "").split(","))
+                .filter(name -> !name.isEmpty())
+                .collect(Collectors.toUnmodifiableSet());
+        return new TenantGrants(Objects.requireNonNullElse(spec, TenantsSpec.of(List.of())), uids, recorded);
+    }
+
+    /** Whether the Ensemble's owner has removed a namespace's annotation, which gives its data to the present one. */
+    boolean admits(String namespace) {
+        return recorded.contains(namespace) && !namespaceUids.containsKey(namespace);
+    }
+
+    /** Returns the annotations that the Ensemble lacks, once it is to record these uids too. */
+    Map<String, String> missingAnnotations(Map<String, String> uids) {
+        var annotations = new TreeMap<String, String>();
+        var names = new TreeSet<>(recorded);
+        names.addAll(namespaceUids.keySet());
+        uids.forEach((namespace, uid) -> {
+            if (!namespaceUids.containsKey(namespace)) {
+                annotations.put(Labels.TENANT_NAMESPACE + namespace, uid);
+                names.add(namespace);
+            }
+        });
+        if (!names.equals(recorded)) {
+            annotations.put(Labels.TENANT_NAMESPACES, String.join(",", names));
+        }
+        return annotations;
     }
 
     /** Whether the Ensemble allows no EnsembleTenant, and has had none. */

@@ -20,12 +20,7 @@ import java.util.stream.Collectors;
 public record TenantListing(long version, SortedMap<String, Entry> tenants) {
 
     /** @param previousPasswordUnused whether it has two passwords, and every member says that no connection uses the first */
-    public record Entry(TenantSpec spec, Usage usage, boolean previousPasswordUnused) {
-        /** Returns the definition that keeps the data from everyone but superusers. */
-        public TenantSpec locked() {
-            return new TenantSpec(spec.name(), spec.path(), List.of(), List.of(), spec.limits());
-        }
-    }
+    public record Entry(TenantSpec spec, Usage usage, boolean previousPasswordUnused) {}
 
     /**
      * @param responses at least one

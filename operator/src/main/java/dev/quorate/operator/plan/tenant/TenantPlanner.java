@@ -47,7 +47,7 @@ public final class TenantPlanner {
                         "No data was deleted. " + denial.get().message()));
             }
             // A namespace that is not allowed must not be able to lock a tenant by choosing its name.
-            return denial.get().reason() == TenantReason.NamespaceRecreated || hasValidPassword(state)
+            return denial.get().reason() == TenantReason.NamespaceRecreated || state.hasValidPassword()
                     ? afterLocking(state, denial.get())
                     : denial.get();
         }
@@ -74,13 +74,18 @@ public final class TenantPlanner {
         return state.metadata().getFinalizers().contains(Labels.DELETE_DATA);
     }
 
-    private static boolean hasValidPassword(TenantState state) {
-        List<String> valid =
-                state.entry().map(entry -> entry.spec().passwordHashes()).orElse(List.of());
-        return state.ownSecret().stream()
-                .flatMap(secret -> secret.passwords().stream())
-                .anyMatch(password ->
-                        valid.contains(TenantSpec.passwordHash(state.name().user(), password)));
+    /** Adds what a team must know if the operator's access to a namespace goes with that namespace. */
+    public static Report withFinalizerAdvice(TenantState state, Report report) {
+        TenantName name = state.name();
+        return hasFinalizer(state) && denial(state).isEmpty()
+                ? new Report(
+                        report.reason(),
+                        report.message()
+                                + ". Delete this resource before its namespace. Otherwise its data stays, and the"
+                                + " finalizer " + Labels.DELETE_DATA + " holds the namespace until you run: kubectl -n "
+                                + name.namespace() + " patch ensembletenant " + name.name()
+                                + " --type=merge -p '{\"metadata\":{\"finalizers\":null}}'")
+                : report;
     }
 
     /** Says why the resource has no right to the tenant of its name. */
@@ -99,21 +104,14 @@ public final class TenantPlanner {
                     ensemble + " does not list namespace " + namespace
                             + " in spec.tenants.namespaces. Ask its owner to add it"));
         }
-        return Optional.ofNullable(grants.namespaceUids().get(namespace))
-                .filter(uid -> !uid.equals(state.namespaceUid()))
-                .map(uid -> new Report(
-                        TenantReason.NamespaceRecreated,
-                        ensemble + " was shared with an earlier namespace named " + namespace
-                                + ". Its owner can admit this one, which then gets any data that the earlier one left: "
-                                + state.ensemble().kubectl() + "annotate ensemble "
-                                + state.ensemble().ensemble() + " " + Labels.TENANT_NAMESPACE + namespace + "-"));
+        return TenantOwners.objection(state, grants).map(why -> new Report(TenantReason.NamespaceRecreated, why));
     }
 
     /** A password that the ensemble still accepts belongs to an earlier resource of this name. */
     private static TenantStep afterLocking(TenantState state, Report report) {
         return state.entry()
                 .filter(entry -> !entry.spec().passwordHashes().isEmpty())
-                .<TenantStep>map(entry -> new TenantStep.SetTenant(entry.locked()))
+                .<TenantStep>map(entry -> new TenantStep.SetTenant(entry.spec().locked()))
                 .orElse(report);
     }
 
@@ -147,12 +145,10 @@ public final class TenantPlanner {
                             + state.spec().ensemble() + ". Delete one of these tenants with deletionPolicy Delete: "
                             + String.join(", ", existing)));
         }
-        if (!grants.namespaceUids().containsKey(namespace)) {
-            return Optional.of(new TenantStep.RecordNamespace());
-        }
-        return state.spec().deletionPolicy() == DeletionPolicy.Delete && !hasFinalizer(state)
-                ? Optional.of(new TenantStep.AddFinalizer())
-                : Optional.empty();
+        return TenantOwners.record(state, grants)
+                .or(() -> state.spec().deletionPolicy() == DeletionPolicy.Delete && !hasFinalizer(state)
+                        ? Optional.of(new TenantStep.AddFinalizer())
+                        : Optional.empty());
     }
 
     private static TenantStep provide(TenantState state, TenantGrants grants, Served served, String newPassword) {
@@ -180,6 +176,12 @@ public final class TenantPlanner {
         if (!secret.data().equals(stored.data())) {
             return new TenantStep.WriteSecret(secret);
         }
+        if (served.tls() == null) {
+            return new Report(
+                    TenantReason.EnsembleUnavailable,
+                    "Ensemble " + state.spec().ensemble() + " has not published its CA, so Secret "
+                            + state.name().secret() + " may not have it");
+        }
         return rotating ? rotation(state, requested) : active(state, limits);
     }
 
@@ -187,13 +189,14 @@ public final class TenantPlanner {
     private static TenantSpec definition(TenantState state, String path, TenantSecret secret, EffectiveLimits limits) {
         String user = state.name().user();
         return new TenantSpec(
-                user,
-                path,
-                state.entry().map(entry -> entry.spec().identities()).orElse(List.of()),
-                secret.passwords().stream()
-                        .map(password -> TenantSpec.passwordHash(user, password))
-                        .toList(),
-                limits.limits());
+                        user,
+                        path,
+                        state.entry().map(entry -> entry.spec().identities()).orElse(List.of()),
+                        secret.passwords().stream()
+                                .map(password -> TenantSpec.passwordHash(user, password))
+                                .toList(),
+                        limits.limits())
+                .withOwner(state.namespaceUid());
     }
 
     private static Report rotation(TenantState state, boolean anotherRequested) {

@@ -1,11 +1,13 @@
 package dev.quorate.operator.plan.tenant;
 
+import dev.quorate.admin.TenantSpec;
 import dev.quorate.crds.EnsembleTenantSpec;
 import dev.quorate.operator.desired.meta.ResourceNames;
 import dev.quorate.operator.desired.tenant.TenantName;
 import dev.quorate.operator.desired.tenant.TenantSecret;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +54,14 @@ public record TenantState(
 
     Optional<TenantListing.Entry> entry() {
         return Optional.ofNullable(served).flatMap(known -> known.entry(name()));
+    }
+
+    /** Whether the ensemble accepts a password of the resource's own Secret. */
+    boolean hasValidPassword() {
+        List<String> valid = entry().map(entry -> entry.spec().passwordHashes()).orElse(List.of());
+        return ownSecret().stream()
+                .flatMap(own -> own.passwords().stream())
+                .anyMatch(password -> valid.contains(TenantSpec.passwordHash(name().user(), password)));
     }
 
     public Optional<TenantSecret> ownSecret() {

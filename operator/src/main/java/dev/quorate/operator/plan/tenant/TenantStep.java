@@ -2,6 +2,7 @@ package dev.quorate.operator.plan.tenant;
 
 import dev.quorate.admin.TenantSpec;
 import dev.quorate.operator.desired.tenant.TenantSecret;
+import java.util.Map;
 
 /** What the operator does next for an EnsembleTenant. No step's text contains a credential. */
 public sealed interface TenantStep {
@@ -9,7 +10,7 @@ public sealed interface TenantStep {
     record Report(TenantReason reason, String message) implements TenantStep {}
 
     /** Records the uid of the tenant's namespace on the Ensemble. */
-    record RecordNamespace() implements TenantStep {}
+    record RecordNamespace(Map<String, String> annotations) implements TenantStep {}
 
     record AddFinalizer() implements TenantStep {}
 

@@ -32,7 +32,7 @@ public final class SharedEnsembles {
     /**
      * The part of an observation on which the tenants depend.
      *
-     * @param tls the {@link TenantSecret#TLS_KEYS} of the binding Secret, or null while that is missing or lacks its CA
+     * @param tls the {@link TenantSecret#TLS_KEYS} of the binding Secret, or null while that lacks the CA of an ensemble with TLS
      */
     public record Facts(
             String uid,
@@ -111,10 +111,12 @@ public final class SharedEnsembles {
     }
 
     private static Optional<Map<String, String>> tls(ObservedState observed) {
+        if (!ObservedTls.needsCertificate(observed)) {
+            return Optional.of(Map.of());
+        }
         return ObservedTls.secret(observed, observed.names().binding())
                 .filter(binding -> observed.owner().controls(binding.getMetadata()))
-                .filter(binding -> !ObservedTls.needsCertificate(observed)
-                        || binding.getData().containsKey(TlsObjects.CA))
+                .filter(binding -> binding.getData().containsKey(TlsObjects.CA))
                 .map(binding -> binding.getData().entrySet().stream()
                         .filter(entry -> TenantSecret.TLS_KEYS.contains(entry.getKey()))
                         .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));

@@ -109,7 +109,7 @@ final class TenantObserver {
     /** Returns for how long the previous password has been unused. */
     private @Nullable Duration updateTimers(Optional<Served> served, TenantName name) {
         long nowNanos = System.nanoTime();
-        if (served.isPresent()) {
+        if (served.map(Served::tls).isPresent()) {
             servedAtNanos = nowNanos;
         }
         if (served.flatMap(known -> known.entry(name))
@@ -129,7 +129,7 @@ final class TenantObserver {
         unusedSinceNanos = null;
     }
 
-    /** Returns for how long no member has responded. */
+    /** Returns for how long no member has responded, or the CA has been unknown. */
     Duration silence() {
         return Duration.ofNanos(System.nanoTime() - servedAtNanos);
     }

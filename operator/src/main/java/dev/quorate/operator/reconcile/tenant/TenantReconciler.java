@@ -1,6 +1,7 @@
 package dev.quorate.operator.reconcile.tenant;
 
 import dev.quorate.crds.Condition;
+import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleTenant;
 import dev.quorate.crds.EnsembleTenantStatus;
 import dev.quorate.operator.act.Actuator;
@@ -35,6 +36,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -87,6 +89,9 @@ public final class TenantReconciler implements Reconciler<EnsembleTenant> {
             observers.remove(ResourceID.fromResource(tenant));
             return UpdateControl.noUpdate();
         }
+        if (resources.namespaces.hasLostAccess(tenant.getMetadata().getNamespace())) {
+            return UpdateControl.<EnsembleTenant>noUpdate().rescheduleAfter(PERIOD); // Its Ensemble reports that.
+        }
         return faults.run(
                 tenant,
                 context,
@@ -106,7 +111,7 @@ public final class TenantReconciler implements Reconciler<EnsembleTenant> {
         TenantStep step = TenantPlanner.plan(state, TenantActuator.newPassword());
         if (step instanceof Report report) {
             if (report.reason() == TenantReason.EnsembleUnavailable
-                    && isReady(tenant)
+                    && wasReadyWith(tenant, observed.ensemble())
                     && observer.silence().compareTo(TOLERATED_SILENCE) < 0) {
                 return BUSY_PERIOD;
             }
@@ -152,10 +157,14 @@ public final class TenantReconciler implements Reconciler<EnsembleTenant> {
                 .findFirst();
     }
 
-    private static boolean isReady(EnsembleTenant tenant) {
-        return ready(tenant)
-                .filter(ready -> ready.status() == Condition.Status.True)
-                .isPresent();
+    /** A recreated Ensemble may have another CA and other passwords, so an earlier Ready says nothing about it. */
+    static boolean wasReadyWith(EnsembleTenant tenant, @Nullable Ensemble ensemble) {
+        return ensemble != null
+                && ready(tenant)
+                        .filter(ready -> ready.status() == Condition.Status.True)
+                        .filter(ready -> !Instant.parse(ready.lastTransitionTime())
+                                .isBefore(Instant.parse(ensemble.getMetadata().getCreationTimestamp())))
+                        .isPresent();
     }
 
     private static Instant now() {
@@ -164,7 +173,8 @@ public final class TenantReconciler implements Reconciler<EnsembleTenant> {
 
     private void write(EnsembleTenant tenant, TenantState state, Report report, Context<EnsembleTenant> context) {
         Instant now = now();
-        EnsembleTenantStatus status = TenantPlanner.status(state, report, tenant.getStatus(), now);
+        Report advised = resources.namespaces.areListed() ? TenantPlanner.withFinalizerAdvice(state, report) : report;
+        EnsembleTenantStatus status = TenantPlanner.status(state, advised, tenant.getStatus(), now);
         if (status.equals(tenant.getStatus())) {
             return;
         }

@@ -5,6 +5,7 @@ import dev.quorate.crds.EnsembleTenant;
 import dev.quorate.operator.desired.meta.ResourceNames;
 import dev.quorate.operator.desired.tenant.TenantName;
 import dev.quorate.operator.reconcile.shared.SharedEnsembles;
+import dev.quorate.operator.reconcile.shared.WatchedNamespaces;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -12,7 +13,6 @@ import io.javaoperatorsdk.operator.api.reconciler.ResourceCache;
 import io.javaoperatorsdk.operator.processing.event.ResourceID;
 import java.net.HttpURLConnection;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
 
 /** What {@link TenantReconciler} and {@link TenantRevoker} share: it finds their resources, and wakes them. */
@@ -20,14 +20,13 @@ public final class TenantResources {
     final Trigger<EnsembleTenant> tenants = new Trigger<>();
     final Trigger<Ensemble> ensembles = new Trigger<>();
     final SharedEnsembles shared;
+    final WatchedNamespaces namespaces;
 
     private final KubernetesClient client;
-    private final Set<String> namespaces;
 
-    /** @param namespaces the watched namespaces, or empty for all */
-    public TenantResources(KubernetesClient client, Set<String> namespaces, SharedEnsembles shared) {
+    public TenantResources(KubernetesClient client, WatchedNamespaces namespaces, SharedEnsembles shared) {
         this.client = client;
-        this.namespaces = Set.copyOf(namespaces);
+        this.namespaces = namespaces;
         this.shared = shared;
         shared.onChange(this::onEnsembleChanged);
     }
@@ -46,7 +45,7 @@ public final class TenantResources {
 
     /** Reads an Ensemble without a cache. It is empty if this operator does not manage one of that name. */
     Optional<Ensemble> liveEnsemble(ResourceNames names) {
-        return isWatched(names.namespace())
+        return namespaces.isWatched(names.namespace())
                 ? read(Ensemble.class, new ResourceID(names.ensemble(), names.namespace()), ensembles)
                         .filter(ensemble -> !ensemble.isMarkedForDeletion())
                 : Optional.empty();
@@ -60,7 +59,7 @@ public final class TenantResources {
         var id = new ResourceID(name.name(), name.namespace());
         Predicate<EnsembleTenant> uses =
                 tenant -> !tenant.isMarkedForDeletion() && (tenant.getSpec() == null || names(tenant, ensemble));
-        return isWatched(name.namespace())
+        return namespaces.isWatched(name.namespace())
                 && tenants.cache()
                         .filter(cache -> cache.get(id).filter(uses).isEmpty())
                         .isPresent()
@@ -70,10 +69,6 @@ public final class TenantResources {
     private static boolean names(EnsembleTenant tenant, ResourceNames ensemble) {
         return (ensemble.namespace() + "/" + ensemble.ensemble())
                 .equals(tenant.getSpec().ensemble());
-    }
-
-    private boolean isWatched(String namespace) {
-        return namespaces.isEmpty() || namespaces.contains(namespace);
     }
 
     /** Deleting a namespace deletes the operator's Role there. A watch that is already open still reports deletions. */

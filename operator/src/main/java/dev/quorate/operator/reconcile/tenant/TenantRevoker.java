@@ -1,13 +1,17 @@
 package dev.quorate.operator.reconcile.tenant;
 
+import dev.quorate.admin.TenantSpec;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.operator.act.StaleViewException;
+import dev.quorate.operator.act.TenantActuator;
 import dev.quorate.operator.act.TenantCommands;
 import dev.quorate.operator.desired.meta.ResourceNames;
 import dev.quorate.operator.plan.tenant.TenantGrants;
 import dev.quorate.operator.plan.tenant.TenantListing;
+import dev.quorate.operator.plan.tenant.TenantOwners;
 import dev.quorate.operator.plan.tenant.TenantState;
 import dev.quorate.operator.reconcile.shared.SharedEnsembles.Shared;
+import io.fabric8.kubernetes.client.KubernetesClient;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.javaoperatorsdk.operator.api.reconciler.ControllerConfiguration;
 import io.javaoperatorsdk.operator.api.reconciler.EventSourceContext;
@@ -17,6 +21,7 @@ import io.javaoperatorsdk.operator.processing.event.source.EventSource;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,7 +29,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Locks each tenant of an ensemble whose EnsembleTenant is gone, or whose namespace is no longer allowed. The members
  * then close its sessions, and keep its data. It starts from the ensemble's list of tenants, so it also finds resources
- * that were deleted while no operator ran, and passwords that a restore has brought back.
+ * that were deleted while no operator ran, and passwords that a restore has brought back. For the same reason it is
+ * the one that keeps the two records of {@link TenantOwners} complete.
  */
 @ControllerConfiguration(name = "tenant-revoker")
 public final class TenantRevoker implements Reconciler<Ensemble> {
@@ -33,9 +39,11 @@ public final class TenantRevoker implements Reconciler<Ensemble> {
     private static final Duration NEXT_TENANT = Duration.ofMillis(10);
     private static final Logger LOG = LoggerFactory.getLogger(TenantRevoker.class);
 
+    private final KubernetesClient client;
     private final TenantResources resources;
 
-    public TenantRevoker(TenantResources resources) {
+    public TenantRevoker(KubernetesClient client, TenantResources resources) {
+        this.client = client;
         this.resources = resources;
     }
 
@@ -55,46 +63,64 @@ public final class TenantRevoker implements Reconciler<Ensemble> {
                 .shared
                 .get(names, Instant.now())
                 .filter(shared -> shared.facts().level() >= TenantState.REQUIRED_LEVEL)
-                .map(shared -> lockNext(names, shared))
+                .map(shared -> advance(names, shared))
                 .orElse(PERIOD);
         return UpdateControl.<Ensemble>noUpdate().rescheduleAfter(next);
     }
 
     /** The resources are read after the listing, so a tenant that has just got its access is never locked. */
-    private Duration lockNext(ResourceNames names, Shared shared) {
+    private Duration advance(ResourceNames names, Shared shared) {
         TenantCommands.Listed listed = shared.commands().list().orElse(null);
         if (listed == null) {
             return RETRY;
         }
-        Optional<TenantListing.Entry> revoked = resources
+        Ensemble live = resources
                 .liveEnsemble(names)
-                .filter(live ->
-                        live.getMetadata().getUid().equals(shared.facts().uid()))
-                .flatMap(TenantRevoker::grants)
-                .flatMap(grants -> listed.listing().tenants().values().stream()
-                        .filter(entry -> grants.resourceOf(entry.spec())
-                                .filter(name -> !grants.allows(name.namespace()) || resources.isGone(name, names))
-                                .isPresent())
-                        .findFirst());
-        if (revoked.isEmpty()) {
+                .filter(found ->
+                        found.getMetadata().getUid().equals(shared.facts().uid()) && found.getSpec() != null)
+                .orElse(null);
+        if (live == null) {
             return PERIOD;
         }
+        var grants = TenantGrants.of(live.getSpec().tenants(), live.getMetadata());
         try {
-            shared.commands().set(revoked.get().locked(), listed);
+            return lockNext(names, grants, shared, listed) || recordNextOwner(live, grants, shared, listed)
+                    ? NEXT_TENANT
+                    : PERIOD;
         } catch (StaleViewException e) {
-            LOG.debug("Planning the revocation again: {}", e.getMessage());
+            LOG.debug("Planning the tenants of {} again: {}", names, e.getMessage());
             return RETRY;
         }
+    }
+
+    private boolean lockNext(ResourceNames names, TenantGrants grants, Shared shared, TenantCommands.Listed listed) {
+        TenantSpec revoked = listed.listing().tenants().values().stream()
+                .map(TenantListing.Entry::spec)
+                .filter(tenant -> grants.resourceOf(tenant)
+                        .filter(name -> !grants.allows(name.namespace()) || resources.isGone(name, names))
+                        .isPresent())
+                .findFirst()
+                .orElse(null);
+        if (revoked == null) {
+            return false;
+        }
+        shared.commands().set(revoked.locked(), listed);
         LOG.info(
                 "{}/{}: Revoked the access of tenant {}, because its EnsembleTenant is deleted or not allowed",
                 names.namespace(),
                 names.ensemble(),
-                revoked.get().spec().name());
-        return NEXT_TENANT;
+                revoked.name());
+        return true;
     }
 
-    private static Optional<TenantGrants> grants(Ensemble ensemble) {
-        return Optional.ofNullable(ensemble.getSpec())
-                .map(spec -> TenantGrants.of(spec.tenants(), ensemble.getMetadata()));
+    private boolean recordNextOwner(Ensemble live, TenantGrants grants, Shared shared, TenantCommands.Listed listed) {
+        Map<String, String> annotations = TenantOwners.missingAnnotations(grants, listed.listing());
+        if (!annotations.isEmpty()) {
+            TenantActuator.annotate(client, live, annotations);
+            return true;
+        }
+        Optional<TenantSpec> marked = TenantOwners.nextToMark(grants, listed.listing());
+        marked.ifPresent(tenant -> shared.commands().set(tenant, listed));
+        return marked.isPresent();
     }
 }

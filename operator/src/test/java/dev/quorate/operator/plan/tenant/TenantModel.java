@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 /** One EnsembleTenant, its Secret and its ensemble, on which the planner's steps take effect. */
 final class TenantModel {
     static final String USER = "shop.kafka";
+    static final String ANNOTATION = Labels.TENANT_NAMESPACE + "shop";
 
     ObjectMeta metadata = resource("first");
     EnsembleTenantSpec spec = EnsembleTenantSpec.of("platform/zk");
@@ -38,7 +39,9 @@ final class TenantModel {
     @Nullable
     TenantsSpec allowed = TenantsSpec.of(List.of("shop"));
 
-    final Map<String, String> namespaceUids = new HashMap<>();
+    /** Those of the Ensemble. */
+    final Map<String, String> annotations = new HashMap<>();
+
     final SortedMap<String, TenantSpec> tenants = new TreeMap<>();
     boolean serving = true;
     int level = TenantState.REQUIRED_LEVEL;
@@ -69,7 +72,13 @@ final class TenantModel {
                 spec,
                 namespaceUid,
                 secret,
-                allowed == null ? null : new TenantGrants(allowed, namespaceUids),
+                allowed == null
+                        ? null
+                        : TenantGrants.of(
+                                allowed,
+                                new ObjectMetaBuilder()
+                                        .withAnnotations(annotations)
+                                        .build()),
                 serving ? new TenantState.Served(level, tls, new TenantListing(1, entries)) : null,
                 previousPasswordUnused);
     }
@@ -92,6 +101,27 @@ final class TenantModel {
         }
     }
 
+    /** Completes the records of the owners, as the operator does for each Ensemble. */
+    void recordOwners() {
+        while (true) {
+            TenantGrants grants = Objects.requireNonNull(state().grants());
+            TenantListing listing = Objects.requireNonNull(state().served()).listing();
+            annotations.putAll(TenantOwners.missingAnnotations(grants, listing));
+            TenantSpec marked = TenantOwners.nextToMark(grants, listing).orElse(null);
+            if (marked == null) {
+                return;
+            }
+            assertThat(tenants.put(marked.name(), marked)).isNotEqualTo(marked);
+        }
+    }
+
+    /** Another team gets the namespace's name, and creates the same resource. */
+    void recreateNamespace() {
+        metadata = resource("second");
+        secret = null;
+        namespaceUid = "shop-2";
+    }
+
     EnsembleTenantStatus status() {
         TenantStep.Report report = settle();
         return TenantPlanner.status(state(), report, null, Instant.EPOCH);
@@ -101,7 +131,7 @@ final class TenantModel {
         assertThat(step.toString()).as("what the operator logs").doesNotContain("password-", "cGFzc3dvcmQt");
         switch (step) {
             case TenantStep.Report report -> throw new IllegalArgumentException();
-            case TenantStep.RecordNamespace record -> namespaceUids.put("shop", namespaceUid);
+            case TenantStep.RecordNamespace record -> annotations.putAll(record.annotations());
             case TenantStep.AddFinalizer add -> metadata.getFinalizers().add(Labels.DELETE_DATA);
             case TenantStep.RemoveFinalizer remove -> metadata.getFinalizers().clear();
             case TenantStep.SkipDeletion skip -> metadata.getFinalizers().clear();

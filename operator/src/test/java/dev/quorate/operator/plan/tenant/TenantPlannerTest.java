@@ -56,7 +56,7 @@ class TenantPlannerTest {
         model.assertAcceptsOnly(model.password());
         assertThat(model.value("username")).isEqualTo("shop.kafka");
         assertThat(model.value("connection-string")).isEqualTo("zk-client.platform.svc:2181/tenants/shop/kafka");
-        assertThat(model.namespaceUids).isEqualTo(Map.of("shop", "shop-1"));
+        assertThat(model.annotations).containsEntry(TenantModel.ANNOTATION, "shop-1");
         assertThat(model.metadata.getFinalizers()).isEmpty();
         assertThat(model.status().binding()).isEqualTo(new BindingStatus("kafka-tenant"));
     }
@@ -126,7 +126,9 @@ class TenantPlannerTest {
         TenantsSpec one =
                 TenantsSpec.of(List.of("shop")).toBuilder().maxPerNamespace(1).build();
         model.allowed = one;
-        model.tenants.put("shop.old", handMade("shop.old", "/tenants/shop/old", List.of(), List.of()));
+        model.tenants.put(
+                "shop.old",
+                handMade("shop.old", "/tenants/shop/old", List.of(), List.of()).withOwner("shop-1"));
         model.tenants.put("shop-2.a", handMade("shop-2.a", "/tenants/shop-2/a", List.of(), List.of()));
         assertSettlesAs(TenantReason.TooManyTenants);
         assertThat(model.settle().message()).endsWith(": old");
@@ -142,7 +144,7 @@ class TenantPlannerTest {
         model.tenants.put(TenantModel.USER, handMade(TenantModel.USER, "/kafka", List.of("x509:CN=k"), List.of()));
 
         assertSettlesAs(TenantReason.Active);
-        assertThat(model.tenant().identities()).containsExactly("x509:CN=k");
+        assertThat(model.tenant().credentialIdentities()).containsExactly("x509:CN=k");
         assertThat(model.value("connection-string")).endsWith(":2181/kafka");
     }
 
@@ -154,7 +156,7 @@ class TenantPlannerTest {
         model.tls = Map.of("ca.crt", BindingSecret.encode("second"));
         model.settle();
         model.tls = null;
-        model.settle();
+        assertSettlesAs(TenantReason.EnsembleUnavailable);
         assertThat(model.value("ca.crt")).isEqualTo("second");
 
         model.tls = Map.of();
@@ -248,9 +250,7 @@ class TenantPlannerTest {
     @Test
     void recreatedNamespaceGetsNothingUntilTheEnsemblesOwnerAdmitsIt() {
         model.settle();
-        model.metadata = TenantModel.resource("second");
-        model.secret = null;
-        model.namespaceUid = "shop-2";
+        model.recreateNamespace();
 
         assertSettlesAs(TenantReason.NamespaceRecreated);
         assertThat(model.settle().message())
@@ -259,9 +259,9 @@ class TenantPlannerTest {
         assertThat(model.status().usage()).isNull();
         model.assertAcceptsOnly();
 
-        model.namespaceUids.clear();
+        model.annotations.remove(TenantModel.ANNOTATION);
         assertSettlesAs(TenantReason.Active);
-        assertThat(model.namespaceUids).containsEntry("shop", "shop-2");
+        assertThat(model.annotations).containsEntry(TenantModel.ANNOTATION, "shop-2");
     }
 
     @Test
@@ -277,6 +277,18 @@ class TenantPlannerTest {
         model.settle();
         assertThat(model.tenants).isEmpty();
         assertThat(model.metadata.getFinalizers()).isEmpty();
+    }
+
+    @Test
+    void onlyAResourceWithTheFinalizerIsToldOfIt() {
+        TenantStep.Report active = model.settle();
+        assertThat(TenantPlanner.withFinalizerAdvice(model.state(), active)).isEqualTo(active);
+
+        setPolicy(DeletionPolicy.Delete);
+        model.settle();
+
+        assertThat(TenantPlanner.withFinalizerAdvice(model.state(), active).message())
+                .contains(Labels.DELETE_DATA, "kubectl -n shop patch ensembletenant kafka");
     }
 
     static Stream<Consumer<TenantModel>> reasonsToKeepTheData() {
