@@ -26,7 +26,8 @@ class MonitorsTest {
             EnsembleSpec.of(3, "i", StorageSpec.defaults()),
             IDENTITY,
             IDENTITY.initialMembers(),
-            List.of());
+            List.of(),
+            false);
 
     @Test
     void podMonitorSelectsMembersByAnExistingPort() {

@@ -1677,10 +1677,11 @@ spec:
               resources:
                 description: "The CPU and memory of each member, as in a container.\
                   \ A resource with neither a request nor a limit gets a request of\
-                  \ 100m CPU or 256Mi memory, because a busy node can otherwise stall\
-                  \ a member for seconds. The default memory limit is 1Gi, or the\
-                  \ request if that is higher. The member derives its heap from the\
-                  \ limit, unless jvm.heapPercent is set."
+                  \ 100m CPU or 1Gi memory, because a busy node can otherwise stall\
+                  \ or evict a member. An ensemble that an operator before 0.4.0 created\
+                  \ keeps 256Mi. The default memory limit is 1Gi, or the request if\
+                  \ that is higher. The member derives its heap from the limit, unless\
+                  \ jvm.heapPercent is set."
                 properties:
                   limits:
                     additionalProperties:

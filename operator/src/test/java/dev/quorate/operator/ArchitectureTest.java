@@ -1,7 +1,10 @@
 package dev.quorate.operator;
 
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.name;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
+import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -41,6 +44,27 @@ class ArchitectureTest {
                 .haveFullyQualifiedName("java.time.Clock")
                 .orShould()
                 .callMethodWhere(target(name("now")))
+                .check(CLASSES);
+    }
+
+    /** Besides the steps, only statuses, Events and the Jobs of backups are written, each by the class that owns it. */
+    @Test
+    void observingCallsNothingThatWrites() {
+        String writes =
+                "create.*|update.*|patch.*|edit.*|accept|replace.*|delete.*|evict|scale|serverSideApply.*|\\w*Patch\\w*";
+        noClasses()
+                .that()
+                .resideInAPackage("..operator.reconcile..")
+                .and()
+                .haveNameNotMatching(
+                        ".*[.](\\w+Reconciler|StepRunner|TenantRevoker|FaultIsolation|Events|BackupSchedule|RestoreJob)([$].*)?")
+                .should()
+                .callMethodWhere(target(nameMatching(writes))
+                        .and(target(
+                                owner(resideInAnyPackage("io.fabric8.kubernetes.client..", "io.javaoperatorsdk..")))))
+                .orShould()
+                .dependOnClassesThat()
+                .haveNameMatching(".*[.](\\w*Actuator|RoleLabels|RemovedPvcLabels|PodReadiness|Events)")
                 .check(CLASSES);
     }
 

@@ -123,6 +123,7 @@ public final class Actuator {
             case Step.DeletePvc delete -> members.deletePvc(delete, names);
             case Step.DeleteUnboundPvcs delete -> members.deleteUnboundPvcs(delete, names);
             case Step.ExpandPvc expand -> members.expandPvc(expand, names);
+            case Step.RequestBackup request -> requestBackup(request);
             case Step.RaiseFeatureLevel raise -> members.raiseLevel(raise, names);
             case Step.Wait wait -> false;
             case Step.Done done -> false;
@@ -149,6 +150,22 @@ public final class Actuator {
             changed |= api.create(pvc);
         }
         return changed;
+    }
+
+    /** A refusal only holds the level. The members are healthy. */
+    private boolean requestBackup(Step.RequestBackup step) {
+        try {
+            return api.create(step.backup());
+        } catch (KubernetesClientException e) {
+            throw new StepRefusedException(
+                    Reason.LevelHeld,
+                    "Feature level " + step.level() + " waits for EnsembleBackup "
+                            + step.backup().getMetadata().getName()
+                            + ", which cannot be created: "
+                            + (e.getStatus() == null
+                                    ? "no response"
+                                    : e.getStatus().getMessage()));
+        }
     }
 
     private static boolean belongsToInitialMember(

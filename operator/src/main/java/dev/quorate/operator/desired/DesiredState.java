@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  * @param seeds the member ids listed in zoo.cfg: the initial members before bootstrap, and afterwards the members
  *     through which a new member finds the ensemble
  * @param separateLogs the ids of the members that have a volume for their transaction log
+ * @param fullMemoryRequest see {@link Labels#FULL_MEMORY_REQUEST}. It is no part of the input hash, so an operator that
+ *     does not know it restarts no member
  */
 public record DesiredState(
         ResourceNames names,
@@ -37,7 +39,8 @@ public record DesiredState(
         EnsembleSpec spec,
         ClusterIdentity identity,
         List<Integer> seeds,
-        List<Integer> separateLogs) {
+        List<Integer> separateLogs,
+        boolean fullMemoryRequest) {
 
     public DesiredState {
         seeds = List.copyOf(seeds);
@@ -46,7 +49,7 @@ public record DesiredState(
 
     /** Returns a copy that builds Pods from the given inputs. */
     public DesiredState with(PodInputs inputs) {
-        return new DesiredState(names, owner, inputs.into(spec), identity, seeds, separateLogs);
+        return new DesiredState(names, owner, inputs.into(spec), identity, seeds, separateLogs, fullMemoryRequest);
     }
 
     /** Returns the objects that must exist before a Pod starts, except for the credentials Secret. */
@@ -81,7 +84,7 @@ public record DesiredState(
 
     /** Returns the PVC of a member. */
     public PersistentVolumeClaim pvc(int id) {
-        return Pvcs.pvc(names, owner, spec, identity, id);
+        return Pvcs.pvc(names, owner, spec, identity, id, fullMemoryRequest);
     }
 
     /**

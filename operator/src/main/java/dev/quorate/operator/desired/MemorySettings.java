@@ -18,7 +18,7 @@ public final class MemorySettings {
     /** Returns the memory limit of the member's container, or 0 if it has none. */
     public static long limitBytes(EnsembleSpec spec) {
         Quantity limit = Objects.requireNonNull(
-                Pods.resources(spec.resources()).getLimits().get("memory"));
+                Pods.resources(spec.resources(), false).getLimits().get("memory"));
         return (long) limit.getNumericalAmount().doubleValue(); // saturates, unlike longValue()
     }
 

@@ -25,7 +25,7 @@ public final class PodEquivalence {
      * Whether a member that was started with {@code inputs} runs what the spec asks for. Both Pods are built by this
      * operator, so changes to the operator's own template make no difference.
      */
-    public static boolean holds(ResourceNames names, PodInputs inputs, EnsembleSpec spec) {
+    public static boolean holds(ResourceNames names, PodInputs inputs, EnsembleSpec spec, boolean fullMemoryRequest) {
         if (!inputs.image().equals(spec.image())
                 || (spec.restartedAt() != null && !spec.restartedAt().equals(inputs.restartedAt()))) {
             return false;
@@ -34,14 +34,15 @@ public final class PodEquivalence {
         return started.equals(spec)
                 || (SpecCheck.problems(spec).isEmpty()
                         && SpecCheck.problems(started).isEmpty()
-                        && pod(names, started).equals(pod(names, spec)));
+                        && pod(names, started, fullMemoryRequest).equals(pod(names, spec, fullMemoryRequest)));
     }
 
     /** The Pod names its ConfigMap by content, so comparing Pods compares the settings that need a restart too. */
-    private static Pod pod(ResourceNames names, EnsembleSpec spec) {
+    private static Pod pod(ResourceNames names, EnsembleSpec spec, boolean fullMemoryRequest) {
         EnsembleSpec atStart =
                 spec.toBuilder().config(ServerSettings.atStart(spec)).build();
-        Pod pod = new DesiredState(names, OWNER, atStart, IDENTITY, List.of(), List.of()).pod(1, "", true, List.of());
+        Pod pod = new DesiredState(names, OWNER, atStart, IDENTITY, List.of(), List.of(), fullMemoryRequest)
+                .pod(1, "", true, List.of());
         pod.getMetadata().getAnnotations().keySet().removeAll(List.of(Labels.INPUT_HASH, Labels.INPUTS));
         return pod;
     }

@@ -226,7 +226,7 @@ public final class Pods {
                         port("peer", ServerConfig.PEER_PORT),
                         port("admin", ServerConfig.ADMIN_PORT))
                 .addAllToPorts(parts.ports)
-                .withResources(resources(desired.spec().resources()))
+                .withResources(resources(desired.spec().resources(), desired.fullMemoryRequest()))
                 .withSecurityContext(SecurityContexts.ofContainer(template))
                 .withVolumeMounts(mounts(desired.separateLogs().contains(id) ? LogVolumes.CONFIG_KEY : ConfigMaps.KEY))
                 .addAllToVolumeMounts(parts.mounts)
@@ -264,9 +264,13 @@ public final class Pods {
                 .build();
     }
 
-    public static ResourceRequirements resources(@Nullable ResourceSpec spec) {
+    /** @param fullMemoryRequest whether the default memory request is the default limit, most of which the heap takes */
+    public static ResourceRequirements resources(@Nullable ResourceSpec spec, boolean fullMemoryRequest) {
         Map<String, Quantity> limits = quantities(spec == null ? null : spec.limits());
         Map<String, Quantity> requests = quantities(spec == null ? null : spec.requests());
+        if (fullMemoryRequest && !limits.containsKey("memory")) {
+            requests.putIfAbsent("memory", DEFAULT_MEMORY_LIMIT);
+        }
         DEFAULT_REQUESTS.forEach((resource, quantity) -> {
             if (!limits.containsKey(resource)) { // Kubernetes uses a limit as the default request
                 requests.putIfAbsent(resource, quantity);

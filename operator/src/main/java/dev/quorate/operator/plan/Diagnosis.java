@@ -327,6 +327,7 @@ public final class Diagnosis {
                 observed.spec(),
                 identity,
                 observed.isBootstrapped() ? membership.all() : identity.initialMembers(),
-                LogVolumeRules.members(observed));
+                LogVolumeRules.members(observed),
+                observed.hasFullMemoryRequest());
     }
 }

@@ -154,6 +154,7 @@ public final class Planner {
     /** A new feature level needs all members updated, and a restart applies the dynamic settings as well. */
     private static final List<Rule<Rule.Input>> UPDATE = List.of(
             rule("restart-next", RollingUpdateRules::restartNext),
+            rule("request-backup", FeatureLevelRules::backUp, DISPENSABLE),
             rule("raise-level", FeatureLevelRules::raise),
             rule("settings", SettingRules::change, DISPENSABLE),
             rule("remount-volume", VolumeRules::remount, DISPENSABLE));

@@ -75,6 +75,7 @@ final class ObservedStateMapper {
             case TO_DELETE -> Labels.TO_DELETE.equals(annotation(pvc, Labels.REMOVED));
             case TERMINATING -> pvc.isMarkedForDeletion();
             case SEPARATE_LOG -> annotation(pvc, Labels.SEPARATE_LOG) != null;
+            case FULL_MEMORY_REQUEST -> annotation(pvc, Labels.FULL_MEMORY_REQUEST) != null;
         });
         PodInputs inputs = owner.uid().equals(annotation(pvc, Labels.INPUTS_OF))
                 ? PodInputs.parse(annotation(pvc, Labels.INPUTS)).orElse(null)

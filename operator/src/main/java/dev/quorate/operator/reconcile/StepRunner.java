@@ -93,9 +93,9 @@ final class StepRunner {
             return failure == null ? isHeld() || hasReason(Problem.Reason.StepFailed) : Actuator.isRefusal(failure);
         }
 
-        /** Returns whether another writer overrides a field that no step depends on. */
+        /** Returns whether nothing but a field that another writer overrides, or the feature level, is held up. */
         boolean isHeld() {
-            return hasReason(Problem.Reason.FieldHeld);
+            return hasReason(Problem.Reason.FieldHeld) || hasReason(Problem.Reason.LevelHeld);
         }
 
         private boolean hasReason(Problem.Reason reason) {

@@ -158,7 +158,7 @@ class ManifestsTest {
 
     private static DesiredState desired(EnsembleSpec spec) {
         ClusterIdentity identity = ClusterIdentity.ofNew("cluster", spec.voters(), Set.of());
-        return new DesiredState(NAMES, OWNER, spec, identity, identity.initialMembers(), List.of());
+        return new DesiredState(NAMES, OWNER, spec, identity, identity.initialMembers(), List.of(), false);
     }
 
     private static EnsembleSpec spec(

@@ -162,7 +162,7 @@ class PodTemplateTest {
 
     private static boolean needsRestart(String before, String after) {
         PodInputs recorded = PodInputs.parse(PodInputs.of(spec(before)).text()).orElseThrow();
-        return !PodEquivalence.holds(NAMES, recorded, spec(after));
+        return !PodEquivalence.holds(NAMES, recorded, spec(after), false);
     }
 
     private static PodSecurityContext securityContext(String given) {

@@ -30,7 +30,7 @@ public final class SpecYaml {
         var identity = new ClusterIdentity("cluster", List.of(1, 2, 3));
         EnsembleSpec spec = spec(fields);
         var owner = new Owner("zk", "uid", CommonMetadata.of(spec));
-        return new DesiredState(NAMES, owner, spec, identity, identity.initialMembers(), List.of());
+        return new DesiredState(NAMES, owner, spec, identity, identity.initialMembers(), List.of(), false);
     }
 
     /** Returns the Pod of member 1. */

@@ -3,6 +3,7 @@ package dev.quorate.operator.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.crds.Condition;
+import dev.quorate.crds.EnsembleBackup;
 import dev.quorate.crds.EnsembleSpec;
 import dev.quorate.crds.EnsembleStatus;
 import dev.quorate.crds.MaintenanceSpec;
@@ -11,6 +12,7 @@ import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.plan.fleet.Assignment;
 import dev.quorate.operator.plan.fleet.Observation;
 import dev.quorate.operator.plan.fleet.Observations;
+import dev.quorate.operator.plan.state.LevelHold;
 import dev.quorate.operator.plan.state.MemberReport.Flag;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem;
@@ -20,6 +22,7 @@ import dev.quorate.operator.plan.state.TestState;
 import dev.quorate.operator.plan.step.Step;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +31,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests how the planner of one ensemble follows its rollout. */
 class FleetRulesTest {
     private static final Assignment URGENT_RETURN = new Assignment("i:1", true, false, "i:1", null, null);
+    private static final LevelHold MISSING_ROLLOUT =
+            new LevelHold(new Problem(Reason.RolloutNotFound, "missing"), null);
 
     private final ClusterModel cluster = new ClusterModel(3, new Owner("zk", "cr"));
 
@@ -43,7 +48,15 @@ class FleetRulesTest {
 
         var hold = new Problem(Reason.LevelHeld, "held");
 
-        assertThat(Planner.plan(due.holdingLevel(hold)).step()).isEqualTo(new Step.Wait(hold));
+        assertThat(Planner.plan(due.holdingLevel(new LevelHold(hold, null))).step())
+                .isEqualTo(new Step.Wait(hold));
+
+        var backup = new EnsembleBackup();
+        ObservedState withoutBackup = due.holdingLevel(new LevelHold(hold, backup));
+        assertThat(Planner.plan(withoutBackup).step()).isEqualTo(new Step.RequestBackup(2, backup));
+        assertThat(Planner.plan(withoutBackup, Set.of("request-backup")).step())
+                .as("after a refusal")
+                .isEqualTo(new Step.Wait(hold));
     }
 
     @Test
@@ -51,10 +64,9 @@ class FleetRulesTest {
         cluster.reconcile();
         ObservedState observed = cluster.observe();
 
-        assertThat(Diagnosis.of(observed.holdingLevel(new Problem(Reason.LevelHeld, "held"))))
+        assertThat(Diagnosis.of(observed.holdingLevel(LevelHold.because("held"))))
                 .isEmpty();
-        assertThat(Diagnosis.of(observed.holdingLevel(new Problem(Reason.RolloutNotFound, "missing"))))
-                .hasSize(1);
+        assertThat(Diagnosis.of(observed.holdingLevel(MISSING_ROLLOUT))).hasSize(1);
     }
 
     @Test
@@ -75,7 +87,7 @@ class FleetRulesTest {
     @Test
     void newEpochCountsOnlyOnceTheOldLeaderHasReportedIt() {
         cluster.reconcile();
-        ObservedState observed = cluster.observe().holdingLevel(new Problem(Reason.RolloutNotFound, "missing"));
+        ObservedState observed = cluster.observe().holdingLevel(MISSING_ROLLOUT);
         var reports = new TreeMap<>(observed.reports());
         reports.replaceAll((id, report) -> new TestReport(report)
                 .flag(Flag.IN_SYNC, true)

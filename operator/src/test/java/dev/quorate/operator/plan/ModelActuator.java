@@ -96,6 +96,7 @@ final class ModelActuator {
                 cluster.tls.write(Credentials.withAlternates(offer.secret(), cluster::uid));
             case Step.RecordRequirementsMet met -> cluster.annotations.put(Labels.REQUIREMENTS_MET, met.value());
             case Step.WriteSecret write -> cluster.tls.write(write.secret());
+            case Step.RequestBackup request -> put(request.backup());
             case Step.CreateObject create -> put(create.object());
             case Step.StartMembers start -> {
                 if (sameEnsemble) {
@@ -373,6 +374,7 @@ final class ModelActuator {
                 pvc.capacity = null;
             }
             pvc.separateLog = wanted.getMetadata().getAnnotations().containsKey(Labels.SEPARATE_LOG);
+            pvc.fullMemoryRequest = wanted.getMetadata().getAnnotations().containsKey(Labels.FULL_MEMORY_REQUEST);
             pvc.restore = wanted.getMetadata().getAnnotations().get(Labels.RESTORE);
             pvc.bootstrapMark = wanted.getMetadata().getAnnotations().get(Labels.FOUNDED);
             return pvc;

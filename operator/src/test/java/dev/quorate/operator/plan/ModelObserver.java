@@ -81,6 +81,7 @@ final class ModelObserver {
             case TO_DELETE -> pvc.toDelete;
             case TERMINATING -> pvc.terminating;
             case SEPARATE_LOG -> pvc.separateLog;
+            case FULL_MEMORY_REQUEST -> pvc.fullMemoryRequest;
         });
         PodInputs inputs = PodInputs.parse(cluster.inputs.get(cluster.owner.uid() + pvc.uid))
                 .orElse(null);

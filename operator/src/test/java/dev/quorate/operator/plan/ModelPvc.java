@@ -14,6 +14,7 @@ final class ModelPvc {
 
     boolean owned;
     boolean separateLog;
+    boolean fullMemoryRequest;
 
     @Nullable
     String restore;

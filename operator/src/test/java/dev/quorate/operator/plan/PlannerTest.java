@@ -171,7 +171,13 @@ class PlannerTest {
     @Test
     void changedSelectorIsDriftButAddedLabelIsNot() {
         Service desired = (Service) new DesiredState(
-                        ClusterModel.NAMES, OWNER, SPEC, new ClusterIdentity("cr", List.of(1)), List.of(1), List.of())
+                        ClusterModel.NAMES,
+                        OWNER,
+                        SPEC,
+                        new ClusterIdentity("cr", List.of(1)),
+                        List.of(1),
+                        List.of(),
+                        false)
                 .supportingObjects(1)
                 .getFirst();
         Service labeled = new ServiceBuilder(desired)

@@ -54,7 +54,7 @@ class HeldFieldTest {
     private static final ClusterIdentity IDENTITY = new ClusterIdentity("cr", List.of(1, 2, 3));
     private static final EnsembleSpec SPEC = EnsembleSpec.of(3, "i", StorageSpec.defaults());
     private static final DesiredState DESIRED =
-            new DesiredState(NAMES, OWNER, SPEC, IDENTITY, IDENTITY.initialMembers(), List.of());
+            new DesiredState(NAMES, OWNER, SPEC, IDENTITY, IDENTITY.initialMembers(), List.of(), false);
 
     private final List<String> patched = new CopyOnWriteArrayList<>();
 

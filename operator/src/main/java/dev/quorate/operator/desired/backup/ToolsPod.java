@@ -171,7 +171,7 @@ final class ToolsPod {
                 .withArgs(all)
                 .withEnvFrom(credentials == null ? List.of() : List.of(fromSecret(credentials)))
                 .withEnv(environment(credentials != null))
-                .withResources(Pods.resources(spec.resources()))
+                .withResources(Pods.resources(spec.resources(), false))
                 .withSecurityContext(SecurityContexts.ofContainer(template))
                 .withVolumeMounts(mounts)
                 .withTerminationMessagePolicy("FallbackToLogsOnError")

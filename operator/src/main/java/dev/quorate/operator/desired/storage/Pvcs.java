@@ -21,7 +21,12 @@ public final class Pvcs {
     private Pvcs() {}
 
     public static PersistentVolumeClaim pvc(
-            ResourceNames names, Owner owner, EnsembleSpec spec, ClusterIdentity identity, int id) {
+            ResourceNames names,
+            Owner owner,
+            EnsembleSpec spec,
+            ClusterIdentity identity,
+            int id,
+            boolean fullMemoryRequest) {
         List<OwnerReference> owners =
                 spec.storage().claimPolicy() == ClaimPolicy.Delete ? List.of(owner.reference()) : List.of();
         var annotations = new TreeMap<>(
@@ -32,6 +37,9 @@ public final class Pvcs {
         }
         if (spec.storage().log() != null) {
             annotations.put(Labels.SEPARATE_LOG, "true");
+        }
+        if (fullMemoryRequest) {
+            annotations.put(Labels.FULL_MEMORY_REQUEST, "true");
         }
         var labels = new TreeMap<>(Map.of(Labels.ENSEMBLE, names.ensemble(), Labels.MEMBER_ID, Integer.toString(id)));
 

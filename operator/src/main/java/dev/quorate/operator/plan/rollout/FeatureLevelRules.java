@@ -1,6 +1,7 @@
 package dev.quorate.operator.plan.rollout;
 
 import dev.quorate.operator.desired.DesiredState;
+import dev.quorate.operator.plan.state.LevelHold;
 import dev.quorate.operator.plan.state.Membership;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem;
@@ -26,6 +27,14 @@ public final class FeatureLevelRules {
                 : Optional.empty();
     }
 
+    /** Requests the backup that a rollout wants before the raise. */
+    public static Optional<Step> backUp(ObservedState observed, DesiredState desired, Membership membership) {
+        return Optional.ofNullable(observed.ensemble().levelHold())
+                .map(LevelHold::missingBackup)
+                .filter(backup -> isDue(observed, membership))
+                .map(backup -> new Step.RequestBackup(membership.level() + 1, backup));
+    }
+
     /** Whether the members are ready for the next feature level. Its rollout may still hold it. */
     public static boolean isDue(ObservedState observed, Membership membership) {
         return supportsNextLevel(observed, membership)
@@ -36,6 +45,7 @@ public final class FeatureLevelRules {
     /** Reports a hold that keeps a higher level from the members. A missing rollout is always reported. */
     public static Optional<Problem> held(ObservedState observed, Membership membership) {
         return Optional.ofNullable(observed.ensemble().levelHold())
+                .map(LevelHold::problem)
                 .filter(hold -> hold.reason() == Reason.RolloutNotFound || supportsNextLevel(observed, membership));
     }
 

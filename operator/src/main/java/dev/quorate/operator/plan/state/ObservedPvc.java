@@ -24,7 +24,9 @@ public record ObservedPvc(
         TO_DELETE,
         TERMINATING,
         /** Its member keeps the transaction log on a second PVC. */
-        SEPARATE_LOG
+        SEPARATE_LOG,
+        /** Its member's default memory request is its limit. */
+        FULL_MEMORY_REQUEST
     }
 
     /** The object whose deletion also deletes the PVC, and the resource version that a change of owner must name. */

@@ -61,7 +61,7 @@ public record ObservedState(
             EnsembleSpec spec,
             @Nullable String bootstrappedClusterId,
             @Nullable String rebootstrapToken,
-            @Nullable Problem levelHold) {
+            @Nullable LevelHold levelHold) {
         public Resource(
                 ResourceNames names,
                 Owner owner,
@@ -226,7 +226,7 @@ public record ObservedState(
     }
 
     /** Returns a copy in which the feature level is not raised, for this reason. */
-    public ObservedState holdingLevel(Problem why) {
+    public ObservedState holdingLevel(LevelHold why) {
         var changed =
                 new Resource(names(), owner(), spec(), ensemble.bootstrappedClusterId, ensemble.rebootstrapToken, why);
         return new ObservedState(nowMs, changed, pvcs, pods, reports, objects, planningInputs);
@@ -288,7 +288,14 @@ public record ObservedState(
 
     /** Whether the inputs define the same Pod as the current spec. */
     public boolean isCurrent(PodInputs inputs) {
-        return PodEquivalence.holds(names(), inputs, spec());
+        return PodEquivalence.holds(names(), inputs, spec(), hasFullMemoryRequest());
+    }
+
+    /** Whether the default memory request is the limit. A new ensemble decides that, and its PVCs pass it on. */
+    public boolean hasFullMemoryRequest() {
+        Collection<ObservedPvc> members = memberPvcs();
+        return members.isEmpty()
+                || members.stream().anyMatch(pvc -> pvc.flags().contains(ObservedPvc.Flag.FULL_MEMORY_REQUEST));
     }
 
     /** Returns the zone of the member's Pod, or empty if the Pod has no node or the zone is not known. */

@@ -1,5 +1,6 @@
 package dev.quorate.operator.plan.step;
 
+import dev.quorate.crds.EnsembleBackup;
 import dev.quorate.operator.desired.config.PodInputs;
 import dev.quorate.operator.desired.meta.ClusterIdentity;
 import dev.quorate.operator.desired.meta.CommonMetadata;
@@ -68,6 +69,7 @@ public sealed interface Step {
                 case DeletePvc unused -> StepReason.DeleteClaim;
                 case DeleteUnboundPvcs unused -> StepReason.DeleteClaim;
                 case ExpandPvc unused -> StepReason.GrowVolume;
+                case RequestBackup unused -> StepReason.CreateObject;
                 case RaiseFeatureLevel unused -> StepReason.RaiseLevel;
             };
         }
@@ -510,6 +512,14 @@ public sealed interface Step {
         @Override
         public String summary() {
             return "Expanding PVC " + pvc + " to " + size;
+        }
+    }
+
+    /** Creates the EnsembleBackup that precedes the raise to a feature level. */
+    record RequestBackup(int level, EnsembleBackup backup) implements Action {
+        @Override
+        public String summary() {
+            return "Requesting EnsembleBackup " + backup.getMetadata().getName() + " before feature level " + level;
         }
     }
 

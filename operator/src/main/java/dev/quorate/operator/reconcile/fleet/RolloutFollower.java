@@ -8,6 +8,7 @@ import dev.quorate.operator.desired.ImagePin;
 import dev.quorate.operator.plan.Planner;
 import dev.quorate.operator.plan.fleet.Assignment;
 import dev.quorate.operator.plan.fleet.Observations;
+import dev.quorate.operator.plan.state.LevelHold;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem;
@@ -52,25 +53,24 @@ public final class RolloutFollower {
                                 : assignment.map(Assignment::initialImage).orElse("")));
     }
 
-    /** Returns the state that the planner is to see. If only a backup is missing for a raise, this requests it. */
+    /** Returns the state that the planner is to see. */
     public ObservedState constrain(ObservedState observed, LevelBackups backups) {
         if (rollout == null) {
             return observed;
         }
         if (assignment.isEmpty()) {
-            return observed.holdingLevel(new Problem(Problem.Reason.RolloutNotFound, fleet.describeMissing(rollout)));
+            return observed.holdingLevel(
+                    new LevelHold(new Problem(Problem.Reason.RolloutNotFound, fleet.describeMissing(rollout)), null));
         }
         ObservedState applied = assignment.get().applyTo(observed);
-        return levelHold(rollout, applied, backups)
-                .map(why -> applied.holdingLevel(new Problem(Problem.Reason.LevelHeld, why)))
-                .orElse(applied);
+        return levelHold(rollout, applied, backups).map(applied::holdingLevel).orElse(applied);
     }
 
     /** A raise cannot be undone, so it is checked against an uncached read. */
-    private Optional<String> levelHold(String name, ObservedState observed, LevelBackups backups) {
+    private Optional<LevelHold> levelHold(String name, ObservedState observed, LevelBackups backups) {
         Predicate<Assignment> allowsRaise = each -> observed.spec().image().equals(each.levelImage());
-        Optional<String> held = Optional.of("The feature level stays until EnsembleRollout " + name
-                + " has updated this ensemble, is complete and is not paused");
+        Optional<LevelHold> held = Optional.of(LevelHold.because("The feature level stays until EnsembleRollout " + name
+                + " has updated this ensemble, is complete and is not paused"));
         if (assignment.filter(allowsRaise).isEmpty()) {
             return held;
         }
@@ -83,7 +83,7 @@ public final class RolloutFollower {
                 ? held
                 : live.map(Assignment::backupKey)
                         .filter(key -> observed.spec().backup() != null)
-                        .flatMap(key -> backups.await(observed, level.get(), key));
+                        .flatMap(key -> backups.hold(observed, level.get(), key));
     }
 
     /** Hands the result of the reconciliation to the rollout. */
