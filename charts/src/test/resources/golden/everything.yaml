@@ -590,7 +590,8 @@ spec:
           \ or raise spec.resources.limits.memory."
     - alert: "QuorateTreeFull"
       expr: "max by (namespace, quorate_dev_ensemble) (increase(tree_size_refusals{quorate_dev_ensemble!=\"\
-        \"}[5m])) > 0"
+        \"}[5m])) > 0 or max by (namespace, quorate_dev_ensemble) (quorate_problem{code=\"\
+        TreeFull\"})"
       for: "1m"
       labels:
         severity: "critical"
@@ -598,6 +599,136 @@ spec:
         summary: "Ensemble {{ $labels.namespace }}/{{ $labels.quorate_dev_ensemble\
           \ }} is rejecting writes because its tree is at the size limit"
         description: "Reads and deletes still work. Delete znodes, or raise spec.resources.limits.memory."
+    - alert: "QuorateClosedToClients"
+      expr: "max by (namespace, quorate_dev_ensemble) (quorate_problem{code=\"ClosedToClients\"\
+        })"
+      for: "15m"
+      labels:
+        severity: "critical"
+      annotations:
+        summary: "Ensemble {{ $labels.namespace }}/{{ $labels.quorate_dev_ensemble\
+          \ }} refuses clients because of a migration"
+        description: "An import from ZooKeeper has not committed, or the ensemble\
+          \ is fenced for an export."
+    - alert: "QuorateTreesDiffer"
+      expr: "max by (namespace, quorate_dev_ensemble) (quorate_problem{code=\"TreesDiffer\"\
+        })"
+      labels:
+        severity: "critical"
+      annotations:
+        summary: "Members of ensemble {{ $labels.namespace }}/{{ $labels.quorate_dev_ensemble\
+          \ }} have different trees"
+        description: "Clients may read wrong data. The status command names the members.\
+          \ Keep their files for a bug report."
+    - alert: "QuorateMemberExcluded"
+      expr: "max by (namespace, quorate_dev_ensemble, quorate_dev_member_id) (quorate_problem{code=\"\
+        MemberExcluded\"})"
+      for: "5m"
+      labels:
+        severity: "warning"
+      annotations:
+        summary: "Member {{ $labels.quorate_dev_member_id }} of ensemble {{ $labels.namespace\
+          \ }}/{{ $labels.quorate_dev_ensemble }} is excluded from the quorum"
+        description: "Stop no other voter meanwhile. The status command gives the\
+          \ cause."
+    - alert: "QuorateMemberNotInSync"
+      expr: "max by (namespace, quorate_dev_ensemble, quorate_dev_member_id) (quorate_problem{code=\"\
+        MemberNotInSync\"})"
+      for: "5m"
+      labels:
+        severity: "warning"
+      annotations:
+        summary: "Member {{ $labels.quorate_dev_member_id }} of ensemble {{ $labels.namespace\
+          \ }}/{{ $labels.quorate_dev_ensemble }} is not in sync with a quorum"
+        description: "Check that the members reach each other's peer port."
+    - alert: "QuorateAtLimit"
+      expr: "max by (namespace, quorate_dev_ensemble, limit, tenant) (quorate_problem{code=\"\
+        AtLimit\"})"
+      labels:
+        severity: "warning"
+      annotations:
+        summary: "Ensemble {{ $labels.namespace }}/{{ $labels.quorate_dev_ensemble\
+          \ }} refuses clients because of the limit {{ $labels.limit }}"
+        description: "The member's log names the client. The status command gives\
+          \ the next step."
+    - alert: "QuorateNearLimit"
+      expr: "max by (namespace, quorate_dev_ensemble, limit) (quorate_problem{code=\"\
+        NearLimit\"})"
+      for: "15m"
+      labels:
+        severity: "warning"
+      annotations:
+        summary: "Ensemble {{ $labels.namespace }}/{{ $labels.quorate_dev_ensemble\
+          \ }} has used 75% of the limit {{ $labels.limit }}"
+        description: "At the limit, clients are refused. The status command gives\
+          \ the next step."
+    - alert: "QuorateTenantAtLimit"
+      expr: "max by (namespace, quorate_dev_ensemble, limit, tenant) (quorate_problem{code=\"\
+        TenantAtLimit\"})"
+      labels:
+        severity: "warning"
+      annotations:
+        summary: "Tenant {{ $labels.tenant }} of ensemble {{ $labels.namespace }}/{{\
+          \ $labels.quorate_dev_ensemble }} is at its limit on {{ $labels.limit }}"
+        description: "Its requests are refused or delayed, and other tenants are unaffected.\
+          \ Reduce its use, or raise the limit."
+    - alert: "QuorateTenantNearLimit"
+      expr: "max by (namespace, quorate_dev_ensemble, limit, tenant) (quorate_problem{code=\"\
+        TenantNearLimit\"})"
+      for: "15m"
+      labels:
+        severity: "warning"
+      annotations:
+        summary: "Tenant {{ $labels.tenant }} of ensemble {{ $labels.namespace }}/{{\
+          \ $labels.quorate_dev_ensemble }} has used 75% of its limit on {{ $labels.limit\
+          \ }}"
+        description: "At the limit, its requests are refused. Reduce its use, or raise\
+          \ the limit."
+    - alert: "QuorateMemberUnreachable"
+      expr: "max by (namespace, ensemble) (quorate_ensemble_problem{code=\"MemberUnreachable\"\
+        } or label_replace(1 - (up{quorate_dev_ensemble!=\"\"} == 0), \"ensemble\"\
+        , \"$1\", \"quorate_dev_ensemble\", \"(.+)\"))"
+      for: "5m"
+      labels:
+        severity: "warning"
+      annotations:
+        summary: "A member of ensemble {{ $labels.namespace }}/{{ $labels.ensemble\
+          \ }} does not respond"
+        description: "It has exited or hangs, or its admin port cannot be reached.\
+          \ The status command names it."
+    - alert: "QuorateWrongCluster"
+      expr: "max by (namespace, ensemble) (quorate_ensemble_problem{code=\"WrongCluster\"\
+        })"
+      for: "1m"
+      labels:
+        severity: "critical"
+      annotations:
+        summary: "The members of Ensemble {{ $labels.namespace }}/{{ $labels.ensemble\
+          \ }} hold the data of different ensembles"
+        description: "A PVC is bound to the volume of another ensemble. The Degraded\
+          \ condition names it."
+    - alert: "QuorateMajorityOnOneNode"
+      expr: "max by (namespace, ensemble) (quorate_ensemble_problem{code=\"MajorityOnOneNode\"\
+        })"
+      for: "15m"
+      labels:
+        severity: "warning"
+      annotations:
+        summary: "One node has a majority of the voters of Ensemble {{ $labels.namespace\
+          \ }}/{{ $labels.ensemble }}"
+        description: "The ensemble stops if that node fails. The Ensemble's status.problems\
+          \ names it."
+    - alert: "QuorateMajorityInOneZone"
+      expr: "max by (namespace, ensemble) (quorate_ensemble_problem{code=\"MajorityInOneZone\"\
+        })"
+      for: "15m"
+      labels:
+        severity: "info"
+      annotations:
+        summary: "One zone has a majority of the voters of Ensemble {{ $labels.namespace\
+          \ }}/{{ $labels.ensemble }}"
+        description: "The ensemble stops if that zone fails. A cluster with fewer\
+          \ than three zones cannot avoid this."
     - alert: "QuorateHeapShort"
       expr: "min_over_time(jvm_memory_bytes_used{area=\"heap\", quorate_dev_ensemble!=\"\
         \"}[15m]) / jvm_memory_bytes_max{area=\"heap\", quorate_dev_ensemble!=\"\"\

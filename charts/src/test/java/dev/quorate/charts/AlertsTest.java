@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
+import dev.quorate.admin.Limit;
+import dev.quorate.admin.diagnosis.Problem;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -71,6 +73,22 @@ class AlertsTest {
     }
 
     @Test
+    void everyProblemHasAnAlertAndARowInTheReference() throws IOException {
+        var severities = renderedAlerts("https://example.com").stream()
+                .collect(Collectors.toMap(
+                        alert -> alert.get("alert").asText(),
+                        alert -> alert.at("/labels/severity").asText()));
+        var reference = Files.readString(Path.of("..", "docs", "reference", "problems.md"));
+        for (Problem.Code code : Problem.Code.values()) {
+            String severity = code.severity().text();
+            assertThat(severities)
+                    .containsEntry("Quorate" + code, code == Problem.Code.MajorityInOneZone ? "info" : severity);
+            assertThat(reference).contains("| `" + code + "` | " + severity + " |");
+        }
+        assertThat(Limit.values()).allSatisfy(limit -> assertThat(reference).contains("`" + limit.id() + "`"));
+    }
+
+    @Test
     void alertsHaveNoRunbookUrlByDefault() {
         assertThat(Chart.render("metrics.prometheusRule.enabled=true"))
                 .contains("alert: QuorateNoQuorum")
@@ -122,6 +140,7 @@ class AlertsTest {
     private static Set<String> metrics(String expression) {
         var bare = expression
                 .replaceAll("\\{[^}]*\\}", " ")
+                .replaceAll("\"[^\"]*\"", " ")
                 .replaceAll("(by|on) *\\([^)]*\\)", " ")
                 .replaceAll("\\[[^]]*\\]", " ");
         return Pattern.compile("[a-z_]{3,}(?![a-z_(]| *\\()")

@@ -73,7 +73,15 @@ public record EnsembleStatus(
         @JsonPropertyDescription("The active feature level. A release that lacks it can no longer run the ensemble. "
                 + "Absent until a member has reported it.")
         @Nullable
-        Integer featureLevel) {
+        Integer featureLevel,
+
+        @JsonPropertyDescription("What the members' reports and their placement show to be wrong, the most urgent "
+                + "first, and at most 10 of each code. A problem need not change a condition. Absent if there is none.")
+        @Nullable
+        List<ProblemStatus> problems,
+
+        @JsonPropertyDescription("How many more failures the ensemble survives. Absent without a quorum.") @Nullable
+        ToleranceStatus tolerance) {
 
     @SuppressWarnings("NullAway") // the decoder passes null for omitted fields
     public EnsembleStatus {
@@ -111,6 +119,8 @@ public record EnsembleStatus(
                 conditions,
                 tls,
                 readyOfDesired,
+                null,
+                null,
                 null,
                 null,
                 null,

@@ -2326,6 +2326,43 @@ spec:
                 description: "The metadata.generation on which this status is based."
                 format: "int64"
                 type: "integer"
+              problems:
+                description: "What the members' reports and their placement show to\
+                  \ be wrong, the most urgent first, and at most 10 of each code.\
+                  \ A problem need not change a condition. Absent if there is none."
+                items:
+                  properties:
+                    code:
+                      description: "A stable name, such as TenantAtLimit. The alert\
+                        \ has it after the prefix Quorate."
+                      type: "string"
+                    limit:
+                      description: "The limit that is near or reached."
+                      type: "string"
+                    member:
+                      description: "The id of the member, if only one has the problem."
+                      maximum: 2147483647
+                      minimum: -2147483648
+                      type: "integer"
+                    message:
+                      description: "What is wrong."
+                      type: "string"
+                    nextStep:
+                      description: "What to do."
+                      type: "string"
+                    severity:
+                      description: "Either critical or warning."
+                      type: "string"
+                    tenant:
+                      description: "The tenant that has the limit or was refused."
+                      type: "string"
+                  required:
+                  - "code"
+                  - "message"
+                  - "nextStep"
+                  - "severity"
+                  type: "object"
+                type: "array"
               readyMembers:
                 description: "The number of members that are ready."
                 maximum: 2147483647
@@ -2373,6 +2410,30 @@ spec:
                     description: "The value of spec.tls.peers that members run with.\
                       \ While they differ, it is the least strict one."
                     type: "string"
+                type: "object"
+              tolerance:
+                description: "How many more failures the ensemble survives. Absent\
+                  \ without a quorum."
+                properties:
+                  members:
+                    description: "The number of voters that may fail."
+                    maximum: 2147483647
+                    minimum: -2147483648
+                    type: "integer"
+                  nodes:
+                    description: "The number of nodes that may fail, whichever they\
+                      \ are."
+                    maximum: 2147483647
+                    minimum: -2147483648
+                    type: "integer"
+                  zones:
+                    description: "The number of zones that may fail. Absent unless\
+                      \ each voter's zone is known."
+                    maximum: 2147483647
+                    minimum: -2147483648
+                    type: "integer"
+                required:
+                - "members"
                 type: "object"
               version:
                 description: "The release that the members run. Absent if it is unknown.\

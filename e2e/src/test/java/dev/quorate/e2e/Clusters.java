@@ -56,12 +56,16 @@ public final class Clusters {
         return EnsembleSpec.of(replicas, cluster.image(), StorageSpec.of(size, null, null));
     }
 
-    /** The Warning events of an Ensemble, each with its count. Every transition to Degraded adds to them. */
+    /**
+     * The Warning events of an Ensemble, each with its count. Every transition to Degraded adds to them. It leaves out
+     * those about placement, because a test's cluster may have one node.
+     */
     public static List<String> warnings(Cluster cluster, String name) {
         return cluster.client().v1().events().inNamespace(cluster.namespace()).list().getItems().stream()
                 .filter(event -> "Warning".equals(event.getType())
                         && Ensemble.KIND.equals(event.getInvolvedObject().getKind())
                         && name.equals(event.getInvolvedObject().getName()))
+                .filter(event -> !event.getReason().startsWith("Majority"))
                 .map(event -> event.getCount() + " x " + event.getReason() + ": " + event.getMessage())
                 .toList();
     }

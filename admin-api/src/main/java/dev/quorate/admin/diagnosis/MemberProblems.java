@@ -41,7 +41,13 @@ final class MemberProblems {
     private static List<Problem> of(Observation member, Answer answer, Platform platform) {
         Vitals vitals = answer.vitals();
         var problems = new ArrayList<Problem>();
-        if (vitals.exclusion() != null) {
+        if (vitals.isStoppedForItsTree()) {
+            problems.add(Problem.failure(
+                    Code.MemberExcluded,
+                    member.id(),
+                    member.name() + " serves no clients, because its tree differs. It still votes",
+                    "Follow the step of TreesDiffer. Do not restart it first."));
+        } else if (vitals.exclusion() != null) {
             problems.add(Problem.failure(
                     Code.MemberExcluded,
                     member.id(),
@@ -73,19 +79,6 @@ final class MemberProblems {
                     platform.choose(
                             "Enlarge its volume, or free space on it. Never delete log files by hand.",
                             "Raise spec.storage.size, or delete data that is not needed.")));
-        }
-        if (vitals.divergence() != null || answer.differsFromLeader()) {
-            problems.add(Problem.failure(
-                    Code.TreesDiffer,
-                    member.id(),
-                    member.name() + " "
-                            + (vitals.divergence() != null
-                                    ? vitals.divergence()
-                                    : "has a different tree than the leader at the same zxid"),
-                    "Find the member that differs from the majority, and keep its files for a bug report. Then "
-                            + platform.choose(
-                                    "restart it with an empty data directory.",
-                                    "replace it with 'kubectl quorate replace'.")));
         }
         return problems;
     }

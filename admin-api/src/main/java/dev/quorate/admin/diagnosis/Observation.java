@@ -39,11 +39,11 @@ public record Observation(
 
     /** Returns whether the member counts toward the quorum now. */
     boolean isServingVoter() {
-        return voter && (response instanceof Silence silence ? silence.servesAnyway() : isServing());
-    }
-
-    /** Returns whether the member itself says that it serves. */
-    boolean isServing() {
-        return response instanceof Answer answer && answer.vitals().isServing();
+        return voter
+                && switch (response) {
+                    case Silence silence -> silence.servesAnyway();
+                    case Answer answer ->
+                        answer.vitals().isServing() || answer.vitals().isStoppedForItsTree();
+                };
     }
 }

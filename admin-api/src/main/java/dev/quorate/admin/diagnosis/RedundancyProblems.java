@@ -50,7 +50,7 @@ final class RedundancyProblems {
         return problems;
     }
 
-    /** Describes the domain that has several voters, and without which the rest are no quorum. */
+    /** Describes the domain that has a majority of the voters. */
     private static Optional<String> crowded(List<Observation> voters, Function<Observation, @Nullable String> domain) {
         var counts = new TreeMap<String, Integer>();
         for (Observation voter : voters) {
@@ -61,7 +61,7 @@ final class RedundancyProblems {
         }
         return counts.entrySet().stream()
                 .max(Map.Entry.comparingByValue())
-                .filter(most -> most.getValue() > 1 && voters.size() - most.getValue() < Tolerance.quorum(voters))
+                .filter(most -> most.getValue() >= Tolerance.quorum(voters))
                 .map(most -> most.getKey() + " has " + most.getValue() + " of the " + voters.size()
                         + " voters, so its failure stops the ensemble");
     }

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** Finds the problems that keep the whole ensemble from serving its clients. */
@@ -49,7 +50,40 @@ final class ServiceProblems {
                 .max(Comparator.naturalOrder())
                 .flatMap(ServiceProblems::closure)
                 .ifPresent(problems::add);
+        divergence(members, platform).ifPresent(problems::add);
         return problems;
+    }
+
+    /** Members before release 0.4.0 do not compare their trees, so the observer's own comparison counts for them. */
+    private static Optional<Problem> divergence(List<Observation> members, Platform platform) {
+        var named = new TreeSet<Integer>();
+        var compared = new TreeSet<Integer>();
+        for (Observation member : members) {
+            if (member.response() instanceof Observation.Answer answer) {
+                Vitals.Divergence divergence = answer.vitals().divergence();
+                named.addAll(divergence == null ? List.of() : divergence.members());
+                if (answer.differsFromLeader() && member.id() != null) {
+                    compared.add(member.id());
+                }
+            }
+        }
+        // The leader's own tree may be the wrong one, which only the members' vote shows.
+        TreeSet<Integer> ids = named.isEmpty() ? compared : named;
+        if (ids.isEmpty()) {
+            return Optional.empty();
+        }
+        String subject = ids.size() == 1 ? "Member " + ids.first() + " has" : "Members " + Words.list(ids) + " have";
+        return Optional.of(Problem.failure(
+                Code.TreesDiffer,
+                ids.size() == 1 ? ids.first() : null,
+                subject + " a different tree than " + (named.isEmpty() ? "the leader" : "other members")
+                        + " at the same zxid",
+                "Delete nothing before you know which tree is right, and have copied the wrong one for a bug report."
+                        + " Then "
+                        + platform.choose(
+                                "restart that member with an empty data directory.",
+                                "replace that member with 'kubectl quorate replace'.")
+                        + " See the runbook QuorateTreesDiffer."));
     }
 
     static Problem noQuorum(Platform platform) {

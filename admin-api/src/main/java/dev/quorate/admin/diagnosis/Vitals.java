@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param clusterId empty before bootstrap
  * @param exclusion why the member is excluded from the quorum, or null
- * @param divergence how its tree differs from those of other members, as a predicate; null if it knows of no difference
+ * @param divergence null unless it knows that the trees of some members differ
  */
 public record Vitals(
         String clusterId,
@@ -21,9 +21,10 @@ public record Vitals(
         boolean diskShort,
         boolean writesRefused,
         List<Pressure> pressures,
-        @Nullable String divergence) {
+        @Nullable Divergence divergence) {
 
     private static final int MAX_CLUSTER_ID_CHARS = 256;
+    private static final int MAX_MEMBERS = 128;
 
     /** Whether a migration keeps clients out. */
     public enum Access {
@@ -33,6 +34,12 @@ public record Vitals(
         IMPORTING,
         FENCED
     }
+
+    /**
+     * @param members those that disagree with a majority, or with each other if there is none
+     * @param stopped whether this member serves no clients because of its tree. It still votes
+     */
+    public record Divergence(List<Integer> members, boolean stopped) {}
 
     /** Accepts the status of any release. */
     public static Vitals of(MemberStatus status) {
@@ -45,7 +52,20 @@ public record Vitals(
                 status.diskShort(),
                 status.writesRefused(),
                 Pressure.of(status),
-                null);
+                divergence(status));
+    }
+
+    private static @Nullable Divergence divergence(MemberStatus status) {
+        boolean stopped = "TreeDiverged".equals(status.stayOutCode());
+        if (status.divergence() == null) {
+            return stopped ? new Divergence(List.of(status.id()), true) : null;
+        }
+        return new Divergence(
+                status.divergence().members().stream().limit(MAX_MEMBERS).toList(), stopped);
+    }
+
+    boolean isStoppedForItsTree() {
+        return divergence != null && divergence.stopped();
     }
 
     private static Access access(@Nullable MigrationStatus migration) {

@@ -21,7 +21,11 @@ final class Words {
     }
 
     static String amount(long number, String unit) {
-        return unit.equals("bytes") ? bytes(number) : String.format(Locale.ROOT, "%,d %s", number, unit);
+        if (unit.equals("bytes")) {
+            return bytes(number);
+        }
+        String noun = number == 1 ? unit.replaceFirst("(?<=ch)es\\b|(?<=\\w\\w)s\\b", "") : unit;
+        return String.format(Locale.ROOT, "%,d %s", number, noun);
     }
 
     /** Returns {@code a}, {@code a and b}, or {@code a, b and c}. */

@@ -102,7 +102,7 @@ class HealthTest {
         "abb, 1, 0, true",
         "aaa, 1, 0, true",
         "abC, 0, 0, false",
-        "aabc, 1, 0, true",
+        "aabc, 1, 0, false",
         "aabbc, 2, 1, false",
         "aabbC, 1, 0, false",
         "abcde, 2, 2, false",
@@ -139,6 +139,16 @@ class HealthTest {
         assertThat(problem.failsStatus()).isEqualTo(failsStatus);
         assertThat(problem.message()).contains(message);
         assertThat(problem.nextStep()).contains("quorate du");
+    }
+
+    @Test
+    void wrongTreeOfTheLeaderIsNotBlamedOnItsFollowers() {
+        var vitals =
+                ((Answer) answer(3, "\"divergence\":{\"zxid\":\"0x1\",\"members\":[1],\"outvoted\":[1]},")).vitals();
+        var follower = new Answer(vitals, true, null);
+        Problem problem = only(diagnose(new Answer(vitals), follower, follower));
+        assertThat(problem.code()).isEqualTo(Code.TreesDiffer);
+        assertThat(problem.member()).isEqualTo(1);
     }
 
     @Test

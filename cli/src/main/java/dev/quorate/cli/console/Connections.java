@@ -38,7 +38,9 @@ final class Connections {
             var metadata = kube.ensemble().getMetadata();
             return new Connections(kube, metadata.getNamespace() + "/" + metadata.getName());
         }
-        var direct = (DirectTarget) target;
+        if (!(target instanceof DirectTarget direct)) {
+            return new Connections(target, "");
+        }
         if (direct.connectString().contains("/")) {
             throw CliException.usage("Give --server without a chroot: the history and the sessions have full paths");
         }

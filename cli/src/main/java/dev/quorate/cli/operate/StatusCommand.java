@@ -20,7 +20,7 @@ import picocli.CommandLine.Mixin;
         name = "status",
         description = {
             "Show the role, zxid, lag, memory and disk of each member, and compare their trees.",
-            "It exits with 8 if it finds a problem."
+            "It exits with 8 if it finds a problem, but not for a mere warning."
         })
 @Connects(Connects.Port.ADMIN)
 @Examples({"quorate status --endpoints zk1:8080", "quorate status --watch", "quorate status -o json"})

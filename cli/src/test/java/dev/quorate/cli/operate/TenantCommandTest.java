@@ -25,6 +25,27 @@ import picocli.CommandLine;
 @Tag("full")
 class TenantCommandTest {
     @Test
+    void statusWarnsOfATenantAtItsLimitAndChangesNothingThatScriptsRead(@TempDir Path folder) throws Exception {
+        try (var ensemble = new InProcessEnsemble(folder, 1)) {
+            Cli cli = ensemble.cli();
+            cli.ok("tenant", "solr", "--path", "/solr", "--max-znodes", "1");
+
+            var status = cli.ok("status");
+            assertThat(status.out().lines()).hasSize(2);
+            assertThat(status.err())
+                    .contains(
+                            "Warning: Tenant solr is at its limit of 1 znode,",
+                            "'quorate tenant solr --max-znodes N'",
+                            "still survives: 0 members");
+            JsonNode json = cli.ok("status", "-o", "json").json();
+            assertThat(json.get("healthy").asBoolean()).isTrue();
+            assertThat(json.get("problems")).isEmpty();
+            assertThat(json.at("/findings/0/code").asText()).isEqualTo("TenantAtLimit");
+            assertThat(json.at("/findings/0/severity").asText()).isEqualTo("warning");
+        }
+    }
+
+    @Test
     void tenantIsAdoptedRotatedLockedAndDeleted(@TempDir Path folder) throws Exception {
         String old =
                 Files.writeString(folder.resolve("old"), "the-old-password-1\n").toString();

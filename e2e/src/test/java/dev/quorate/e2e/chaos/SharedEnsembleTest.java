@@ -156,7 +156,7 @@ class SharedEnsembleTest {
             }
         }
         ZooKeeper current = connect(shop);
-        search.awaitReason("LimitsCapped");
+        search.awaitReason("TenantAtLimit");
         assertDenied(searchsOldLogin, search.root());
         shop.awaitReason("RotatingCredentials");
         assertThat(retrying(() -> old.exists("/lock", false)).getEphemeralOwner())

@@ -5,6 +5,7 @@ import dev.quorate.admin.MemberStatus;
 import dev.quorate.admin.MigrationStatus;
 import dev.quorate.admin.ReplyText;
 import dev.quorate.admin.TlsStatus;
+import dev.quorate.admin.diagnosis.Vitals;
 import dev.quorate.operator.plan.state.Flags;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.MemberReport.Committed;
@@ -87,7 +88,8 @@ public final class MemberStatusMapper {
                         treePercent(status.treeSize())),
                 committed(status),
                 new MemberReport.Loaded(status.settings(), tls(status.tls()), status.peerKeyIds()),
-                status.connections());
+                status.connections(),
+                Vitals.of(status));
     }
 
     private static int treePercent(MemberStatus.@Nullable TreeSize size) {

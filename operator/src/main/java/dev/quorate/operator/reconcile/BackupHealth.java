@@ -100,7 +100,9 @@ public final class BackupHealth {
                 backup,
                 status.image(),
                 status.replaced(),
-                status.featureLevel());
+                status.featureLevel(),
+                status.problems(),
+                status.tolerance());
     }
 
     /** The previous status counts too, because deleting an EnsembleBackup deletes no backup. */

@@ -2,6 +2,7 @@ package dev.quorate.operator.reconcile;
 
 import dev.quorate.crds.Condition;
 import dev.quorate.crds.EnsembleStatus;
+import dev.quorate.crds.ProblemStatus;
 import dev.quorate.operator.desired.meta.ResourceNames;
 import dev.quorate.operator.plan.state.IdentityResolver;
 import dev.quorate.operator.plan.state.MemberReport;
@@ -70,6 +71,7 @@ final class EnsembleMetrics extends Collector implements Collector.Describable {
             String rule,
             long sinceMs,
             Map<String, Double> conditions,
+            List<String> problems,
             @Nullable LastError error) {}
 
     private record Counts(int desired, int members, int ready, int inSync, int voters, int updated) {}
@@ -120,6 +122,10 @@ final class EnsembleMetrics extends Collector implements Collector.Describable {
                     decision.rule(),
                     before != null && sameRule ? before.sinceMs() : observed.nowMs(),
                     conditions(status),
+                    ProblemStatuses.of(status)
+                            .map(ProblemStatus::code)
+                            .distinct()
+                            .toList(),
                     failure.map(problem -> new LastError(problem.reason().name(), now.toEpochMilli() / MS_PER_SECOND))
                             .orElse(before == null ? null : before.error()));
         });
@@ -193,6 +199,7 @@ final class EnsembleMetrics extends Collector implements Collector.Describable {
                 PREFIX + "leader_changes", "Number of leader changes that this operator process has observed.", LABELS);
         var conditions =
                 gaugeWithLabel("condition", "1 if the condition is True, 0 if False, -1 if Unknown.", "condition");
+        var problems = gaugeWithLabel("problem", "1 for each code in the Ensemble's status.problems.", "code");
         var step = gaugeWithLabel(
                 "step_seconds",
                 "Seconds since the planner selected the current rule, including the rules wait and done.",
@@ -204,12 +211,13 @@ final class EnsembleMetrics extends Collector implements Collector.Describable {
         byEnsemble.forEach((names, view) -> {
             changes.addMetric(labels(names), (double) view.leader.changes);
             view.conditions().forEach((type, value) -> conditions.addMetric(labels(names, type), value));
+            view.problems().forEach(code -> problems.addMetric(labels(names, code), 1));
             step.addMetric(labels(names, view.rule()), (clockMs.getAsLong() - view.sinceMs()) / MS_PER_SECOND);
             if (view.error != null) {
                 error.addMetric(labels(names, view.error.reason), view.error.atSeconds);
             }
         });
-        families.addAll(List.of(changes, conditions, step, error));
+        families.addAll(List.of(changes, conditions, problems, step, error));
         return families;
     }
 

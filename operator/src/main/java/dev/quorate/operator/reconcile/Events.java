@@ -4,6 +4,7 @@ import dev.quorate.crds.Condition;
 import dev.quorate.crds.Condition.Status;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleStatus;
+import dev.quorate.crds.ProblemStatus;
 import dev.quorate.operator.desired.config.InputHash;
 import dev.quorate.operator.plan.state.Problem.Reason;
 import dev.quorate.operator.plan.state.Problem.Severity;
@@ -62,10 +63,13 @@ public final class Events {
         this.client = client;
     }
 
-    /** Writes an Event for each condition whose status or reason has changed, and for a raised feature level. */
+    /** Writes an Event for each condition whose status or reason has changed, a new problem, and a raised feature level. */
     void publishTransitions(Ensemble ensemble, @Nullable EnsembleStatus before, EnsembleStatus after, Instant now) {
         for (Condition condition : transitions(before, after)) {
             write(ensemble, type(condition, isDegraded(after)), condition, now);
+        }
+        for (ProblemStatus problem : ProblemStatuses.begun(before, after)) {
+            write(event(ensemble, WARNING, problem.code(), problem.message() + ". " + problem.nextStep(), now));
         }
         levelRaise(before, after).ifPresent(message -> inform(ensemble, StepReason.RaiseLevel.name(), message, now));
     }

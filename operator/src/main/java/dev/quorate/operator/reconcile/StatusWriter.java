@@ -1,5 +1,6 @@
 package dev.quorate.operator.reconcile;
 
+import dev.quorate.admin.diagnosis.Health;
 import dev.quorate.crds.BindingStatus;
 import dev.quorate.crds.Condition;
 import dev.quorate.crds.Condition.Status;
@@ -16,6 +17,7 @@ import dev.quorate.operator.plan.state.IdentityResolver;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.MemberReport.Role;
 import dev.quorate.operator.plan.state.Membership;
+import dev.quorate.operator.plan.state.ObservedHealth;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem;
@@ -73,6 +75,7 @@ record StatusWriter(
         List<MemberStatus> members = ids.stream().map(this::member).toList();
         int ready = (int) members.stream().filter(MemberStatus::ready).count();
         Optional<Integer> leader = leader();
+        Health health = ObservedHealth.of(observed);
         return new EnsembleStatus(
                 generation,
                 identity().map(ClusterIdentity::clusterId).orElse(null),
@@ -86,13 +89,15 @@ record StatusWriter(
                         .toList(),
                 binding(),
                 members,
-                List.of(available(leader), ready(ready, ids.size()), progressing(), degraded(), initialized()),
+                List.of(available(leader), ready(ready, ids.size()), progressing(), degraded(health), initialized()),
                 Diagnosis.tls(observed),
                 ready + "/" + observed.spec().replicas(),
                 null, // BackupHealth adds it
                 image(),
                 replaced(),
-                featureLevel());
+                featureLevel(),
+                ProblemStatuses.problems(health),
+                ProblemStatuses.tolerance(health));
     }
 
     /** Keeps the last known level while no member reports, because it decides which images can bring them back. */
@@ -338,7 +343,7 @@ record StatusWriter(
     }
 
     /** An ensemble is degraded if it has a severe problem, or a transient one outside a healthy first start. */
-    private Condition degraded() {
+    private Condition degraded(Health health) {
         boolean starting = !observed.isBootstrapped()
                 && observed.pods().values().stream().noneMatch(pod -> RollingUpdate.isStuck(observed, pod));
         List<Problem> severe = problems.stream()
@@ -349,13 +354,14 @@ record StatusWriter(
             boolean allReady = membership().stream()
                     .flatMap(members -> members.running().stream())
                     .allMatch(observed::isReady);
+            String warnings = ProblemStatuses.warnings(health);
+            String sound = warnings.isEmpty() ? "Nothing is broken" : "No member is broken";
             return condition(
                     "Degraded",
                     Status.False,
                     StatusReason.Sound.name(),
-                    allReady && !starting
-                            ? "Nothing is broken"
-                            : "No fault is known, but not all members are Ready yet");
+                    (allReady && !starting ? sound : "No fault is known, but not all members are Ready yet")
+                            + warnings);
         }
         return condition("Degraded", Status.True, severe.getFirst().reason().name(), messages(severe));
     }

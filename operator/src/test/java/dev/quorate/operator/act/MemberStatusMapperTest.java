@@ -11,6 +11,7 @@ import dev.quorate.operator.plan.state.MemberReport.Committed;
 import dev.quorate.operator.plan.state.MemberReport.Flag;
 import dev.quorate.operator.plan.state.MemberReport.QuarantinedData;
 import dev.quorate.operator.plan.state.MemberReport.Role;
+import dev.quorate.operator.plan.state.TestReport;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +41,8 @@ class MemberStatusMapperTest {
                         new MemberReport.Data("c", 2, 0x200000007L, null, 95),
                         new Committed(0x200000001L, 1, 5, List.of(1, 2, 3), List.of(4), true, List.of(1, 5), List.of()),
                         new MemberReport.Loaded(new TreeMap<>(Map.of("snapCount", "500")), null, null),
-                        0));
+                        0,
+                        TestReport.vitals("c", report.flags(), null)));
     }
 
     @Test

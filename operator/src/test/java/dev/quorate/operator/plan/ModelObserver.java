@@ -18,6 +18,7 @@ import dev.quorate.operator.plan.state.ObservedPvc.NodeState;
 import dev.quorate.operator.plan.state.ObservedPvc.PvcOwner;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Refusals;
+import dev.quorate.operator.plan.state.TestReport;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -243,6 +244,7 @@ final class ModelObserver {
                         pvc.identity.clusterId(), cluster.balance.epoch(), pvc.logged, null, cluster.treePercent),
                 committed,
                 new MemberReport.Loaded(member.settings, cluster.tls.report(member), cluster.keys.keyIds(id, member)),
-                cluster.balance.connections(id));
+                cluster.balance.connections(id),
+                TestReport.vitals(pvc.identity.clusterId(), flags, exclusion));
     }
 }

@@ -10,9 +10,11 @@ import dev.quorate.crds.EnsembleSpec;
 import dev.quorate.crds.EnsembleStatus;
 import dev.quorate.crds.MaintenanceSpec;
 import dev.quorate.crds.MaintenanceWindow;
+import dev.quorate.crds.ProblemStatus;
 import dev.quorate.crds.RecoverySpec;
 import dev.quorate.crds.ServicesSpec;
 import dev.quorate.crds.StorageSpec;
+import dev.quorate.crds.ToleranceStatus;
 import dev.quorate.operator.act.MemberStatusMapper;
 import dev.quorate.operator.act.MemberStatuses;
 import dev.quorate.operator.desired.config.Credentials;
@@ -78,6 +80,28 @@ class StatusWriterTest {
     }
 
     @Test
+    void nodeWithAMajorityIsAWarningThatChangesNoCondition() {
+        ObservedState crowded = observed(SPEC, Set.of(1, 2, 3), 0);
+        var pods = new TreeMap<>(crowded.pods());
+        pods.replaceAll((id, pod) -> new TestPod(pod).node("node-" + id).build());
+        EnsembleStatus before = status(new TestState(crowded).pods(pods).build(), DONE, null);
+        assertThat(before.problems()).isNull();
+        assertThat(before.tolerance()).isEqualTo(new ToleranceStatus(1, 1, null));
+
+        pods.put(3, new TestPod(pods.lastEntry().getValue()).node("node-1").build());
+        EnsembleStatus after = status(new TestState(crowded).pods(pods).build(), DONE, before);
+
+        assertThat(after.tolerance()).isEqualTo(new ToleranceStatus(1, 0, null));
+        assertCondition(after, "Ready", Status.True, "AllMembersServe");
+        assertCondition(after, "Degraded", Status.False, "Sound");
+        assertThat(condition(after, "Degraded").message()).contains("Warning: Node node-1 has 2 of the 3 voters");
+        assertThat(ProblemStatuses.begun(before, after))
+                .map(ProblemStatus::code)
+                .containsExactly("MajorityOnOneNode");
+        assertThat(ProblemStatuses.begun(after, after)).isEmpty();
+    }
+
+    @Test
     void servingMembersListedAsLostAreMentionedInReady() {
         var spec = EnsembleSpec.of(3, "i", StorageSpec.defaults()).toBuilder()
                 .levelSettleSeconds(0)
@@ -120,7 +144,7 @@ class StatusWriterTest {
 
         EnsembleStatus status = status(new TestState(observed).pods(pods).build(), DONE, null);
 
-        assertThat(condition(status, "Degraded").message()).isEqualTo("Nothing is broken");
+        assertThat(condition(status, "Degraded").message()).startsWith("No member is broken");
     }
 
     @Test

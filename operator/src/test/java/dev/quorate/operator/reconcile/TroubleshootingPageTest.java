@@ -14,13 +14,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks that docs/operate/troubleshooting.md gives the meaning and the remedy of every condition reason. */
+/** Checks that the manual gives the meaning and the remedy of every condition reason. */
 class TroubleshootingPageTest {
     private static final Pattern ROW = Pattern.compile("(?m)^\\| `([A-Za-z]+)` \\| [^|]{20,} \\| [^|]{5,} \\|$");
 
     @Test
     void everyReasonIsDescribedAndNoOther() throws IOException {
-        var page = Files.readString(Path.of("..", "docs", "operate", "troubleshooting.md"));
+        var page = Files.readString(Path.of("..", "docs", "operate", "troubleshooting.md"))
+                + Files.readString(Path.of("..", "docs", "reference", "operator-steps.md"));
         var described = ROW.matcher(page).results().map(row -> row.group(1)).toList();
         assertThat(described).doesNotHaveDuplicates();
         var reasons = Stream.of(

@@ -1,7 +1,9 @@
 package dev.quorate.operator.plan.rollout;
 
+import dev.quorate.admin.Limit;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.Membership;
+import dev.quorate.operator.plan.state.ObservedHealth;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.state.Problem.Reason;
@@ -21,13 +23,14 @@ public final class TreeSizeRules {
 
     /** Returns a problem if the ensemble refuses writes that grow the tree, or soon will. */
     public static Optional<Problem> full(ObservedState observed, Membership membership) {
-        return membership.level() >= LIMIT_LEVEL && isFull(observed)
-                ? Optional.of(new Problem(
-                        Reason.TreeFull,
-                        "The tree has reached 90% of its size limit. Writes that "
-                                + "would exceed the limit fail with QuotaExceeded. " + REMEDY
-                                + largerLimit(observed, membership)))
-                : Optional.empty();
+        if (membership.level() < LIMIT_LEVEL || !isFull(observed)) {
+            return Optional.empty();
+        }
+        return ObservedHealth.of(observed).problems().stream()
+                .filter(problem -> Limit.TREE_BYTES.id().equals(problem.limit()))
+                .findFirst()
+                .map(problem ->
+                        new Problem(Reason.TreeFull, problem.withNextStep() + largerLimit(observed, membership)));
     }
 
     private static String largerLimit(ObservedState observed, Membership membership) {

@@ -1,5 +1,6 @@
 package dev.quorate.operator.plan.state;
 
+import dev.quorate.admin.diagnosis.Vitals;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param podUid the Pod that was polled; a report from an earlier Pod does not count for its successor
  * @param committed the last committed configuration that the member knows
  * @param connections the number of client connections
+ * @param vitals the input of the diagnosis that the operator shares with the command-line tool
  */
 public record MemberReport(
         long atMs,
@@ -23,7 +25,8 @@ public record MemberReport(
         Data data,
         Committed committed,
         Loaded loaded,
-        int connections) {
+        int connections,
+        Vitals vitals) {
     /**
      * The admin API version that this operator supports. It never voluntarily disrupts a member with another version.
      */
@@ -186,6 +189,6 @@ public record MemberReport(
     /** Returns a copy without the time and what moves with load, so that comparing two reports shows only relevant changes. */
     public MemberReport withoutProgress() {
         var history = new Data(data.clusterId, data.epoch, 0, data.quarantined, 0);
-        return new MemberReport(0, podUid, flags, release, election, history, committed, loaded, 0);
+        return new MemberReport(0, podUid, flags, release, election, history, committed, loaded, 0, vitals);
     }
 }

@@ -1,6 +1,7 @@
 package dev.quorate.operator.plan.tenant;
 
 import dev.quorate.admin.TenantSpec;
+import dev.quorate.admin.diagnosis.Problem;
 import dev.quorate.crds.BindingStatus;
 import dev.quorate.crds.Condition;
 import dev.quorate.crds.EnsembleTenantSpec.DeletionPolicy;
@@ -16,6 +17,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -182,7 +184,9 @@ public final class TenantPlanner {
                     "Ensemble " + state.spec().ensemble() + " has not published its CA, so Secret "
                             + state.name().secret() + " may not have it");
         }
-        return rotating ? rotation(state, requested) : active(state, limits);
+        return rotating
+                ? rotation(state, requested)
+                : limited(state, served, limits).orElseGet(() -> active(state, limits));
     }
 
     /** Keeps the identities that an administrator has added, such as a client certificate. */
@@ -208,6 +212,27 @@ public final class TenantPlanner {
                                 : "The previous one is revoked when it has been unused for "
                                         + state.spec().passwordOverlapSeconds() + " seconds")
                         + (anotherRequested ? ". The next rotation starts after this one" : ""));
+    }
+
+    /** The reason is the code of the tenant's most urgent problem. */
+    private static Optional<Report> limited(TenantState state, Served served, EffectiveLimits limits) {
+        List<Problem> own = served.problems().stream()
+                .filter(problem -> state.name().user().equals(problem.tenant()))
+                .toList();
+        if (own.isEmpty()) {
+            return Optional.empty();
+        }
+        TenantReason reason = switch (own.getFirst().code()) {
+            case TenantAtLimit -> TenantReason.TenantAtLimit;
+            case AtLimit -> TenantReason.AtLimit;
+            default -> TenantReason.TenantNearLimit;
+        };
+        return Optional.of(new Report(
+                reason,
+                own.stream().map(Problem::withNextStep).collect(Collectors.joining(". "))
+                        + (limits.capped().isEmpty()
+                                ? ""
+                                : ". " + active(state, limits).message())));
     }
 
     private static Report active(TenantState state, EffectiveLimits limits) {

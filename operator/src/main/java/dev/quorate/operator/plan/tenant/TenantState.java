@@ -1,6 +1,7 @@
 package dev.quorate.operator.plan.tenant;
 
 import dev.quorate.admin.TenantSpec;
+import dev.quorate.admin.diagnosis.Problem;
 import dev.quorate.crds.EnsembleTenantSpec;
 import dev.quorate.operator.desired.meta.ResourceNames;
 import dev.quorate.operator.desired.tenant.TenantName;
@@ -36,8 +37,9 @@ public record TenantState(
      *
      * @param tls the {@link TenantSecret#TLS_KEYS} of its binding Secret, or null if they are not known
      * @param listing empty below {@link #REQUIRED_LEVEL}
+     * @param problems those of all tenants, the most urgent first
      */
-    public record Served(int level, @Nullable Map<String, String> tls, TenantListing listing) {
+    public record Served(int level, @Nullable Map<String, String> tls, TenantListing listing, List<Problem> problems) {
         /** Returns the ensemble's record of a tenant. */
         public Optional<TenantListing.Entry> entry(TenantName name) {
             return Optional.ofNullable(listing.tenants().get(name.user()));

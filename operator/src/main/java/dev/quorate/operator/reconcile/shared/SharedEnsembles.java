@@ -1,5 +1,6 @@
 package dev.quorate.operator.reconcile.shared;
 
+import dev.quorate.admin.diagnosis.Problem;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.operator.act.AdminClients;
 import dev.quorate.operator.act.TenantCommands;
@@ -7,6 +8,7 @@ import dev.quorate.operator.desired.meta.ResourceNames;
 import dev.quorate.operator.desired.tenant.TenantSecret;
 import dev.quorate.operator.desired.tls.TlsObjects;
 import dev.quorate.operator.plan.state.MemberReport;
+import dev.quorate.operator.plan.state.ObservedHealth;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.ObservedTls;
 import dev.quorate.operator.plan.step.MemberContacts;
@@ -40,8 +42,12 @@ public final class SharedEnsembles {
             int level,
             @Nullable Map<String, String> tls) {}
 
-    /** An ensemble that has a member in sync. */
-    public record Shared(Facts facts, TenantCommands commands, Instant at) {}
+    /**
+     * An ensemble that has a member in sync.
+     *
+     * @param problems those that name a tenant. They are no facts, so that one tenant's load reconciles no other tenant
+     */
+    public record Shared(Facts facts, List<Problem> problems, TenantCommands commands, Instant at) {}
 
     private final KubernetesClient client;
     private final Map<ResourceNames, Shared> ensembles = new ConcurrentHashMap<>();
@@ -104,7 +110,10 @@ public final class SharedEnsembles {
         TenantCommands commands = before != null && before.commands.asks(members, all)
                 ? before.commands
                 : new TenantCommands(client, names, members, all);
-        ensembles.put(names, new Shared(facts, commands, now));
+        List<Problem> problems = ObservedHealth.of(observed).problems().stream()
+                .filter(problem -> problem.tenant() != null)
+                .toList();
+        ensembles.put(names, new Shared(facts, problems, commands, now));
         if (before == null || !before.facts.equals(facts)) {
             listeners.forEach(listener -> listener.accept(names));
         }

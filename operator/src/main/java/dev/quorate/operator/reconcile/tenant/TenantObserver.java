@@ -68,11 +68,10 @@ final class TenantObserver {
                 .flatMap(known -> known.commands().list().map(listed -> new Members(known.commands(), listed)))
                 .orElse(null);
         Optional<Ensemble> ensemble = resources.liveEnsemble(names);
-        Optional<Served> served = shared.map(Shared::facts)
-                .filter(facts -> ensemble.filter(
-                                live -> live.getMetadata().getUid().equals(facts.uid()))
+        Optional<Served> served = shared.filter(known -> ensemble.filter(live ->
+                                live.getMetadata().getUid().equals(known.facts().uid()))
                         .isPresent())
-                .flatMap(facts -> served(facts, members));
+                .flatMap(known -> served(known, members));
         Secret secret = client.secrets()
                 .inNamespace(name.namespace())
                 .withName(name.secret())
@@ -91,11 +90,12 @@ final class TenantObserver {
         return new Observed(state, ensemble.orElse(null), members);
     }
 
-    private static Optional<Served> served(Facts facts, @Nullable Members members) {
+    private static Optional<Served> served(Shared shared, @Nullable Members members) {
+        Facts facts = shared.facts();
         Optional<TenantListing> listing = facts.level() < TenantState.REQUIRED_LEVEL
                 ? Optional.of(new TenantListing(0, new TreeMap<>()))
                 : Optional.ofNullable(members).map(known -> known.listed().listing());
-        return listing.map(known -> new Served(facts.level(), facts.tls(), known));
+        return listing.map(known -> new Served(facts.level(), facts.tls(), known, shared.problems()));
     }
 
     private static TenantGrants grants(Ensemble ensemble) {

@@ -198,7 +198,7 @@ public final class TenantReconciler implements Reconciler<EnsembleTenant> {
         if (ready(tenant)
                 .filter(before -> before.reason().equals(after.reason()))
                 .isEmpty()) {
-            if (after.status() == Condition.Status.False) {
+            if (report.reason().warns()) {
                 events.warn(tenant, after, now);
             } else {
                 events.inform(tenant, after, now);

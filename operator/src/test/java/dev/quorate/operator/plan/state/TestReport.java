@@ -1,5 +1,8 @@
 package dev.quorate.operator.plan.state;
 
+import dev.quorate.admin.Limit;
+import dev.quorate.admin.diagnosis.Pressure;
+import dev.quorate.admin.diagnosis.Vitals;
 import dev.quorate.operator.plan.state.MemberReport.Committed;
 import dev.quorate.operator.plan.state.MemberReport.Data;
 import dev.quorate.operator.plan.state.MemberReport.Election;
@@ -90,6 +93,30 @@ public final class TestReport {
     public MemberReport build() {
         var release = new Release("v1", "0.1.0", 1);
         return new MemberReport(
-                atMs, podUid, flags, release, election, data, committed, new Loaded(null, null, null), 0);
+                atMs,
+                podUid,
+                flags,
+                release,
+                election,
+                data,
+                committed,
+                new Loaded(null, null, null),
+                0,
+                vitals(data.clusterId(), flags, election.exclusionReason()));
+    }
+
+    /** Returns the vitals of a member with these flags. */
+    public static Vitals vitals(String clusterId, Set<Flag> flags, @Nullable String exclusion) {
+        return new Vitals(
+                clusterId,
+                flags.contains(Flag.IN_SYNC),
+                exclusion,
+                flags.contains(Flag.CLOSED_TO_CLIENTS) ? Vitals.Access.IMPORTING : Vitals.Access.OPEN,
+                flags.contains(Flag.LOW_ON_DISK),
+                flags.contains(Flag.REFUSES_WRITES),
+                flags.contains(Flag.TREE_FULL)
+                        ? List.of(new Pressure(Limit.TREE_BYTES.id(), null, 100, Pressure.VERY_NEAR, false))
+                        : List.of(),
+                null);
     }
 }

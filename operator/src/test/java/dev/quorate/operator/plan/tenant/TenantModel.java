@@ -3,6 +3,7 @@ package dev.quorate.operator.plan.tenant;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.admin.TenantSpec;
+import dev.quorate.admin.diagnosis.Problem;
 import dev.quorate.crds.EnsembleTenantSpec;
 import dev.quorate.crds.EnsembleTenantStatus;
 import dev.quorate.crds.TenantsSpec;
@@ -44,6 +45,7 @@ final class TenantModel {
 
     final SortedMap<String, TenantSpec> tenants = new TreeMap<>();
     boolean serving = true;
+    List<Problem> problems = List.of();
     int level = TenantState.REQUIRED_LEVEL;
 
     @Nullable
@@ -79,7 +81,7 @@ final class TenantModel {
                                 new ObjectMetaBuilder()
                                         .withAnnotations(annotations)
                                         .build()),
-                serving ? new TenantState.Served(level, tls, new TenantListing(1, entries)) : null,
+                serving ? new TenantState.Served(level, tls, new TenantListing(1, entries), problems) : null,
                 previousPasswordUnused);
     }
 

@@ -3,6 +3,7 @@ package dev.quorate.operator.plan.tenant;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.admin.TenantSpec;
+import dev.quorate.admin.diagnosis.Problem;
 import dev.quorate.crds.BindingStatus;
 import dev.quorate.crds.EnsembleTenantSpec.DeletionPolicy;
 import dev.quorate.crds.EnsembleTenantStatus;
@@ -59,6 +60,19 @@ class TenantPlannerTest {
         assertThat(model.annotations).containsEntry(TenantModel.ANNOTATION, "shop-1");
         assertThat(model.metadata.getFinalizers()).isEmpty();
         assertThat(model.status().binding()).isEqualTo(new BindingStatus("kafka-tenant"));
+    }
+
+    @Test
+    void tenantAtItsLimitSaysSoAndStaysReady() {
+        model.problems = List.of(
+                new Problem(Problem.Code.TenantAtLimit, null, "other.app", "bytes", "Other is full", "Wait.", false));
+        assertSettlesAs(TenantReason.Active);
+
+        model.problems = List.of(
+                new Problem(Problem.Code.TenantAtLimit, null, TenantModel.USER, "znodes", "Full", "Raise it.", false));
+        assertThat(model.settle()).isEqualTo(new TenantStep.Report(TenantReason.TenantAtLimit, "Full. Raise it"));
+        assertThat(TenantReason.TenantAtLimit.ready()).isEqualTo(TenantReason.Active.ready());
+        assertThat(TenantReason.TenantAtLimit.warns()).isTrue();
     }
 
     @Test
