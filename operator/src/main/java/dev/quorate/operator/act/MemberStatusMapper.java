@@ -62,6 +62,9 @@ public final class MemberStatusMapper {
             case AWAITS_READMISSION -> status.awaitsReadmission();
             case CLOSED_TO_CLIENTS -> isClosed(status.migration());
             case TREE_FULL -> status.treeSize() != null && status.treeSize().full();
+            case TREES_DIFFER -> status.divergence() != null;
+            case OWN_TREE_DIFFERS ->
+                status.divergence() != null && status.divergence().members().contains(status.id());
             case LOW_ON_DISK -> status.diskShort();
             case SLOW_DISK -> Boolean.TRUE.equals(status.diskSlow());
             case SUPPORTS_ZONES -> status.supportsZones();

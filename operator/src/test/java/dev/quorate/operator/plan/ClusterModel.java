@@ -137,6 +137,8 @@ final class ClusterModel {
     final Set<Integer> newer = new TreeSet<>();
     /** Members that are low on disk space. */
     final Set<Integer> full = new TreeSet<>();
+    /** The members whose trees differ from the majority's. */
+    final Set<Integer> differing = new TreeSet<>();
 
     boolean treeFull;
 

@@ -228,6 +228,8 @@ final class ModelObserver {
             case IN_SYNC -> inSync;
             case AWAITS_READMISSION, CLOSED_TO_CLIENTS -> false;
             case TREE_FULL -> cluster.treeFull;
+            case TREES_DIFFER -> cluster.differing.stream().anyMatch(cluster::isMember);
+            case OWN_TREE_DIFFERS -> cluster.differing.contains(id);
             case LOW_ON_DISK -> cluster.full.contains(id);
             case SLOW_DISK -> cluster.balance.slow.contains(id);
             case SUPPORTS_ZONES -> !ClusterModel.image(member).equals(ModelBalance.WITHOUT_ZONES);

@@ -104,7 +104,8 @@ final class EnsembleProgress {
 
     private void watchUpdate() {
         Observation seen = observation();
-        Optional<Obstacle> failure = seen == null ? Optional.empty() : HealthChecks.ofMembers(seen, image, startedAt());
+        Optional<Obstacle> failure = HealthChecks.ofDigests(probe(), startedAt())
+                .or(() -> seen == null ? Optional.empty() : HealthChecks.ofMembers(seen, image, startedAt()));
         if (failure.isPresent()) {
             fail(failure.get());
         } else if (phase == Phase.Soaking && seen != null && isUndisturbed(seen)) {
@@ -141,7 +142,8 @@ final class EnsembleProgress {
         Optional<Probe> probe =
                 Optional.ofNullable(probe()).filter(last -> !last.at().isBefore(began));
         Optional<Obstacle> failure = HealthChecks.ofSoak(seen, baseline())
-                .or(() -> probe.flatMap(last -> HealthChecks.ofTree(last, baseline(), spec().minSessionsPercent())));
+                .or(() ->
+                        probe.flatMap(last -> HealthChecks.ofSessions(last, baseline(), spec().minSessionsPercent())));
         Instant healthySince = seen.isReady() ? later(began, seen.health().since()) : began;
         Instant end = healthySince.plusSeconds(wave.soakSeconds());
         since = healthySince;

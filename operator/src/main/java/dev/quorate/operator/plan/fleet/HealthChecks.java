@@ -46,6 +46,14 @@ final class HealthChecks {
                         fault.exitedAt() == null ? EntryReason.NotReady : EntryReason.Crashed, fault.message()));
     }
 
+    /** Checks the trees from the start of the update, because a difference holds the remaining restarts. */
+    static Optional<Obstacle> ofDigests(@Nullable Probe probe, Instant startedAt) {
+        return Optional.ofNullable(probe)
+                .filter(last -> !last.at().isBefore(startedAt))
+                .map(Probe::mismatch)
+                .map(text -> new Obstacle(EntryReason.DigestMismatch, text));
+    }
+
     /** Checks an ensemble whose Pods are those with which its soak began. */
     static Optional<Obstacle> ofSoak(Observation seen, Baseline baseline) {
         Observation.Members members = seen.members();
@@ -62,10 +70,7 @@ final class HealthChecks {
     }
 
     /** Checks a probe that was taken during the soak. */
-    static Optional<Obstacle> ofTree(Probe probe, Baseline baseline, int minSessionsPercent) {
-        if (probe.mismatch() != null) {
-            return Optional.of(new Obstacle(EntryReason.DigestMismatch, probe.mismatch()));
-        }
+    static Optional<Obstacle> ofSessions(Probe probe, Baseline baseline, int minSessionsPercent) {
         long minSessions = baseline.sessions() * minSessionsPercent / 100;
         return probe.sessions() != null && probe.sessions() < minSessions
                 ? Optional.of(new Obstacle(

@@ -14,13 +14,26 @@ import org.jspecify.annotations.Nullable;
  */
 public record Probe(
         Instant at, @Nullable Long sessions, @Nullable String mismatch) {
-    /** The response of one serving member. Its digests are keyed by zxid. */
-    public record Response(String pod, long sessions, Map<Long, Long> digests) {}
+    /**
+     * The response of one serving member.
+     *
+     * @param digests by zxid
+     * @param differing the members that the ensemble's own comparison names, which may have stopped serving
+     */
+    public record Response(String pod, long sessions, Map<Long, Long> digests, List<Integer> differing) {}
 
     /** Combines the responses. Digests are comparable only at the same zxid. */
     public static Probe of(Instant at, List<Response> responses) {
         Long sessions =
                 responses.stream().map(Response::sessions).max(Long::compare).orElse(null);
+        for (Response response : responses) {
+            if (!response.differing().isEmpty()) {
+                return new Probe(
+                        at,
+                        sessions,
+                        response.pod() + " reports that the trees of members " + response.differing() + " differ");
+            }
+        }
         for (int first = 0; first < responses.size(); first++) {
             for (Response other : responses.subList(first + 1, responses.size())) {
                 if (differ(responses.get(first), other)) {

@@ -2,6 +2,7 @@ package dev.quorate.operator.plan.membership;
 
 import dev.quorate.crds.EnsembleNames;
 import dev.quorate.operator.plan.rollout.RollingUpdate;
+import dev.quorate.operator.plan.state.DivergenceHold;
 import dev.quorate.operator.plan.state.MaintenanceWindows;
 import dev.quorate.operator.plan.state.Membership;
 import dev.quorate.operator.plan.state.ObservedPod;
@@ -119,6 +120,7 @@ public final class Replacements {
         }
         Integer limitSeconds = observed.spec().heal().replaceAfterSeconds();
         return limitSeconds == null
+                        || DivergenceHold.isActive(observed)
                         || observed.planningInputs().steadyMs(id) < limitSeconds * 1000L
                         || comesBack(observed, membership, id, limitSeconds * 1000L)
                 ? Optional.empty()

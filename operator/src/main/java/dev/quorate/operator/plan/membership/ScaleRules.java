@@ -2,6 +2,7 @@ package dev.quorate.operator.plan.membership;
 
 import dev.quorate.crds.StorageSpec.ClaimPolicy;
 import dev.quorate.operator.desired.DesiredState;
+import dev.quorate.operator.plan.state.DivergenceHold;
 import dev.quorate.operator.plan.state.Membership;
 import dev.quorate.operator.plan.state.ObservedPvc;
 import dev.quorate.operator.plan.state.ObservedPvc.NodeState;
@@ -29,7 +30,7 @@ public final class ScaleRules {
 
     /** Creates the PVCs of new members. The PVC reserves the member's id. */
     public static Optional<Step> addLearners(ObservedState observed, DesiredState desired, Membership membership) {
-        if (!membership.known() || membership.changing()) {
+        if (!mayChange(observed, membership)) {
             return Optional.empty();
         }
         List<Integer> newcomers = TargetMembership.of(observed, membership).newcomers();
@@ -78,9 +79,15 @@ public final class ScaleRules {
         return leads ? MemberContacts.leader(observed).map(Step.HandOverLeader::new) : Optional.empty();
     }
 
+    private static boolean mayChange(ObservedState observed, Membership membership) {
+        return membership.known()
+                && !membership.changing()
+                && DivergenceHold.allowsMembershipChange(observed, membership);
+    }
+
     /** Whether the ensemble can be reconfigured to the target membership now. */
     static boolean isDue(ObservedState observed, Membership membership) {
-        if (!membership.known() || membership.changing()) {
+        if (!mayChange(observed, membership)) {
             return false;
         }
         TargetMembership target = TargetMembership.of(observed, membership);

@@ -1,6 +1,7 @@
 package dev.quorate.operator.plan.rollout;
 
 import dev.quorate.operator.desired.config.PodInputs;
+import dev.quorate.operator.plan.state.DivergenceHold;
 import dev.quorate.operator.plan.state.Membership;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedPvc;
@@ -68,6 +69,7 @@ public final class RollingUpdate {
         return membership.known()
                 && !membership.changing()
                 && !observed.spec().paused()
+                && !DivergenceHold.isActive(observed)
                 && membership.joining().stream()
                         .allMatch(id -> observed.isReady(id) || waitsForCapacity(observed, membership, id))
                 && membership.all().stream().allMatch(id -> observed.hasRecentReport(id) && observed.isInSync(id));

@@ -2,6 +2,7 @@ package dev.quorate.operator.plan.rollout;
 
 import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.meta.Labels;
+import dev.quorate.operator.plan.state.DivergenceHold;
 import dev.quorate.operator.plan.state.MaintenanceWindows;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.Membership;
@@ -42,6 +43,7 @@ public final class RollingUpdateRules {
                 .filter(pod -> isBroken(observed, membership, pod)
                         && !pod.terminating()
                         && !pod.terminal()
+                        && !DivergenceHold.protects(observed, pod.id())
                         && (!observed.losesVolume(pod.id()) || hasNeverRun(observed, pod))
                         && (!halted
                                 || membership.joining().contains(pod.id())

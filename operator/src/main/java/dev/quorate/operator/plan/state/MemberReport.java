@@ -44,6 +44,10 @@ public record MemberReport(
         CLOSED_TO_CLIENTS,
         /** The tree has reached 90% of its size limit; at feature level 1, of the limit of level 2. */
         TREE_FULL,
+        /** It knows that the trees of some members differ. */
+        TREES_DIFFER,
+        /** Its own tree does not agree with a majority's. */
+        OWN_TREE_DIFFERS,
         /** Its free disk space is below the reserve. */
         LOW_ON_DISK,
         /** It has handed leadership over because of a slow disk, and the disk has not been fast for long since. */

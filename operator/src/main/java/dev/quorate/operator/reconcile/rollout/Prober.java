@@ -102,6 +102,8 @@ final class Prober {
         var digests = new HashMap<Long, Long>();
         recent.digests().forEach(digest -> digests.put(digest.zxid(), digest.digest()));
         digests.put(status.appliedZxid(), Long.parseUnsignedLong(status.digest(), 16));
-        return new Probe.Response(pod, status.sessions(), digests);
+        MemberStatus.Divergence divergence = status.divergence();
+        return new Probe.Response(
+                pod, status.sessions(), digests, divergence == null ? List.of() : divergence.members());
     }
 }

@@ -27,6 +27,9 @@ final class ModelEnsemble {
     static final List<String> BAD_IMAGES = List.of(NO_START, CRASHES, ELECTS, DIVERGES, DROPS_SESSIONS);
     static final Duration FAULT_AFTER = Duration.ofMinutes(1);
 
+    /** The members report different trees as soon as one of them has this image. */
+    static final String RAISES_ALARM = "raises-alarm";
+
     /** @param pod changes with each restart by the operator or a drain */
     record Member(String image, Instant startedAt, int pod) {}
 
@@ -71,7 +74,7 @@ final class ModelEnsemble {
 
     /** A good image is named after its feature level. */
     static int supportedLevel(String image) {
-        return BAD_IMAGES.contains(image) ? 9 : Integer.parseInt(image);
+        return (BAD_IMAGES.contains(image) || image.equals(RAISES_ALARM)) ? 9 : Integer.parseInt(image);
     }
 
     /** Returns a daily window of 20 minutes. */
@@ -162,14 +165,18 @@ final class ModelEnsemble {
 
     Probe probe(Instant now) {
         long sessions = shows(DROPS_SESSIONS, now) ? 0 : 100;
+        List<Integer> differing = images().contains(RAISES_ALARM) ? List.of(3) : List.of();
         return Probe.of(
                 now,
                 hibernated
                         ? List.of()
                         : List.of(
-                                new Probe.Response(name + "-1", sessions, Map.of(7L, 1L, 8L, 2L)),
+                                new Probe.Response(name + "-1", sessions, Map.of(7L, 1L, 8L, 2L), differing),
                                 new Probe.Response(
-                                        name + "-2", sessions, Map.of(8L, shows(DIVERGES, now) ? 3L : 2L, 9L, 4L))));
+                                        name + "-2",
+                                        sessions,
+                                        Map.of(8L, shows(DIVERGES, now) ? 3L : 2L, 9L, 4L),
+                                        differing)));
     }
 
     private boolean starts(Member member) {

@@ -68,6 +68,7 @@ class RolloutPlannerTest {
         "crashes, Crashed, canary-1 exited with code 1",
         "elects, Election, canary-2 was elected",
         "diverges, DigestMismatch, canary-1 and canary-2 have different digests",
+        "raises-alarm, DigestMismatch, canary-1 reports that the trees of members [3] differ",
         "drops-sessions, SessionsLost, must keep 80"
     })
     void badImageStopsAtTheCanaryAndIsRolledBack(String image, String check, String detail) {

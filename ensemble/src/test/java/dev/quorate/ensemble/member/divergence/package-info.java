@@ -1,0 +1,3 @@
+/** Tests of the comparison of digests. */
+@org.jspecify.annotations.NullMarked
+package dev.quorate.ensemble.member.divergence;
