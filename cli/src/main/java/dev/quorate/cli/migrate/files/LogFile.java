@@ -6,6 +6,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -35,8 +36,20 @@ final class LogFile implements Closeable {
     private boolean torn;
 
     LogFile(Path file) throws IOException {
+        this(file, 0);
+    }
+
+    /** @param offset 0, or an earlier reader's {@link #offset()} */
+    LogFile(Path file, long offset) throws IOException {
         this.file = file;
-        in = new BufferedInputStream(Files.newInputStream(file), 1 << 16);
+        this.offset = offset;
+        in = new BufferedInputStream(
+                Channels.newInputStream(Files.newByteChannel(file).position(offset)), 1 << 16);
+    }
+
+    /** Returns the position after the last complete record. */
+    long offset() {
+        return offset;
     }
 
     /** Returns the next transaction, or null at the end. */

@@ -46,6 +46,7 @@ public final class ZooKeeperState {
     private final DataTree tree = new DataTree();
     private final Map<Long, Integer> sessions = new TreeMap<>();
     private final Map<List<ACL>, List<Acl>> convertedAcls = new HashMap<>();
+    private boolean repaired;
 
     /** Reads the sessions and znodes of a fuzzy snapshot, from a file or from a leader. */
     public static ZooKeeperState read(InputArchive archive) throws IOException {
@@ -136,6 +137,7 @@ public final class ZooKeeperState {
         }
         try {
             int orphans = deleteOrphans(lastZxid);
+            repaired = orphans > 0 || lacksSystemZnode();
             addSystemZnodes();
             return orphans;
         } catch (CliException e) {
@@ -143,6 +145,11 @@ public final class ZooKeeperState {
         } catch (KeeperException | RuntimeException e) { // such as a quota that ZooKeeper's code cannot parse
             throw invalid("(" + CliException.describe(e) + ")");
         }
+    }
+
+    /** Returns whether {@link #finishReplay} has changed the tree, so that ZooKeeper's digests no longer apply. */
+    public boolean wasRepaired() {
+        return repaired;
     }
 
     private static CliException invalid(String detail) {
