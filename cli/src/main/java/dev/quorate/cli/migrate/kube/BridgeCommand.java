@@ -37,6 +37,8 @@ public final class BridgeCommand extends CliCommand {
     static final String POD_IP = "POD_IP";
 
     private static final Duration REDIRECT_LIMIT = Duration.ofSeconds(60);
+    /** On a busy node, a new JVM can spend the default of 10 s on loading the classes of a request. */
+    private static final int REQUEST_TIMEOUT_MS = 30_000;
 
     @Parameters(index = "0", paramLabel = "ENSEMBLE", description = "The name of the Ensemble.")
     private String ensemble = "";
@@ -54,7 +56,9 @@ public final class BridgeCommand extends CliCommand {
             throw CliException.usage("This command runs only in the Job that 'kubectl quorate migrate' creates");
         }
         MigrationState state = null;
-        try (KubernetesClient client = KubernetesClients.create(Config.autoConfigure(null))) {
+        Config config = Config.autoConfigure(null);
+        config.setRequestTimeout(REQUEST_TIMEOUT_MS);
+        try (KubernetesClient client = KubernetesClients.create(config)) {
             var names = new MigrationNames(client.getNamespace(), ensemble);
             state = MigrationState.read(client, names);
             if (state == null) {
@@ -68,14 +72,19 @@ public final class BridgeCommand extends CliCommand {
 
     private void migrate(StatefulSetControl control, MigrationPlan plan, String address)
             throws IOException, InterruptedException {
-        var source =
-                new Source(plan.source().servers(), secrets.load(plan.source().settings()));
+        var source = new Source(
+                plan.source().servers(),
+                plan.source().quorums(),
+                secrets.load(plan.source().settings()));
         boolean named = plan.bridge().tlsSecret() != null;
         if (named) {
             control.publishBridge(address);
         }
         try {
-            new LiveMigration(source, control, target().admin(), terminal(), options).run();
+            ServerDisk disk = plan.disk();
+            new LiveMigration(
+                            source, disk == null ? null : disk.files(), control, target().admin(), terminal(), options)
+                    .run();
         } finally {
             if (named) {
                 control.withdrawBridge();

@@ -52,28 +52,31 @@ record BridgeJob(MigrationNames names, MigrationPlan plan) {
         plan.source().pods().forEach(pod -> services.add(names.alias(pod)));
         var slices = new ArrayList<>(List.of(names.slice(plan.source().headlessService(), names.bridge())));
         plan.headlessServices().forEach(service -> pods.forEach(pod -> slices.add(names.slice(service, pod))));
+        var rules = new ArrayList<>(List.of(
+                rule("", "configmaps", List.of(names.bridge()), "get", "patch"),
+                rule(
+                        "apps",
+                        "statefulsets",
+                        List.of(plan.source().name()),
+                        "get",
+                        "list",
+                        "watch",
+                        "create",
+                        "patch",
+                        "delete"),
+                rule("", "pods", pods, "get", "list", "watch", "delete"),
+                rule("", "pods", plan.keepsPods() ? pods : List.of(), "patch"),
+                rule("", "services", services, "get", "patch"),
+                rule("", "persistentvolumeclaims", plan.pvcs(), "get", "patch"),
+                rule("discovery.k8s.io", "endpointslices", slices, "create", "patch", "delete")));
+        rules.removeIf(rule -> rule.getResourceNames().isEmpty()); // such a rule would cover all objects
         return List.of(
                 new ServiceAccountBuilder()
                         .withMetadata(names.metadata(names.bridge()))
                         .build(),
                 new RoleBuilder()
                         .withMetadata(names.metadata(names.bridge()))
-                        .withRules(
-                                rule("", "configmaps", List.of(names.bridge()), "get", "patch"),
-                                rule(
-                                        "apps",
-                                        "statefulsets",
-                                        List.of(plan.source().name()),
-                                        "get",
-                                        "list",
-                                        "watch",
-                                        "create",
-                                        "patch",
-                                        "delete"),
-                                rule("", "pods", pods, "get", "list", "watch", "delete"),
-                                rule("", "services", services, "get", "patch"),
-                                rule("", "persistentvolumeclaims", plan.pvcs(), "get", "patch"),
-                                rule("discovery.k8s.io", "endpointslices", slices, "create", "patch", "delete"))
+                        .withRules(rules)
                         .build(),
                 new RoleBindingBuilder()
                         .withMetadata(names.metadata(names.bridge()))

@@ -8,28 +8,31 @@ import dev.quorate.cli.kube.KubeCommand;
 import dev.quorate.cli.migrate.kube.MigrationState.Phase;
 import dev.quorate.cli.migrate.live.LiveMigration;
 import dev.quorate.cli.migrate.live.MigrationOptions;
+import dev.quorate.cli.migrate.live.Quorums;
+import dev.quorate.cli.migrate.live.ServerReport;
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
-import dev.quorate.cli.terminal.Terminal;
-import dev.quorate.cli.terminal.Units;
 import dev.quorate.crds.Condition;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.ensemble.tree.model.FeatureLevel;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientTimeoutException;
+import io.fabric8.kubernetes.client.readiness.Readiness;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -50,6 +53,8 @@ import picocli.CommandLine.Option;
     "quorate migrate --abort"
 })
 public final class MigrateStatefulSetCommand extends KubeCommand {
+    private static final Duration RESTORE_WAIT = Duration.ofMinutes(5);
+
     @Option(
             names = "--from-statefulset",
             paramLabel = "NAME",
@@ -61,6 +66,13 @@ public final class MigrateStatefulSetCommand extends KubeCommand {
             paramLabel = "DURATION",
             description = "How long DNS servers and clients may remember the address of a Pod's name. Default: 1m.")
     private Duration nameWait = Duration.ofMinutes(1);
+
+    @Option(
+            names = "--zookeeper-setting",
+            paramLabel = "KEY=VALUE",
+            description = "A line of ZooKeeper's zoo.cfg that its servers do not tell, such as jute.maxbuffer=10485760."
+                    + " Repeatable.")
+    private Map<String, String> given = new LinkedHashMap<>();
 
     @Mixin
     private BridgeOptions bridge = new BridgeOptions();
@@ -106,26 +118,36 @@ public final class MigrateStatefulSetCommand extends KubeCommand {
     }
 
     private void begin() throws InterruptedException {
-        Survey survey = survey();
         KubernetesClient client = kube().client();
+        Survey survey = survey();
         MigrationPlan plan = survey.plan(bridge, nameWait, AdmissionGuard.isPermitted(client));
         requireSecrets(plan.bridge());
+        requireCapableImage(plan);
         if (!Access.allows(client, client.getNamespace(), "discovery.k8s.io", "endpointslices", "create")) {
             throw new CliException(
                     ExitCode.DENIED,
                     "You need to create, patch and delete endpointslices in the namespace " + client.getNamespace()
                             + ", which the role admin does not allow");
         }
-        List<HasMetadata> objects = objects().build(plan, survey.policies());
+        List<String> advice = Managers.find(client, survey.statefulSet()).describe(survey.address(), plan.guarded());
+        List<HasMetadata> objects = objects().build(plan, survey.policies(), advice);
         objects().requireFreeNames(objects);
-        printPlan(survey, plan, objects);
+        new PlanPrinter(terminal(), names(), plan).print(objects, advice);
+        printSettings(survey.settings());
+        survey.warnings().forEach(line -> terminal().println("Warning: " + line));
+        terminal().flush();
         if (options.isDryRun()) {
             printSizeEstimate(plan.source());
             terminal().println("Nothing was changed");
             return;
         }
         options.confirm()
-                .require(terminal(), "Migrate to the Ensemble " + kube().name() + ", and stop ZooKeeper for good?");
+                .require(
+                        terminal(),
+                        "Migrate to the Ensemble " + kube().name()
+                                + (plan.keepsPods()
+                                        ? ", and then delete ZooKeeper's Pods with their data?"
+                                        : ", and stop ZooKeeper for good?"));
         objects.forEach(object -> Patches.apply(client, object));
         startJob(plan);
         follow();
@@ -138,28 +160,39 @@ public final class MigrateStatefulSetCommand extends KubeCommand {
         }
         Survey.requireDistinctNames(names(), name);
         KubernetesClient client = kube().client();
-        Ensemble ensemble = kube().ensemble();
         StatefulSet found = client.apps().statefulSets().withName(name).get();
         if (found == null) {
             throw new CliException(
                     ExitCode.NOT_FOUND, "The namespace " + client.getNamespace() + " has no StatefulSet " + name);
         }
-        SourceStatefulSet source = SourceDiscovery.discover(
+        if (!found.getSpec().getReplicas().equals(found.getStatus().getReadyReplicas())) {
+            throw new CliException(ExitCode.CONFLICT, "Not all Pods of the StatefulSet " + name + " are Ready");
+        }
+        var discovery = new SourceDiscovery(
                 found,
                 configMap -> Optional.ofNullable(
                                 client.configMaps().withName(configMap).get())
                         .map(ConfigMap::getData)
-                        .orElse(Map.of()));
-        if (!found.getSpec().getReplicas().equals(found.getStatus().getReadyReplicas())) {
-            throw new CliException(ExitCode.CONFLICT, "Not all Pods of the StatefulSet " + name + " are Ready");
+                        .orElse(Map.of()),
+                (pod, port) -> ServerReport.ask(kube().forward(pod, port)),
+                given);
+        if (options.isDryRun()
+                && client.resources(Ensemble.class).withName(kube().name()).get() == null) {
+            var required = new RequiredSettings(discovery.settings(), Map.of());
+            required.describe().forEach(terminal()::println);
+            terminal().println("Create this Ensemble, and run the command again for the plan:");
+            required.manifest(names(), discovery.source(), found).forEach(terminal()::println);
+            terminal().flush();
         }
+        Ensemble ensemble = kube().ensemble();
         requireEmptyAndReady(ensemble);
         return new Survey(
                 names(),
                 ensemble.getSpec().tls(),
                 members().getFirst(),
                 found,
-                source,
+                discovery.source(),
+                discovery.settings(),
                 client.services().list().getItems(),
                 client.network().v1().networkPolicies().list().getItems());
     }
@@ -180,6 +213,18 @@ public final class MigrateStatefulSetCommand extends KubeCommand {
             throw new CliException(
                     ExitCode.CONFLICT,
                     "The Ensemble " + kube().name() + " must be empty, but it has znodes or sessions");
+        }
+    }
+
+    /** By default the Job is of the members' release. */
+    private void requireCapableImage(MigrationPlan plan) {
+        boolean needsNewer = plan.disk() != null
+                || plan.keepsPods()
+                || !plan.source().quorums().equals(Quorums.of(plan.source().servers(), Map.of()));
+        String version = kube().admin().members().getFirst().status().version();
+        if (needsNewer && !bridge.hasImage() && version.matches("0\\.[123]\\..*")) {
+            throw CliException.usage("The members run release " + version + ", whose Job cannot move this ZooKeeper."
+                    + " Name the tools image of this plugin's release with --image");
         }
     }
 
@@ -204,33 +249,19 @@ public final class MigrateStatefulSetCommand extends KubeCommand {
         }
     }
 
-    private void printPlan(Survey survey, MigrationPlan plan, List<HasMetadata> objects) {
-        Terminal out = terminal();
-        out.println("ZooKeeper's servers:");
-        plan.source().servers().forEach(server -> out.println("  " + server + (server.voter() ? "" : ", observer")));
-        out.println("Objects to create:");
-        objects.forEach(object ->
-                out.println("  " + object.getKind() + " " + object.getMetadata().getName()));
-        out.println("  Job " + names().bridge() + " (" + plan.bridge().image() + ", "
-                + Units.bytes(plan.bridge().memoryBytes()) + ")");
-        out.println("The Job will:");
-        out.println("  - Close the Ensemble to clients, and copy the tree while ZooKeeper serves");
-        out.println("  - Save and delete the StatefulSet, point the Pods' names in "
-                + String.join(", ", plan.headlessServices()) + " to the alias Services, and wait "
-                + nameWait.toSeconds() + " s");
-        out.println("  - Delete ZooKeeper's Pods one by one. Writes pause when it loses its quorum");
-        out.println("  - Point "
-                + Stream.concat(plan.services().stream(), Stream.of("the aliases"))
-                        .collect(Collectors.joining(" and ")) + " to the Ensemble, which then admits the clients");
-        out.println("  - Keep the PVCs " + String.join(", ", plan.pvcs()));
-        out.println("What could bring ZooKeeper back as a second, writable ensemble:");
-        Managers.describe(survey.statefulSet(), plan.guarded()).forEach(line -> out.println("  " + line));
-        out.println(
-                plan.guarded()
-                        ? "  The admission policy will deny creating the StatefulSet, and rerouting or deleting its Services."
-                        : "  Nothing will prevent that: the cluster has no ValidatingAdmissionPolicies, or you may not create them.");
-        survey.warnings().forEach(line -> out.println("Warning: " + line));
-        out.flush();
+    private void printSettings(Map<String, String> zooKeeper) {
+        var required = new RequiredSettings(
+                zooKeeper,
+                Objects.requireNonNullElse(kube().ensemble().getSpec().config(), Map.of()));
+        required.describe().forEach(terminal()::println);
+        if (!required.lacking().isEmpty()) {
+            String patch = kube().client()
+                    .getKubernetesSerialization()
+                    .asJson(Map.of("spec", Map.of("config", required.lacking())));
+            terminal()
+                    .println("Add the lacking settings before the migration: kubectl patch ensemble " + kube().name()
+                            + " -n " + names().namespace() + " --type merge -p '" + patch + "'");
+        }
     }
 
     private void printSizeEstimate(SourceStatefulSet source) {
@@ -275,6 +306,13 @@ public final class MigrateStatefulSetCommand extends KubeCommand {
         }
         Job job = new BridgeJob(names(), plan).job(members(), arguments);
         objects().deleteJob();
+        ServerDisk disk = plan.disk();
+        if (disk != null && !options.isAbort()) {
+            Pod server = kube().client().pods().withName(disk.pod().name()).get();
+            PodTemplateSpec template = job.getSpec().getTemplate();
+            template.setSpec(disk.addTo(
+                    template.getSpec(), server == null ? null : server.getSpec().getNodeName()));
+        }
         kube().client().resource(job).create();
     }
 
@@ -307,6 +345,10 @@ public final class MigrateStatefulSetCommand extends KubeCommand {
 
     private void cleanUp(MigrationState state) throws InterruptedException {
         objects().deleteBridge(state.plan());
+        ServerDisk disk = state.plan().disk();
+        if (disk != null && state.wasUndone()) {
+            awaitReady(disk.pod().name());
+        }
         objects().deleteNames();
         if (state.wasUndone()) {
             terminal()
@@ -315,6 +357,27 @@ public final class MigrateStatefulSetCommand extends KubeCommand {
             Thread.sleep(state.plan().nameWaitMs());
         }
         objects().deleteAll(state.plan());
+    }
+
+    /** A Job that has mounted the server's volume does not wait for the server, which may need it on another node. */
+    private void awaitReady(String pod) {
+        terminal().note("Waiting for the Pod " + pod + " to be Ready");
+        try {
+            kube().client()
+                    .pods()
+                    .withName(pod)
+                    .waitUntilCondition(
+                            seen -> seen != null && !seen.isMarkedForDeletion() && Readiness.isPodReady(seen),
+                            RESTORE_WAIT.toSeconds(),
+                            TimeUnit.SECONDS);
+        } catch (KubernetesClientTimeoutException e) {
+            throw new CliException(
+                    ExitCode.UNREACHABLE,
+                    "The migration is aborted, but the Pod " + pod + " is not Ready yet. Its data is whole. When it is"
+                            + " Ready, run this command with --abort to remove the alias Services",
+                    e);
+        }
+        terminal().note("ZooKeeper serves again");
     }
 
     private List<Pod> members() {

@@ -19,9 +19,9 @@ import java.util.concurrent.TimeUnit;
  */
 record MigrationObjects(KubernetesClient client, MigrationNames names) {
     /** Returns all that a new migration creates, but the Job. The state comes first, so that an abort finds the rest. */
-    List<HasMetadata> build(MigrationPlan plan, MigrationPolicies policies) {
+    List<HasMetadata> build(MigrationPlan plan, MigrationPolicies policies, List<String> advice) {
         var objects = new ArrayList<HasMetadata>();
-        objects.add(MigrationState.initial(client, names, plan));
+        objects.add(MigrationState.initial(client, names, plan, advice));
         objects.addAll(new BridgeJob(names, plan).access());
         var routes = new Routes(names, plan.source());
         plan.source().pods().forEach(pod -> objects.add(routes.alias(pod)));

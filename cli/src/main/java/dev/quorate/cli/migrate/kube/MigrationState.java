@@ -23,11 +23,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class MigrationState {
     private static final String PLAN = "plan";
+    private static final String ADVICE = "advice";
     private static final String PHASE = "phase";
     private static final String STATEFUL_SET = "statefulSet";
     private static final String SERVICE = "service.";
     private static final String UNDONE = "undone";
     private static final String STOPPED = "stopped.";
+    private static final String HELD = "held.";
 
     enum Phase {
         /** ZooKeeper's objects are as their owner made them. */
@@ -56,10 +58,11 @@ final class MigrationState {
         this.plan = json.unmarshal(data.get(PLAN), MigrationPlan.class);
     }
 
-    static ConfigMap initial(KubernetesClient client, MigrationNames names, MigrationPlan plan) {
+    static ConfigMap initial(KubernetesClient client, MigrationNames names, MigrationPlan plan, List<String> advice) {
         return new ConfigMapBuilder()
                 .withMetadata(names.metadata(names.bridge()))
                 .addToData(PLAN, client.getKubernetesSerialization().asJson(plan))
+                .addToData(ADVICE, String.join("\n", advice))
                 .addToData(PHASE, Phase.UNTOUCHED.name())
                 .build();
     }
@@ -81,6 +84,11 @@ final class MigrationState {
 
     MigrationPlan plan() {
         return plan;
+    }
+
+    /** Returns what the plugin has found out about ZooKeeper's {@link Managers}. Plugins before 0.4.0 store nothing. */
+    List<String> advice() {
+        return data.getOrDefault(ADVICE, "").lines().toList();
     }
 
     Phase phase() {
@@ -108,7 +116,7 @@ final class MigrationState {
         return json.unmarshal(data.get(SERVICE + name), ServiceSpec.class);
     }
 
-    /** Returns the uid of the Pod that the bridge deleted gracefully under this name, or null. */
+    /** Returns the uid of the Pod that the bridge deleted gracefully, or whose container it holds, under this name, or null. */
     @Nullable
     String stoppedUid(ZooKeeperPod pod) {
         return data.get(STOPPED + pod.name());
@@ -118,10 +126,22 @@ final class MigrationState {
         write(Map.of(STOPPED + pod.name(), uid));
     }
 
+    /** Returns the latest {@link HeldContainers#proof} for the Pod, or null. */
+    @Nullable
+    String holdProof(ZooKeeperPod pod) {
+        return data.get(HELD + pod.name());
+    }
+
+    void setHoldProof(ZooKeeperPod pod, String proof) {
+        write(Map.of(HELD + pod.name(), proof));
+    }
+
     /** Records that everything was undone. */
     void reset() {
         var changes = new HashMap<String, @Nullable String>();
-        data.keySet().stream().filter(key -> !key.equals(PLAN)).forEach(key -> changes.put(key, null));
+        data.keySet().stream()
+                .filter(key -> !key.equals(PLAN) && !key.equals(ADVICE))
+                .forEach(key -> changes.put(key, null));
         changes.put(PHASE, Phase.UNTOUCHED.name());
         changes.put(UNDONE, "true");
         write(changes);

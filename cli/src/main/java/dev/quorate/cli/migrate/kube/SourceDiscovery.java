@@ -1,211 +1,220 @@
 package dev.quorate.cli.migrate.kube;
 
+import dev.quorate.cli.migrate.live.Quorums;
+import dev.quorate.cli.migrate.live.ServerReport;
 import dev.quorate.cli.migrate.live.SourceServer;
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Units;
+import dev.quorate.ensemble.tree.model.ServerLine;
 import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.ContainerPort;
 import io.fabric8.kubernetes.api.model.PodSpec;
-import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetSpec;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Finds ZooKeeper's servers in the manifests of a StatefulSet: in a mounted zoo.cfg, in {@code ZOO_SERVERS} as the
- * Bitnami chart sets it, or in the {@code env.sh} that the pravega operator mounts.
+ * Finds the members and the settings of the ZooKeeper in a StatefulSet. What the user gives overrides what the running
+ * servers tell, and that overrides the {@link ManifestSettings manifests}.
  */
 final class SourceDiscovery {
+    private static final int DEFAULT_CLIENT_PORT = 2181;
     private static final int MIN_VOTERS = 3;
-    private static final String SETTINGS = "sslQuorum|skipACL|quorum\\.auth\\.(serverRequireSasl|kerberos\\..+)"
+    private static final String MEMBERS = "(server|group|weight)\\..*";
+    /** The keys that the Job needs. */
+    private static final String PLANNED = "(group|weight)\\..*|sslQuorum|skipACL"
+            + "|quorum\\.auth\\.(serverRequireSasl|kerberos\\..+)"
             + "|ssl\\.quorum\\.(protocol|enabledProtocols|ciphersuites|hostnameVerification)";
-
-    /** A {@code server.N} line, or its value with the id after two colons, or with no id. */
-    private static final Pattern SERVER =
-            Pattern.compile("(?:server\\.(?<id>[^=]*)=)?(?<value>.*?)(?:::(?<lastId>\\d+))?$", Pattern.DOTALL);
 
     private final StatefulSet statefulSet;
     private final Container container;
-    private final Map<String, String> environment = new HashMap<>();
-    private final Map<String, String> zooCfg = new TreeMap<>();
-    private final Map<String, String> envSh = new HashMap<>();
+    private final Map<String, String> settings = new TreeMap<>();
+    private final SourceStatefulSet source;
 
-    /** @param configMaps returns the data of a ConfigMap, which is empty if there is none */
-    private SourceDiscovery(StatefulSet statefulSet, Function<String, Map<String, String>> configMaps) {
+    /**
+     * @param configMaps returns the data of a ConfigMap, which is empty if there is none
+     * @param servers asks the server in a Pod on a port
+     * @throws CliException if the StatefulSet has another shape, or cannot be moved safely
+     */
+    SourceDiscovery(
+            StatefulSet statefulSet,
+            Function<String, Map<String, String>> configMaps,
+            BiFunction<String, Integer, ServerReport> servers,
+            Map<String, String> given) {
         this.statefulSet = statefulSet;
         PodSpec pod = statefulSet.getSpec().getTemplate().getSpec();
-        this.container = pod.getContainers().stream()
+        container = pod.getContainers().stream()
                 .filter(each -> each.getName().equals("zookeeper"))
                 .findFirst()
+                .or(() -> pod.getContainers().stream()
+                        .filter(each -> declaredClientPort(each).isPresent())
+                        .findFirst())
                 .orElse(pod.getContainers().getFirst());
-        container.getEnvFrom().stream()
-                .filter(from -> from.getConfigMapRef() != null && from.getPrefix() == null)
-                .forEach(from -> environment.putAll(
-                        configMaps.apply(from.getConfigMapRef().getName())));
-        container.getEnv().stream()
-                .filter(variable -> variable.getValue() != null)
-                .forEach(variable -> environment.put(variable.getName(), variable.getValue()));
-        for (Volume volume : pod.getVolumes()) {
-            if (volume.getConfigMap() != null) {
-                Map<String, String> files =
-                        configMaps.apply(volume.getConfigMap().getName());
-                readAssignments(files.getOrDefault("zoo.cfg", ""), zooCfg);
-                readAssignments(files.getOrDefault("env.sh", ""), envSh);
+        override(ManifestSettings.read(pod, container, configMaps));
+        override(given);
+        int port = clientPort();
+        List<ServerReport> reports =
+                pods().stream().map(name -> servers.apply(name, port)).toList();
+        boolean standalone = reports.stream().anyMatch(ServerReport::standalone);
+        override(merge(reports));
+        override(given);
+        if (standalone) {
+            settings.keySet().removeIf(key -> key.matches(MEMBERS));
+        }
+        source = describe(servers(standalone, port));
+    }
+
+    SourceStatefulSet source() {
+        return source;
+    }
+
+    /** Returns all known settings by their keys in zoo.cfg. Some may be secret. */
+    Map<String, String> settings() {
+        return settings;
+    }
+
+    /** A list of servers replaces the earlier one as a whole, with its groups and weights. */
+    private void override(Map<String, String> lines) {
+        if (ServerReport.listsServers(lines)) {
+            settings.keySet().removeIf(key -> key.matches(MEMBERS));
+        }
+        settings.putAll(lines);
+    }
+
+    /** A server may know itself only by a wildcard address. */
+    private static Map<String, String> merge(List<ServerReport> reports) {
+        var merged = new TreeMap<String, String>();
+        for (ServerReport report : reports) {
+            report.settings()
+                    .forEach((key, value) -> merged.merge(
+                            key,
+                            value,
+                            (first, next) -> key.startsWith("server.")
+                                            && ServerLine.isWildcard(SourceServer.parse(key, first, 0)
+                                                    .host())
+                                    ? next
+                                    : first));
+        }
+        return merged;
+    }
+
+    private int clientPort() {
+        int declared = declaredClientPort(container).orElse(DEFAULT_CLIENT_PORT);
+        int configured = port("clientPort", declared);
+        return listed(configured).stream()
+                .findFirst()
+                .map(SourceServer::clientPort)
+                .orElse(configured);
+    }
+
+    private static Optional<Integer> declaredClientPort(Container container) {
+        return container.getPorts().stream()
+                .filter(port -> "client".equals(port.getName()) || port.getContainerPort() == DEFAULT_CLIENT_PORT)
+                .map(ContainerPort::getContainerPort)
+                .findFirst();
+    }
+
+    private List<SourceServer> listed(int clientPort) {
+        var servers = new ArrayList<SourceServer>();
+        settings.forEach((key, value) -> {
+            if (key.startsWith("server.")) {
+                servers.add(SourceServer.parse(key, value, clientPort));
             }
+        });
+        servers.sort(Comparator.comparingLong(SourceServer::id));
+        return servers;
+    }
+
+    private List<SourceServer> servers(boolean standalone, int clientPort) {
+        List<SourceServer> listed = listed(clientPort);
+        if (standalone && pods().size() > 1) {
+            throw refusal("has " + pods().size() + " replicas, but its servers are standalone and form no ensemble");
+        } else if (pods().size() == 1 && (standalone || listed.size() == 1)) {
+            // No peer needs the name of the only server, so its line may have any.
+            String host = pods().getFirst() + "." + statefulSet.getSpec().getServiceName();
+            SourceServer only =
+                    standalone ? new SourceServer(1, host, 2888, 3888, clientPort, true) : listed.getFirst();
+            return List.of(new SourceServer(only.id(), host, only.quorumPort(), only.electionPort(), clientPort, true));
+        } else if (listed.isEmpty()) {
+            throw refusal("lists no ZooKeeper servers, and its Pods do not tell them on port " + clientPort
+                    + ". Correct the port with --zookeeper-setting clientPort=PORT, or name each server with"
+                    + " --zookeeper-setting server.N=HOST:2888:3888");
+        }
+        check(listed);
+        return listed;
+    }
+
+    private void check(List<SourceServer> servers) {
+        String domain = "." + statefulSet.getSpec().getServiceName() + ".";
+        List<String> hosts = servers.stream().map(SourceServer::host).toList();
+        if (hosts.size() != pods().size()
+                || !pods().stream()
+                        .allMatch(pod -> hosts.stream().anyMatch(host -> (host + ".").startsWith(pod + domain)))) {
+            throw refusal("has " + Units.count(pods().size(), "replica") + ", but its servers are " + hosts
+                    + ": each server must be one of its Pods, under that Pod's DNS name");
+        }
+        // With an oracle, which no server reports, either of two voters can commit alone.
+        if (servers.stream().filter(SourceServer::voter).count() == MIN_VOTERS - 1
+                && Quorums.of(servers, settings).equals(Quorums.of(servers, Map.of()))) {
+            throw refusal(
+                    "has two voters, but a migration needs one or at least " + MIN_VOTERS + ": scale it up first");
         }
     }
 
-    /** @throws CliException if the StatefulSet has another shape, or cannot be moved safely */
-    static SourceStatefulSet discover(StatefulSet statefulSet, Function<String, Map<String, String>> configMaps) {
-        return new SourceDiscovery(statefulSet, configMaps).describe();
-    }
-
-    private static void readAssignments(String file, Map<String, String> into) {
-        file.lines()
-                .map(line -> line.strip().split("\\s*=\\s*", 2))
-                .filter(parts -> parts.length == 2 && !parts[0].startsWith("#"))
-                .forEach(parts -> into.put(parts[0], parts[1]));
-    }
-
-    private SourceStatefulSet describe() {
-        int clientPort =
-                number(2181, zooCfg.get("clientPort"), environment.get("ZOO_PORT_NUMBER"), envSh.get("CLIENT_PORT"));
-        int securePort = number(
-                isOn("ZOO_TLS_CLIENT_ENABLE") ? number(3181, environment.get("ZOO_TLS_PORT_NUMBER")) : 0,
-                zooCfg.get("secureClientPort"));
-        List<SourceServer> servers = servers(clientPort);
-        check(servers);
+    private SourceStatefulSet describe(List<SourceServer> servers) {
         var namedPorts = new TreeMap<String, Integer>();
         statefulSet.getSpec().getTemplate().getSpec().getContainers().stream()
                 .flatMap(each -> each.getPorts().stream())
                 .filter(port -> port.getName() != null
                         && (port.getProtocol() == null || port.getProtocol().equals("TCP")))
                 .forEach(port -> namedPorts.put(port.getName(), port.getContainerPort()));
+        var planned = new TreeMap<>(settings);
+        planned.keySet().removeIf(key -> !key.matches(PLANNED));
         return new SourceStatefulSet(
-                name(),
+                statefulSet.getMetadata().getName(),
                 statefulSet.getSpec().getServiceName(),
                 container.getName(),
                 servers,
                 servers.getFirst().clientPort(),
-                securePort,
+                port("secureClientPort", 0),
                 namedPorts,
-                settings());
+                planned);
     }
 
-    private Map<String, String> settings() {
-        var settings = new TreeMap<>(zooCfg);
-        settings.keySet().removeIf(key -> !key.matches(SETTINGS));
-        if (isOn("ZOO_TLS_QUORUM_ENABLE")) {
-            settings.put("sslQuorum", "true");
-        }
-        if (isOn("ZOO_ENABLE_QUORUM_AUTH")) {
-            settings.put("quorum.auth.serverRequireSasl", "true");
-        }
-        return settings;
-    }
-
-    private List<SourceServer> servers(int clientPort) {
-        List<String> lines = zooCfg.entrySet().stream()
-                .filter(entry -> entry.getKey().startsWith("server."))
-                .map(entry -> entry.getKey() + "=" + entry.getValue())
-                .toList();
-        String listed = environment.getOrDefault("ZOO_SERVERS", "").strip();
-        if (lines.isEmpty() && !listed.isEmpty()) {
-            lines = List.of(listed.split("[\\s,]+"));
-        }
-        if (lines.isEmpty()) {
-            return pravegaServers(clientPort);
-        }
-        var servers = new ArrayList<SourceServer>();
-        for (String line : lines) {
-            MatchResult parts = SERVER.matcher(line).results().findFirst().orElseThrow();
-            int id = number(servers.size() + 1, parts.group("id"), parts.group("lastId"));
-            servers.add(SourceServer.parse("server." + id, parts.group("value"), clientPort));
-        }
-        return servers;
-    }
-
-    /** The pravega operator keeps the server list on the servers' disks. Their start script derives it like this. */
-    private List<SourceServer> pravegaServers(int clientPort) {
-        if (!envSh.containsKey("DOMAIN")) {
-            throw refusal(
-                    "lists no ZooKeeper servers: expected ZOO_SERVERS, or a ConfigMap volume with server.N lines in"
-                            + " zoo.cfg or with the pravega operator's env.sh");
-        }
-        if (environment.containsKey("SEED_NODE") || environment.containsKey("FQDN_TEMPLATE")) {
-            throw refusal("sets SEED_NODE or FQDN_TEMPLATE, so its ensemble may have servers elsewhere");
-        }
-        return ordinals()
-                .mapToObj(ordinal -> new SourceServer(
-                        (long) ordinal + number(1, environment.get("OFFSET")),
-                        name() + "-" + ordinal + "." + envSh.get("DOMAIN"),
-                        number(2888, envSh.get("QUORUM_PORT")),
-                        number(3888, envSh.get("LEADER_PORT")),
-                        clientPort,
-                        true))
-                .toList();
-    }
-
-    private void check(List<SourceServer> servers) {
-        String domain = "." + statefulSet.getSpec().getServiceName() + ".";
-        List<String> expected =
-                ordinals().mapToObj(ordinal -> name() + "-" + ordinal + domain).toList();
-        List<String> hosts = servers.stream().map(SourceServer::host).toList();
-        if (hosts.size() != expected.size()
-                || !expected.stream()
-                        .allMatch(prefix -> hosts.stream().anyMatch(host -> (host + ".").startsWith(prefix)))) {
-            throw refusal("has " + Units.count(expected.size(), "replica") + ", but its servers are " + hosts
-                    + ": each server must be one of its Pods, under that Pod's DNS name");
-        }
-        if (servers.stream().filter(SourceServer::voter).count() < MIN_VOTERS) {
-            throw refusal("has fewer than " + MIN_VOTERS + " voters, which a live migration needs: scale it up first");
-        }
-        if (statefulSet.getSpec().getVolumeClaimTemplates().isEmpty()) {
-            throw refusal(
-                    "has no volumeClaimTemplates, so a stopped server would lose its data and an abort could not bring it back");
-        }
-    }
-
-    private IntStream ordinals() {
+    private List<String> pods() {
         StatefulSetSpec spec = statefulSet.getSpec();
         int first = spec.getOrdinals() == null
                 ? 0
                 : Objects.requireNonNullElse(spec.getOrdinals().getStart(), 0);
-        return IntStream.range(first, first + spec.getReplicas());
+        return IntStream.range(first, first + spec.getReplicas())
+                .mapToObj(ordinal -> statefulSet.getMetadata().getName() + "-" + ordinal)
+                .toList();
     }
 
-    private boolean isOn(String variable) {
-        return environment.getOrDefault(variable, "").matches("(?i)yes|true|1");
-    }
-
-    /** Returns the first of the values that is present. */
-    private int number(int otherwise, @Nullable String... values) {
-        for (String value : values) {
-            if (value != null) {
-                if (!value.matches("\\d{1,9}")) {
-                    throw refusal("has '" + value + "' where a port or a server id belongs");
-                }
-                return Integer.parseInt(value);
-            }
+    /** A server reports a port that it does not have as -1. */
+    private int port(String key, int otherwise) {
+        String value = settings.getOrDefault(key, "-1");
+        if (value.equals("-1")) {
+            return otherwise;
+        } else if (!value.matches("\\d{1,5}") || Integer.parseInt(value) > 65_535) {
+            throw refusal("has '" + value + "' where a port belongs");
         }
-        return otherwise;
-    }
-
-    private String name() {
-        return statefulSet.getMetadata().getName();
+        return Integer.parseInt(value);
     }
 
     private CliException refusal(String reason) {
-        return new CliException(ExitCode.CONFLICT, "The StatefulSet " + name() + " " + reason);
+        return new CliException(
+                ExitCode.CONFLICT,
+                "The StatefulSet " + statefulSet.getMetadata().getName() + " " + reason);
     }
 }

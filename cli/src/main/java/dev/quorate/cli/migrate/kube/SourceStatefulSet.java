@@ -1,12 +1,13 @@
 package dev.quorate.cli.migrate.kube;
 
+import dev.quorate.cli.migrate.live.Quorums;
 import dev.quorate.cli.migrate.live.SourceServer;
 import io.fabric8.kubernetes.api.model.IntOrString;
 import java.util.List;
 import java.util.Map;
 
 /**
- * What a StatefulSet's manifests say about the ZooKeeper ensemble that it runs.
+ * The ZooKeeper ensemble that a StatefulSet runs.
  *
  * @param headlessService the Service under which the Pods have their DNS names
  * @param container the container that runs ZooKeeper
@@ -26,6 +27,10 @@ record SourceStatefulSet(
 
     List<ZooKeeperPod> pods() {
         return servers.stream().map(ZooKeeperPod::new).toList();
+    }
+
+    Quorums quorums() {
+        return Quorums.of(servers, settings);
     }
 
     List<Integer> clientPorts() {

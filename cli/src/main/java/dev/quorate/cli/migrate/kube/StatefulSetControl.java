@@ -2,8 +2,10 @@ package dev.quorate.cli.migrate.kube;
 
 import dev.quorate.cli.kube.KubernetesErrors;
 import dev.quorate.cli.migrate.kube.MigrationState.Phase;
+import dev.quorate.cli.migrate.live.Probes;
 import dev.quorate.cli.migrate.live.SourceControl;
 import dev.quorate.cli.migrate.live.SourceServer;
+import dev.quorate.cli.migrate.live.Waits;
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Terminal;
@@ -20,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -30,13 +33,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * The {@link SourceControl} for Kubernetes: stops ZooKeeper's Pods, points their Services and DNS names to the
  * Ensemble, and undoes both after an abort. A StatefulSet would stop the highest ordinal first, even if that is the
- * leader, so the StatefulSet is saved and deleted, and its Pods are deleted one by one.
+ * leader, so the StatefulSet is saved and deleted, and its Pods are deleted one by one. A Pod whose data
+ * would go with it stays until the commit, and only its container is {@linkplain HeldContainers stopped}.
  */
 final class StatefulSetControl implements SourceControl {
     /** The shortest period that is no forced deletion. It cuts a preStop hook short. */
     private static final long GRACE_SECONDS = 1;
 
     private static final long DELETION_LIMIT_SECONDS = 120;
+    private static final Duration RELEASE_LIMIT = Duration.ofMinutes(3);
 
     /** Asks Helm, Argo CD and Flux not to prune an object. */
     private static final Map<String, String> KEEP = Map.of(
@@ -72,7 +77,10 @@ final class StatefulSetControl implements SourceControl {
 
     @Override
     public @Nullable InetAddress address(SourceServer server) throws IOException {
-        Pod pod = call(() -> resource(new ZooKeeperPod(server)).get());
+        return address(call(() -> resource(new ZooKeeperPod(server)).get()));
+    }
+
+    private static @Nullable InetAddress address(@Nullable Pod pod) {
         String address =
                 pod == null || pod.getStatus() == null ? null : pod.getStatus().getPodIP();
         return address == null ? null : InetAddress.ofLiteral(address);
@@ -81,12 +89,21 @@ final class StatefulSetControl implements SourceControl {
     @Override
     public State state(SourceServer server) throws IOException {
         var pod = new ZooKeeperPod(server);
-        State seen = stateOf(
-                call(() -> resource(pod).get()),
-                state.stoppedUid(pod),
-                plan.source().container());
+        Pod current = call(() -> resource(pod).get());
+        String container = plan.source().container();
+        State seen = current != null && HeldContainers.isHeld(current, container)
+                ? call(() -> stateOfHeld(pod, current))
+                : stateOf(current, state.stoppedUid(pod), container);
         // A StatefulSet that has come back is about to start the server again.
         return seen == State.STOPPED && call(() -> statefulSet().get()) != null ? State.UNKNOWN : seen;
+    }
+
+    private State stateOfHeld(ZooKeeperPod pod, Pod current) {
+        String proof = HeldContainers.proof(current, plan.source().container());
+        if (proof != null && !proof.equals(state.holdProof(pod))) {
+            state.setHoldProof(pod, proof);
+        }
+        return HeldContainers.state(current, plan.source().container(), state.holdProof(pod));
     }
 
     /**
@@ -185,12 +202,29 @@ final class StatefulSetControl implements SourceControl {
         run(() -> {
             // First, so that no client that reconnects waits for a timeout on the Pod's dead address.
             redirectAlias(pod);
-            delete(pod);
+            if (plan.keepsPods()) {
+                hold(pod);
+            } else {
+                delete(pod);
+            }
         });
         if (state.stoppedUid(pod) == null) {
             throw new CliException(
                     ExitCode.CONFLICT,
                     "The Pod " + pod.name() + " was deleted by someone else, so its process may still run");
+        }
+    }
+
+    @Override
+    public boolean mayLoseData() {
+        return plan.keepsPods();
+    }
+
+    private void hold(ZooKeeperPod pod) {
+        Pod current = resource(pod).get();
+        if (current != null) {
+            state.setStopped(pod, current.getMetadata().getUid());
+            HeldContainers.hold(client, current, plan.source().container());
         }
     }
 
@@ -244,7 +278,7 @@ final class StatefulSetControl implements SourceControl {
      * not resolve while its Pod starts, and DNS would remember that.
      */
     @Override
-    public void restore() throws IOException {
+    public void restore() throws IOException, InterruptedException {
         if (state.phase() == Phase.UNTOUCHED) {
             return;
         }
@@ -258,8 +292,46 @@ final class StatefulSetControl implements SourceControl {
                 Patches.route(client, service, state.originalService(service));
                 label(service, null);
             }
-            state.reset();
         });
+        if (plan.keepsPods() && !Waits.until(RELEASE_LIMIT, this::releaseContainers)) {
+            throw new CliException(
+                    ExitCode.UNREACHABLE,
+                    "ZooKeeper's servers do not form a quorum, so some containers stay stopped. See the Pods' logs");
+        }
+        run(state::reset);
+    }
+
+    /**
+     * Starts held containers again, and returns true when none is left. They may have lost their data, so those that are
+     * starting must never be a quorum by themselves.
+     */
+    private boolean releaseContainers() throws IOException {
+        SourceStatefulSet source = plan.source();
+        var held = new LinkedHashMap<SourceServer, Pod>();
+        var serving = new ArrayList<SourceServer>();
+        var starting = new ArrayList<SourceServer>();
+        for (ZooKeeperPod pod : source.pods()) {
+            Pod current = call(() -> resource(pod).get());
+            InetAddress address = address(current);
+            if (current != null && HeldContainers.isHeld(current, source.container())) {
+                held.put(pod.server(), current);
+            } else if (address != null && Probes.serves(address, source.clientPort())) {
+                serving.add(pod.server());
+            } else if (state.stoppedUid(pod) != null) {
+                starting.add(pod.server());
+            }
+        }
+        for (var next : held.entrySet()) {
+            var together = new ArrayList<>(starting);
+            together.add(next.getKey());
+            if (source.quorums().isQuorum(serving)
+                    || (HeldContainers.state(next.getValue(), source.container(), null) != State.RUNNING
+                            && !source.quorums().isQuorum(together))) {
+                run(() -> HeldContainers.release(client, next.getValue(), source.container()));
+                break;
+            }
+        }
+        return held.isEmpty();
     }
 
     private void recreateStatefulSet() {
@@ -330,13 +402,20 @@ final class StatefulSetControl implements SourceControl {
         notes.add("Clients depend on the Services " + String.join(", ", plan.allServices()) + " and " + names.ensemble()
                 + "-alias-*. Keep them.");
         notes.add(
-                "ZooKeeper's PVCs are kept: " + String.join(", ", plan.pvcs()) + ". They lack all writes from now on.");
+                plan.pvcs().isEmpty()
+                        ? "ZooKeeper's data was deleted with its Pods."
+                        : "ZooKeeper's PVCs are kept: " + String.join(", ", plan.pvcs())
+                                + ". They lack all writes from now on.");
         notes.add(
                 plan.guarded()
                         ? "The ValidatingAdmissionPolicy " + names.admissionPolicy()
                                 + " keeps the StatefulSet from being created again."
                         : "Nothing keeps the StatefulSet from being created again. It would be a second, writable ensemble.");
-        notes.addAll(Managers.describe(state.originalStatefulSet(), plan.guarded()));
+        notes.addAll(
+                state.advice().isEmpty()
+                        ? new Managers(state.originalStatefulSet(), null, null)
+                                .describe(plan.source().headlessService(), plan.guarded())
+                        : state.advice());
         return new Retirement(notes, List.of());
     }
 

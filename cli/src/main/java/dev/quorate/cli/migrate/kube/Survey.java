@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param tls the Ensemble's {@code spec.tls}
  * @param member the Pod of any member
+ * @param settings ZooKeeper's, by their keys in zoo.cfg
  */
 record Survey(
         MigrationNames names,
@@ -30,6 +31,7 @@ record Survey(
         Pod member,
         StatefulSet statefulSet,
         SourceStatefulSet source,
+        Map<String, String> settings,
         List<Service> services,
         List<NetworkPolicy> networkPolicies) {
 
@@ -65,16 +67,22 @@ record Survey(
                 .findFirst()
                 .orElseThrow();
         BridgeSpec bridge = options.resolve(BridgeJob.memberContainer(member), zooKeeper);
-        if (source.usesQuorumTls() && bridge.tlsSecret() == null) {
+        var volumes = new ServerVolumes(statefulSet, zooKeeper, settings);
+        ServerDisk disk = source.quorums()
+                .indispensable(source.servers())
+                .map(server -> volumes.disk(new ZooKeeperPod(server)))
+                .orElse(null);
+        if (disk == null && source.usesQuorumTls() && bridge.tlsSecret() == null) {
             throw CliException.usage(
                     "ZooKeeper uses TLS between its servers: name their certificate with --quorum-tls-secret");
         }
-        if (source.requiresQuorumSasl() && bridge.jaasSecret() == null) {
+        if (disk == null && source.requiresQuorumSasl() && bridge.jaasSecret() == null) {
             throw CliException.usage(
                     "ZooKeeper requires SASL between its servers: name their login with --quorum-jaas-secret");
         }
-        List<String> pvcs = statefulSet.getSpec().getVolumeClaimTemplates().stream()
-                .flatMap(template -> source.pods().stream().map(pod -> name(template) + "-" + pod.name()))
+        List<String> pvcs = source.pods().stream()
+                .flatMap(pod -> volumes.pvcs(pod).stream())
+                .distinct()
                 .toList();
         return new MigrationPlan(
                 source,
@@ -86,7 +94,20 @@ record Survey(
                 pvcs,
                 bridge,
                 nameWait.toMillis(),
-                guarded);
+                guarded,
+                disk,
+                volumes.hasPvcs(source.pods().getFirst()) ? null : true);
+    }
+
+    /** Returns an old name under which clients reach all servers, with its port. */
+    String address() {
+        var routes = new Routes(names, source);
+        return clientServices().stream()
+                .filter(service -> !isHeadless(service))
+                .map(service -> name(service) + ":"
+                        + routes.clientPorts(service.getSpec()).getFirst().getPort())
+                .findFirst()
+                .orElse(source.headlessService() + ":" + source.clientPort());
     }
 
     /** Leaves out the Services for metrics and for the admin server, and the aliases of an earlier run. */
@@ -133,7 +154,8 @@ record Survey(
     List<String> warnings() {
         var warnings = new ArrayList<String>();
         if ("yes".equals(source.settings().get("skipACL"))) {
-            warnings.add("ZooKeeper runs with skipACL=yes, so the ACLs in its tree may lock clients out of Quorate.");
+            warnings.add(
+                    "ZooKeeper runs with skipACL=yes. Unless the Ensemble does too, the ACLs in the tree may lock clients out.");
         }
         if (source.securePort() != 0) {
             warnings.add(

@@ -17,7 +17,7 @@ import java.util.Set;
  * leader's last transactions, and stops the leader. The steps and the safety argument are in
  * docs/internals/migration.md.
  */
-final class CutOver {
+final class CutOver implements Transfer {
     private static final Duration STEP_LIMIT = Duration.ofSeconds(60);
     private static final Duration SEAL_WATCH = Duration.ofSeconds(1);
 
@@ -30,6 +30,7 @@ final class CutOver {
     /** The servers that were seen stopped. None of them may run again. */
     private final Set<SourceServer> stopped = new LinkedHashSet<>();
 
+    private final List<StandIn> standIns = new ArrayList<>();
     private volatile long pauseStartNs;
 
     CutOver(SourceEnsemble zooKeeper, Attempt attempt, Terminal terminal, Duration maxPause) {
@@ -41,43 +42,61 @@ final class CutOver {
         this.maxPause = maxPause;
     }
 
-    /** Returns when ZooKeeper serves no client and Quorate has its whole history, so that only the commit is left. */
-    void run() throws IOException, InterruptedException {
+    @Override
+    public void cutOver() throws IOException, InterruptedException {
         control.prepare();
         List<SourceServer> followers = narrow();
         awaitNames();
-        try (StandIn standIn = pin()) {
+        pin();
+        try {
+            addStandIns(followers);
             breakQuorum(followers);
             follower.seal();
             duringPause("ZooKeeper's leader to confirm the end of its history", () -> follower.sealZxid() != 0);
+        } finally {
+            standIns.forEach(StandIn::close);
         }
         fence();
         duringPause("Quorate to receive the last transactions", attempt::isComplete);
         check();
         attempt.requireRightDigest();
+        terminal.note("Step 6 of 6: commit");
     }
 
-    /** Returns the time since ZooKeeper has stopped committing writes. */
-    Duration pause() {
+    @Override
+    public long finalZxid() {
+        return follower.sealZxid();
+    }
+
+    @Override
+    public void close() {
+        attempt.close();
+    }
+
+    @Override
+    public Duration pause() {
         return Duration.ofNanos(System.nanoTime() - pauseStartNs);
     }
 
     /** Stops servers until exactly a quorum runs, and returns the followers in it. */
     private List<SourceServer> narrow() throws IOException, InterruptedException {
         Source source = zooKeeper.source();
-        terminal.note("Step 2 of 6: reduce ZooKeeper to " + source.quorum() + " servers. It keeps serving");
+        terminal.note("Step 2 of 6: reduce ZooKeeper to a bare quorum. It keeps serving");
         List<SourceServer> followers = new ArrayList<>(zooKeeper.stopOrder(follower.leader()));
         for (SourceServer observer : source.servers()) {
             if (!observer.voter()) {
                 redirect(stopOne(List.of(observer), this::check));
             }
         }
-        while (followers.size() + 1 > source.quorum()) {
-            SourceServer spare = stopOne(followers, this::check);
+        while (true) {
+            List<SourceServer> candidates = source.quorums().spare(follower.leader(), followers);
+            if (candidates.isEmpty()) {
+                return followers;
+            }
+            SourceServer spare = stopOne(candidates, this::check);
             followers.remove(spare);
             redirect(spare);
         }
-        return followers;
     }
 
     /** No further server is stopped until clients can reach Quorate in place of this one. */
@@ -118,7 +137,7 @@ final class CutOver {
     }
 
     /** The marker's commit needs every voter that still runs. So no later epoch exists, or can begin unnoticed. */
-    private StandIn pin() throws IOException, InterruptedException {
+    private void pin() throws IOException, InterruptedException {
         terminal.note("Step 3 of 6: confirm that " + follower.leader() + " still leads, and that Quorate is ready");
         follower.pin();
         if (!Waits.until(STEP_LIMIT, () -> check() && follower.isPinned())) {
@@ -126,16 +145,24 @@ final class CutOver {
         }
         attempt.awaitReady(this::check);
         attempt.requireRightDigest();
-        long voterId = stopped.stream()
-                .filter(SourceServer::voter)
-                .findFirst()
-                .orElseThrow()
-                .id();
-        try {
-            LearnerLink link = zooKeeper.join(follower.leader(), LearnerLink.OBSERVERINFO, voterId);
-            return StandIn.start(link, follower.epoch(), follower.lastQueuedZxid());
-        } catch (IOException e) {
-            throw follower.lost(e);
+    }
+
+    /** Stands in for stopped voters, until the leader would count a quorum as present without any one follower. */
+    private void addStandIns(List<SourceServer> followers) throws IOException {
+        var present = new ArrayList<>(followers);
+        present.add(follower.leader());
+        for (SourceServer voter : stopped) {
+            if (voter.voter()
+                    && followers.stream()
+                            .anyMatch(each -> !zooKeeper.source().quorums().isQuorum(Quorums.without(present, each)))) {
+                try {
+                    LearnerLink link = zooKeeper.join(follower.leader(), LearnerLink.OBSERVERINFO, voter.id());
+                    standIns.add(StandIn.start(link, follower.epoch(), follower.lastQueuedZxid()));
+                } catch (IOException e) {
+                    throw follower.lost(e);
+                }
+                present.add(voter);
+            }
         }
     }
 
@@ -163,8 +190,10 @@ final class CutOver {
         List<SourceServer> rest = zooKeeper.source().servers().stream()
                 .filter(server -> !stopped.contains(server))
                 .toList();
-        for (SourceServer server : rest) {
-            control.stop(server);
+        if (!control.mayLoseData()) {
+            for (SourceServer server : rest) {
+                control.stop(server);
+            }
         }
         duringPause("ZooKeeper's leader to step down", () -> follower.hasEnded() && noneMayLead(rest));
     }
@@ -184,7 +213,7 @@ final class CutOver {
         }
     }
 
-    private static CliException tooLong(String what) {
+    static CliException tooLong(String what) {
         return new CliException(ExitCode.UNREACHABLE, "--max-pause has passed while waiting for " + what);
     }
 

@@ -11,6 +11,7 @@ import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.ensemble.tree.model.ImportChange;
 import dev.quorate.ensemble.wire.ImportCodec;
+import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Comparator;
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class Destination {
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration RETRY_LIMIT = Duration.ofSeconds(60);
+    private static final Duration READY_LIMIT = Duration.ofSeconds(60);
     /** Short, because ZooKeeper may have no quorum meanwhile. */
     private static final Duration INQUIRY_LIMIT = Duration.ofSeconds(5);
 
@@ -147,9 +149,14 @@ final class Destination {
                 : report.endpoint().name() + " does not respond";
     }
 
-    /** Returns why the ensemble could not take over ZooKeeper's clients now, or null if it could. */
-    @Nullable
-    String whyNotReady(long sourceEpoch) {
+    /** Waits until all members could take over ZooKeeper's clients. */
+    void awaitReady(long sourceEpoch, Waits.Condition check) throws IOException, InterruptedException {
+        if (!Waits.until(READY_LIMIT, () -> check.holds() && whyNotReady(sourceEpoch) == null)) {
+            throw new CliException(ExitCode.UNHEALTHY, "Quorate is not ready: " + whyNotReady(sourceEpoch));
+        }
+    }
+
+    private @Nullable String whyNotReady(long sourceEpoch) {
         for (MemberReport report : admin.poll()) {
             MemberStatus status = report.status();
             if (status == null) {

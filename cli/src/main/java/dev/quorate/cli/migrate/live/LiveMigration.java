@@ -36,9 +36,17 @@ public final class LiveMigration {
     private final Admin admin;
     private final Terminal terminal;
     private final MigrationOptions options;
+    private final @Nullable SourceFiles files;
 
+    /** @param files null to follow ZooKeeper's leader instead */
     public LiveMigration(
-            Source source, SourceControl control, Admin admin, Terminal terminal, MigrationOptions options) {
+            Source source,
+            @Nullable SourceFiles files,
+            SourceControl control,
+            Admin admin,
+            Terminal terminal,
+            MigrationOptions options) {
+        this.files = files;
         this.zooKeeper = new SourceEnsemble(source, control);
         this.admin = admin;
         this.terminal = terminal;
@@ -107,6 +115,9 @@ public final class LiveMigration {
         }
         destination.requireAccess();
         requireAllMembers(destination);
+        if (files != null) {
+            throw CliException.usage("Use 'kubectl quorate migrate --dry-run' for the plan");
+        }
         try (LearnerLink link = zooKeeper.joinLeader(LEADER_WAIT)) {
             List<SourceServer> order = zooKeeper.stopOrder(link.leader());
             int spare = order.size() + 1 - zooKeeper.source().quorum();
@@ -179,13 +190,13 @@ public final class LiveMigration {
         CompletableFuture<String> pause = null;
         // A first run begins only after it has reviewed the data, so that a refusal leaves Quorate open to clients.
         for (int copies = 1; (phase == Phase.NONE && !first.hasBegun()) || destination.begin(); copies++) {
-            // An earlier run may have crashed after it took ZooKeeper's quorum away.
-            if (phase == Phase.IMPORTING && !zooKeeper.hasRunningQuorum()) {
+            // An earlier run may have crashed after it took ZooKeeper's quorum away. Files can still be read.
+            if (phase == Phase.IMPORTING && files == null && !zooKeeper.hasRunningQuorum()) {
                 restore().forEach(problem -> terminal.note("Warning: " + problem));
             }
-            Attempt attempt;
+            Transfer transfer;
             try {
-                attempt = copy(destination);
+                transfer = files == null ? copyFromLeader(destination) : copyFromFiles(files, destination);
             } catch (SourceChangedException e) {
                 if (copies == MAX_COPIES) {
                     throw e;
@@ -197,26 +208,48 @@ public final class LiveMigration {
                 terminal.note(e.getMessage() + ". Trying again");
                 continue;
             }
-            try (attempt) {
-                pause = cutOver(attempt, destination);
+            try (transfer) {
+                pause = cutOver(transfer, destination);
             }
             break;
         }
         retire(pause);
     }
 
+    private Transfer copyFromFiles(SourceFiles from, Destination destination) throws IOException, InterruptedException {
+        try {
+            var transfer = new FileTransfer(zooKeeper, from, destination, terminal, options);
+            transfer.copy();
+            return transfer;
+        } catch (IOException | RuntimeException | OutOfMemoryError e) {
+            // An earlier run may have left the server stopped.
+            if (destination.hasBegun() && !zooKeeper.hasRunningQuorum()) {
+                destination.requireNotSuperseded();
+                restore();
+            }
+            throw e;
+        }
+    }
+
     /** Returns a current copy whose cut-over the user has confirmed. */
-    private Attempt copy(Destination destination) throws IOException, InterruptedException {
+    private Transfer copyFromLeader(Destination destination) throws IOException, InterruptedException {
         var attempt = new Attempt(zooKeeper.joinLeader(LEADER_WAIT), destination, terminal, options);
         try {
             terminal.note("Step 1 of 6: copy the tree from ZooKeeper's leader, "
                     + attempt.follower().leader() + ", in epoch "
                     + attempt.follower().epoch());
-            Attempt.Reviewed reviewed = attempt.review(zooKeeper.source());
-            if (!destination.hasBegun() && !destination.begin()) {
-                throw new Destination.SupersededException();
+            attempt.review(zooKeeper.source());
+            SourceServer leader = attempt.follower().leader();
+            if (!zooKeeper
+                    .source()
+                    .quorums()
+                    .canDependOn(leader, Quorums.without(zooKeeper.source().voters(), leader))) {
+                throw new CliException(
+                        ExitCode.CONFLICT,
+                        "No quorum depends on the weight of ZooKeeper's leader, " + leader
+                                + ". Restart that server, so that another one leads");
             }
-            attempt.copy(reviewed);
+            attempt.copy();
             zooKeeper.control().describe().forEach(terminal::note);
             if (options.confirm().isNeeded() && !terminal.ask("Begin the cut-over, which stops ZooKeeper?")) {
                 throw new CliException(
@@ -224,7 +257,7 @@ public final class LiveMigration {
                         "Not confirmed. ZooKeeper is unchanged, and Quorate stays closed to clients");
             }
             attempt.check();
-            return attempt;
+            return new CutOver(zooKeeper, attempt, terminal, options.maxPause());
         } catch (IOException | InterruptedException | RuntimeException e) {
             attempt.close();
             throw e;
@@ -232,20 +265,18 @@ public final class LiveMigration {
     }
 
     /** Returns after the commit, with the report of the pause that is still being measured. */
-    private CompletableFuture<String> cutOver(Attempt attempt, Destination destination)
+    private CompletableFuture<String> cutOver(Transfer transfer, Destination destination)
             throws IOException, InterruptedException {
-        var cutOver = new CutOver(zooKeeper, attempt, terminal, options.maxPause());
         boolean commitSent = false;
         try (var signals = new InterruptOnSignal()) {
             try {
-                cutOver.run();
-                terminal.note("Step 6 of 6: commit");
+                transfer.cutOver();
                 commitSent = true;
                 destination.adopt();
             } catch (Destination.SupersededException e) {
                 throw e;
             } catch (IOException | InterruptedException | RuntimeException | OutOfMemoryError e) {
-                attempt.close();
+                transfer.close();
                 if (!commitSent) {
                     destination.requireNotSuperseded(); // this process may have slept through another one's commit
                 }
@@ -260,9 +291,9 @@ public final class LiveMigration {
                     throw new CliException(exitCode(e), "Aborted: " + cause + ". " + problems, e);
                 }
             }
-            CompletableFuture<String> pause = ClientPause.watch(admin, cutOver::pause);
-            terminal.println("Migrated at ZooKeeper's zxid "
-                    + Zxid.text(attempt.follower().sealZxid()) + ". Quorate admits clients");
+            CompletableFuture<String> pause = ClientPause.watch(admin, transfer::pause);
+            terminal.println(
+                    "Migrated at ZooKeeper's zxid " + Zxid.text(transfer.finalZxid()) + ". Quorate admits clients");
             terminal.flush();
             return pause;
         }
@@ -289,9 +320,14 @@ public final class LiveMigration {
         }
     }
 
-    /** Returns when ZooKeeper serves again, with what is still wrong. */
+    /** Returns when ZooKeeper serves again, with what is still wrong. It does not wait if it reads a server's files. */
     private List<String> restore() throws IOException, InterruptedException {
         zooKeeper.control().restore();
+        if (files != null) {
+            // The server may need this process to release its volume.
+            terminal.note("ZooKeeper is started again, with all its data");
+            return List.of();
+        }
         if (!Waits.until(RESTORE_WAIT, zooKeeper::hasLeader)) {
             var sentences = new ArrayList<>(List.of(
                     "The migration is aborted, but ZooKeeper has no leader yet. Its data is whole: start its servers"));

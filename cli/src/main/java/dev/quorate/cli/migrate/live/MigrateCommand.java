@@ -111,7 +111,7 @@ public final class MigrateCommand extends CliCommand {
                 assumedStopped,
                 dataDir == null ? null : Path.of(dataDir),
                 terminal());
-        new LiveMigration(source, control, admin, terminal(), options).run();
+        new LiveMigration(source, null, control, admin, terminal(), options).run();
     }
 
     private void requireServers(String option, Set<Long> ids, Source source) {

@@ -43,6 +43,11 @@ public final class Probes {
         }
     }
 
+    /** Returns whether the ZooKeeper server has joined a quorum, and so has all the data. */
+    public static boolean serves(InetAddress address, int clientPort) {
+        return isServingZooKeeper(srvr(address, clientPort));
+    }
+
     /** A Quorate member may have taken over the port. */
     static boolean isServingZooKeeper(String srvr) {
         return srvr.startsWith("Zookeeper version:") && !srvr.contains("-quorate-");

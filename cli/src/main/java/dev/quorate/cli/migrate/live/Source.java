@@ -16,24 +16,14 @@ import java.util.Properties;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The configuration of the ZooKeeper ensemble that is migrated: its servers, and their quorum TLS and SASL. It must
- * have at least three voters and majority quorums.
- */
-public record Source(List<SourceServer> servers, QuorumSecurity security) {
+/** The configuration of the ZooKeeper ensemble that is migrated: its servers, its quorums, and their TLS and SASL. */
+public record Source(List<SourceServer> servers, Quorums quorums, QuorumSecurity security) {
     private static final String SERVER_PREFIX = "server.";
     private static final int MIN_VOTERS = 3;
 
-    public Source {
-        long voters = servers.stream().filter(SourceServer::voter).count();
-        if (servers.isEmpty()) {
-            throw CliException.usage(
-                    "The configuration has no server.N lines. For a standalone server, use 'quorate import'");
-        }
-        if (voters < MIN_VOTERS) {
-            throw CliException.usage("A live migration needs a ZooKeeper ensemble of at least three voters, and this"
-                    + " one has " + voters + ". Use 'quorate import'");
-        }
+    /** An ensemble with majority quorums. */
+    public Source(List<SourceServer> servers, QuorumSecurity security) {
+        this(servers, Quorums.of(servers, Map.of()), security);
     }
 
     /** Reads the zoo.cfg of one of the servers. */
@@ -41,12 +31,28 @@ public record Source(List<SourceServer> servers, QuorumSecurity security) {
         return of(lines(zooCfg), null);
     }
 
+    /** For plain hosts, where the ensemble must have at least three voters and majority quorums. */
     static Source of(Map<String, String> lines, @Nullable Path jaasFile) {
         if (lines.keySet().stream().anyMatch(key -> key.startsWith("quorate."))) {
             throw CliException.usage("The configuration has quorate.* keys, so it is a member's. Name the zoo.cfg of a"
                     + " ZooKeeper server");
         }
-        return new Source(servers(lines), QuorumSecurity.of(lines, jaasFile));
+        for (String key : lines.keySet()) {
+            if (key.matches("(group|weight)\\..*|oraclePath")) {
+                throw CliException.usage(
+                        "A live migration needs majority quorums, but ZooKeeper has " + key + ". Use 'quorate import'");
+            }
+        }
+        var source = new Source(servers(lines), QuorumSecurity.of(lines, jaasFile));
+        if (source.servers.isEmpty()) {
+            throw CliException.usage(
+                    "The configuration has no server.N lines. For a standalone server, use 'quorate import'");
+        }
+        if (source.voters().size() < MIN_VOTERS) {
+            throw CliException.usage("A live migration needs a ZooKeeper ensemble of at least three voters, and this"
+                    + " one has " + source.voters().size() + ". Use 'quorate import'");
+        }
+        return source;
     }
 
     static Map<String, String> lines(Path zooCfg) {
@@ -67,10 +73,7 @@ public record Source(List<SourceServer> servers, QuorumSecurity security) {
         int clientPort = port(lines, "clientPort");
         var servers = new ArrayList<SourceServer>();
         lines.forEach((key, value) -> {
-            if (key.matches("(group|weight)\\..*|oraclePath")) {
-                throw CliException.usage(
-                        "A live migration needs majority quorums, but ZooKeeper has " + key + ". Use 'quorate import'");
-            } else if (key.startsWith(SERVER_PREFIX)) {
+            if (key.startsWith(SERVER_PREFIX)) {
                 servers.add(SourceServer.parse(key, value, clientPort));
             }
         });
@@ -91,6 +94,7 @@ public record Source(List<SourceServer> servers, QuorumSecurity security) {
         return servers.stream().filter(SourceServer::voter).toList();
     }
 
+    /** Returns the size of a majority, which is a quorum on plain hosts. */
     int quorum() {
         return voters().size() / 2 + 1;
     }
@@ -101,10 +105,19 @@ public record Source(List<SourceServer> servers, QuorumSecurity security) {
         properties.load(new StringReader(leadersConfiguration));
         var lines = new HashMap<String, String>();
         properties.stringPropertyNames().forEach(key -> lines.put(key, properties.getProperty(key)));
+        requireSameVoters(lines);
+    }
+
+    void requireSameVoters(Map<String, String> lines) {
         List<Long> actual = voterIds(servers(lines));
         if (!actual.equals(voterIds(servers))) {
             throw CliException.usage("ZooKeeper's leader has the voters " + actual
                     + ", but the given configuration has " + voterIds(servers));
+        }
+        Quorums weights = Quorums.of(servers, lines);
+        if (!weights.equals(quorums)) {
+            throw CliException.usage("ZooKeeper's leader has the groups and weights " + weights.groups()
+                    + ", but the given configuration has " + quorums.groups());
         }
     }
 

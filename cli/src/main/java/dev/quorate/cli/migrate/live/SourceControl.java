@@ -47,6 +47,11 @@ public interface SourceControl {
     /** Asks for the server to be stopped for good, and does not wait for it. */
     void stop(SourceServer server) throws IOException;
 
+    /** Returns whether a server may lose its data when it stops. The leader then runs until the commit. */
+    default boolean mayLoseData() {
+        return false;
+    }
+
     /** Polled until the commit. It continues what {@link #stop} has left running, and fails if that has failed. */
     default void check() throws IOException, InterruptedException {}
 

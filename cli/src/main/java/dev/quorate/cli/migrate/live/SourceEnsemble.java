@@ -73,7 +73,7 @@ record SourceEnsemble(Source source, SourceControl control) {
                 return false;
             }
         }
-        return running.size() >= source.quorum();
+        return source.quorums().isQuorum(running);
     }
 
     LearnerLink join(SourceServer leader, int role, long id) throws IOException {
@@ -131,7 +131,7 @@ record SourceEnsemble(Source source, SourceControl control) {
     }
 
     boolean hasRunningQuorum() throws IOException {
-        return inState(State.RUNNING, source.voters()).size() >= source.quorum();
+        return source.quorums().isQuorum(inState(State.RUNNING, source.voters()));
     }
 
     List<SourceServer> inState(State state, Collection<SourceServer> servers) throws IOException {

@@ -6,12 +6,12 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /** Polls for conditions in other processes. */
-final class Waits {
+public final class Waits {
     private static final Duration INTERVAL = Duration.ofMillis(50);
     private static final Duration REPORT_INTERVAL = Duration.ofSeconds(10);
 
     /** A condition, which ends the wait with a failure by throwing. */
-    interface Condition {
+    public interface Condition {
         boolean holds() throws IOException, InterruptedException;
     }
 
@@ -37,7 +37,7 @@ final class Waits {
     }
 
     /** Returns false if the limit passes first. */
-    static boolean until(Duration limit, Condition condition) throws IOException, InterruptedException {
+    public static boolean until(Duration limit, Condition condition) throws IOException, InterruptedException {
         long startNs = System.nanoTime();
         while (!condition.holds()) {
             if (System.nanoTime() - startNs > limit.toNanos()) {

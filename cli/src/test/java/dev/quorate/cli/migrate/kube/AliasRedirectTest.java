@@ -93,11 +93,19 @@ class AliasRedirectTest {
                 Map.of(),
                 Map.of());
         var plan = new MigrationPlan(
-                source, List.of(), List.of(), List.of(), new BridgeSpec("tools", 1, null, null, null), 0, false);
+                source,
+                List.of(),
+                List.of(),
+                List.of(),
+                new BridgeSpec("tools", 1, null, null, null),
+                0,
+                false,
+                null,
+                null);
         Service alias = new Routes(NAMES, source).alias(new ZooKeeperPod(server));
         alias.getSpec().setClusterIP(CLUSTER_IP.getHostAddress());
         serve(alias);
-        serve(MigrationState.initial(client, NAMES, plan));
+        serve(MigrationState.initial(client, NAMES, plan, List.of()));
         var terminal = new Terminal(
                 InputStream.nullInputStream(),
                 output,

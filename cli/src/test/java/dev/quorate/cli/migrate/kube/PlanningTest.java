@@ -4,18 +4,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
+import dev.quorate.cli.migrate.live.ServerReport;
 import dev.quorate.cli.migrate.live.SourceServer;
 import dev.quorate.cli.terminal.CliException;
+import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.TlsSpec;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.PodSpecBuilder;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServicePort;
 import io.fabric8.kubernetes.api.model.ServiceSpec;
+import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
-import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.api.model.rbac.Role;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
@@ -27,12 +31,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
 /**
- * Tests how a migration on Kubernetes is planned from the manifests of a Bitnami or Pravega ZooKeeper: which servers
+ * Tests how a migration on Kubernetes is planned from ZooKeeper's manifests and its servers' reports: which servers
  * are found, which setups are refused, and which Services, NetworkPolicies and Role result.
  */
 class PlanningTest {
@@ -46,6 +52,8 @@ class PlanningTest {
             metadata: {name: deny}
             spec: {podSelector: {}, policyTypes: [Ingress, Egress]}
             """;
+    private static final ServerReport SILENT = new ServerReport(false, Map.of());
+    private static final ServerReport STANDALONE = new ServerReport(true, Map.of("maxSessionTimeout", "120000"));
     private static final String PORT_VARIABLE = "- {name: ZOO_PORT_NUMBER";
 
     @Test
@@ -78,6 +86,124 @@ class PlanningTest {
     }
 
     @Test
+    void planThatOlderJobsCanRunHasOnlyTheirFields() {
+        String stored = YAML.asJson(plan(survey(manifests("bitnami"))));
+        assertThat(stored).doesNotContain("disk", "dataInPods");
+        assertThat(YAML.unmarshal(stored, MigrationPlan.class).keepsPods()).isFalse();
+        // So an older Job fails to read a plan with a field that it does not know.
+        assertThatThrownBy(() -> YAML.unmarshal(stored.replaceFirst("\\{", "{\"newer\":true,"), MigrationPlan.class))
+                .hasStackTraceContaining("newer");
+    }
+
+    @Test
+    void oneServerMovesThroughItsFiles() {
+        MigrationPlan plan = plan(survey(manifests("pinot"), STANDALONE));
+        ServerDisk disk = Objects.requireNonNull(plan.disk());
+        assertThat(disk.pod().name()).isEqualTo("zookeeper-0");
+        assertThat(disk.mounts())
+                .containsExactly(
+                        new ServerDisk.Mount("data-zookeeper-0", "/data", null),
+                        new ServerDisk.Mount("datalog-zookeeper-0", "/datalog", null));
+        assertThat(YAML.unmarshal(YAML.asJson(plan), MigrationPlan.class)).isEqualTo(plan);
+
+        PodSpec job =
+                disk.addTo(new PodSpecBuilder().addNewContainer().endContainer().build(), "node-1");
+        assertThat(job.getVolumes())
+                .hasSize(2)
+                .allMatch(volume -> volume.getPersistentVolumeClaim().getReadOnly());
+        assertThat(job.getContainers().getFirst().getVolumeMounts()).hasSize(2).allMatch(VolumeMount::getReadOnly);
+        assertThat(job.getSecurityContext().getRunAsUser()).isEqualTo(1000);
+        assertThat(YAML.asJson(job.getAffinity())).contains("node-1");
+    }
+
+    @Test
+    void serverWhoseFilesTheJobCannotReadIsRefused() {
+        String pinot = manifests("pinot");
+        assertThatThrownBy(() -> plan(survey(pinot.replace("ReadWriteOnce", "ReadWriteOncePod"), STANDALONE)))
+                .hasMessageContaining("ReadWriteOncePod");
+        assertThatThrownBy(() -> plan(survey(withoutPvcs(pinot), STANDALONE, "dataDir=/data")))
+                .hasMessageContaining("all the data of zookeeper-0 on PVCs");
+        assertThatThrownBy(() -> plan(survey(pinot, STANDALONE, "dataLogDir=/database")))
+                .hasMessageContaining("all the data of zookeeper-0 on PVCs");
+        assertThatThrownBy(() -> survey(pinot.replace("replicas: 1", "replicas: 3"), STANDALONE))
+                .hasMessageContaining("form no ensemble");
+    }
+
+    @Test
+    void weightsDecideWhetherFilesOrTheLeaderAreRead() {
+        String members = members("zookeepers") + "group.1=1:2:3\n";
+        MigrationPlan heavy = plan(survey(manifests("altinity"), report(members + "weight.2=10")));
+        assertThat(Objects.requireNonNull(heavy.disk()).pod().name()).isEqualTo("zookeeper-1");
+        assertThat(plan(survey(manifests("altinity"), report(members + "weight.1=2\nweight.2=2")))
+                        .disk())
+                .isNull();
+    }
+
+    @Test
+    void serversTellTheirMembersOrTheUserDoes() {
+        String pulsar = manifests("pulsar");
+        assertThatThrownBy(() -> survey(pulsar, SILENT)).hasMessageContaining("--zookeeper-setting server.N=");
+        Survey told = survey(pulsar, report(members("zookeeper")));
+        assertThat(told.source().servers()).extracting(SourceServer::id).containsExactly(1L, 2L, 3L);
+        assertThat(told.address()).isEqualTo("zookeeper:2181");
+        assertThat(survey(
+                                pulsar,
+                                report("server.7=elsewhere:1:2"),
+                                members("zookeeper").split("\n", 0))
+                        .source())
+                .isEqualTo(told.source());
+    }
+
+    @Test
+    void wildcardOfOneServerIsReplacedByTheNameThatAnotherKnows() {
+        List<HasMetadata> objects = YAML.unmarshal(manifests("pulsar"));
+        var discovery = new SourceDiscovery(
+                (StatefulSet) objects.getFirst(),
+                name -> Map.of(),
+                (pod, port) -> report(members("zookeeper").replaceFirst(pod + "[^:]+", "0.0.0.0")),
+                Map.of());
+        assertThat(discovery.source().servers())
+                .extracting(SourceServer::host)
+                .allMatch(host -> host.startsWith("zookeeper-"));
+    }
+
+    @Test
+    void podsWithoutPvcsAreKeptUntilTheCommit() {
+        MigrationPlan plan = plan(survey(withoutPvcs(manifests("pravega"))));
+        assertThat(plan.keepsPods()).isTrue();
+        assertThat(((Role) new BridgeJob(NAMES, plan).access().get(1)).getRules())
+                .allSatisfy(rule -> assertThat(rule.getResourceNames()).isNotEmpty());
+    }
+
+    @Test
+    void dataInAnUnknownPlaceOrOnNoVolumeCountsAsHavingNoPvc() {
+        assertThat(plan(survey(withoutPvcs(manifests("bitnami")))).keepsPods()).isTrue();
+        MigrationPlan plan = plan(survey(manifests("bitnami"), SILENT, "dataLogDir=/elsewhere"));
+        assertThat(plan.keepsPods()).isTrue();
+        assertThat(plan.pvcs()).hasSize(3);
+    }
+
+    @Test
+    void settingsThatTheEnsembleLacksAreListed() {
+        Survey survey = survey(manifests("altinity"), report(members("zookeepers") + "maxSessionTimeout=2000000000"));
+        var required = new RequiredSettings(survey.settings(), Map.of());
+        assertThat(required.lacking())
+                .isEqualTo(
+                        Map.of("jute.maxbuffer", "8388608", "maxSessionTimeout", "86400000", "maxClientCnxns", "2000"));
+        Ensemble printed = YAML.unmarshal(
+                String.join("\n", required.manifest(NAMES, survey.source(), survey.statefulSet())), Ensemble.class);
+        assertThat(printed.getSpec().config()).isEqualTo(required.lacking());
+        assertThat(new RequiredSettings(survey.settings(), required.lacking()).describe())
+                .isEmpty();
+        assertThat(new RequiredSettings(Map.of("maxClientCnxns", "0", "jute.maxbuffer", "0xfffff"), Map.of()).lacking())
+                .isEqualTo(Map.of("maxClientCnxns", "0"));
+        assertThat(new RequiredSettings(Map.of(), Map.of()).describe())
+                .singleElement()
+                .asString()
+                .contains("jute.maxbuffer=BYTES");
+    }
+
+    @Test
     void serverIdsFollowTheManifests() {
         String bitnami = manifests("bitnami");
         assertThat(ids(bitnami.replace("::1", "::7").replace("::2", "::8").replace("::3", "::9")))
@@ -94,10 +220,9 @@ class PlanningTest {
         assertRefused(bitnami.replace("replicas: 3", "replicas: 4"), "has 4 replicas, but its servers are");
         assertRefused(
                 bitnami.replace("zookeeper-2.zookeeper-headless", "elsewhere.example"), "must be one of its Pods");
-        assertRefused(bitnami.replace(":3888::3", ":3888:observer::3"), "fewer than 3 voters");
+        assertRefused(bitnami.replace(":3888::3", ":3888:observer::3"), "has two voters");
         assertRefused(bitnami.replace(":3888::3", ":x"), "server.3");
         assertRefused(bitnami.replace("\"2182\"", "many"), "has 'many' where a port");
-        assertRefused(bitnami.replace("volumeClaimTemplates", "unused"), "would lose its data");
         assertRefused(bitnami.replace("clusterIP: None", ""), "is not headless");
         assertRefused(manifests("pravega").replace("name: zookeeper-client", "name: zk-client"), "needs another name");
         assertThatThrownBy(() -> Survey.requireDistinctNames(NAMES, "zk")).hasMessageContaining("needs another name");
@@ -203,31 +328,19 @@ class PlanningTest {
                 .allSatisfy(rule -> assertThat(rule.getResourceNames()).isNotEmpty());
     }
 
-    @Test
-    void toolsThatWouldBringZooKeeperBackAreNamed() {
-        StatefulSet helm = survey(manifests("bitnami")).statefulSet();
-        assertThat(Managers.describe(helm, true))
-                .singleElement()
-                .asString()
-                .contains("Helm release store", "zookeeper.enabled=false")
-                .doesNotContain("delete secret");
-        StatefulSet managed = new StatefulSetBuilder(
-                        survey(manifests("pravega")).statefulSet())
-                .editMetadata()
-                .addToAnnotations("argocd.argoproj.io/tracking-id", "shop:apps/StatefulSet:ns/zookeeper")
-                .addToLabels("kustomize.toolkit.fluxcd.io/name", "apps")
-                .addNewOwnerReference()
-                .withKind("ZookeeperCluster")
-                .withName("zookeeper")
-                .endOwnerReference()
-                .endMetadata()
-                .build();
-        assertThat(String.join("\n", Managers.describe(managed, false)))
-                .contains(
-                        "ZookeeperCluster zookeeper",
-                        "stop that operator first",
-                        "Argo CD (application shop)",
-                        "Flux (apps)");
+    private static String withoutPvcs(String manifests) {
+        return manifests.replace("volumeClaimTemplates", "unused");
+    }
+
+    private static String members(String service) {
+        return IntStream.range(0, 3)
+                .mapToObj(ordinal -> "server.%d=zookeeper-%d.%s.ns.svc.cluster.local:2888:3888:participant\n"
+                        .formatted(ordinal + 1, ordinal, service))
+                .collect(Collectors.joining());
+    }
+
+    private static ServerReport report(String lines) {
+        return new ServerReport(false, ServerReport.assignments(lines));
     }
 
     private static String manifests(String shape) {
@@ -244,10 +357,19 @@ class PlanningTest {
     }
 
     private static Survey survey(String manifests) {
-        return survey(manifests, null);
+        return survey(manifests, manifests.contains("env.sh") ? report(members("zookeeper-headless")) : SILENT);
     }
 
-    private static Survey survey(String manifests, @Nullable TlsSpec tls) {
+    private static Survey survey(String manifests, TlsSpec tls) {
+        return survey(manifests, tls, SILENT, Map.of());
+    }
+
+    private static Survey survey(String manifests, ServerReport report, String... given) {
+        return survey(manifests, null, report, ServerReport.assignments(String.join("\n", given)));
+    }
+
+    private static Survey survey(
+            String manifests, @Nullable TlsSpec tls, ServerReport report, Map<String, String> given) {
         List<HasMetadata> objects = YAML.unmarshal(manifests);
         var statefulSet = (StatefulSet) objects.getFirst();
         Pod member = new PodBuilder()
@@ -261,14 +383,15 @@ class PlanningTest {
                 .endContainer()
                 .endSpec()
                 .build();
-        SourceStatefulSet source = SourceDiscovery.discover(
-                statefulSet, name -> all(objects, ConfigMap.class).getFirst().getData());
+        var discovery = new SourceDiscovery(
+                statefulSet, name -> all(objects, ConfigMap.class).getFirst().getData(), (pod, port) -> report, given);
         return new Survey(
                 NAMES,
                 tls,
                 member,
                 statefulSet,
-                source,
+                discovery.source(),
+                discovery.settings(),
                 all(objects, Service.class),
                 all(objects, NetworkPolicy.class));
     }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Tests when a migration on Kubernetes counts a ZooKeeper Pod as stopped. Only a graceful deletion by the migration Job
- * itself proves that. A crashed container or a Pod that vanished by itself does not.
+ * itself, or its hold on the container, proves that. A crashed container or a Pod that vanished by itself does not.
  */
 class StopProofTest {
     @Test
@@ -36,6 +36,41 @@ class StopProofTest {
     @Test
     void podThatReappearsRuns() {
         assertThat(state(pod(true, true), "earlier")).isEqualTo(State.RUNNING);
+    }
+
+    @Test
+    void heldContainerHasStoppedOnceTheKubeletHasReportedThisHold() {
+        String held = "stopped by quorate migrate (7) zookeeper:3.9";
+        String later = held.replace('7', '8');
+        assertThat(HeldContainers.proof(waiting(held, "InvalidImageName", held), "zookeeper"))
+                .isEqualTo(held);
+        assertThat(HeldContainers.proof(waiting(later, "InvalidImageName", held), "zookeeper"))
+                .isNull();
+
+        Pod backingOff = waiting(held, "CrashLoopBackOff", held);
+        assertThat(HeldContainers.proof(backingOff, "zookeeper")).isNull();
+        assertThat(HeldContainers.state(backingOff, "zookeeper", null)).isEqualTo(State.UNKNOWN);
+        assertThat(HeldContainers.state(backingOff, "zookeeper", held)).isEqualTo(State.STOPPED);
+        assertThat(HeldContainers.state(waiting(later, "CrashLoopBackOff", held), "zookeeper", held))
+                .isEqualTo(State.UNKNOWN);
+    }
+
+    private static Pod waiting(String image, String reason, String reportedImage) {
+        return new PodBuilder(pod(false, false))
+                .withNewSpec()
+                .addNewContainer()
+                .withName("zookeeper")
+                .withImage(image)
+                .endContainer()
+                .endSpec()
+                .editStatus()
+                .editLastContainerStatus()
+                .editState()
+                .withNewWaiting("couldn't parse image name \"" + reportedImage + "\"", reason)
+                .endState()
+                .endContainerStatus()
+                .endStatus()
+                .build();
     }
 
     private static State state(@Nullable Pod pod, @Nullable String stoppedUid) {

@@ -40,6 +40,8 @@ kind: ConfigMap
 metadata: {name: zookeeper-configmap}
 data:
   zoo.cfg: |
+    4lw.commands.whitelist=conf, srvr, mntr, ruok
+    dataDir=/data
     standaloneEnabled=false
     reconfigEnabled=true
     skipACL=yes
