@@ -26,13 +26,13 @@ public class SolrWorkload {
               <str name="zkCredentialsProvider">${zkCredentialsProvider}</str>
               <str name="zkCredentialsInjector">${zkCredentialsInjector}</str>
             </solrcloud></solr>""";
-    private static final String CONFIG = """
+    static final String CONFIG = """
             <config>
               <luceneMatchVersion>9.12</luceneMatchVersion><schemaFactory class="ClassicIndexSchemaFactory"/>
               <updateHandler class="solr.DirectUpdateHandler2"><updateLog/></updateHandler>
               <requestHandler name="/select" class="solr.SearchHandler"/>
             </config>""";
-    private static final String SCHEMA = """
+    static final String SCHEMA = """
             <schema name="s" version="1.7">
               <fieldType name="string" class="solr.StrField"/><fieldType name="long" class="solr.LongPointField"/>
               <field name="id" type="string"/><field name="_version_" type="long"/><field name="_root_" type="string"/>
@@ -84,7 +84,7 @@ public class SolrWorkload {
         CollectionAdminRequest.deleteCollection("late").process(solr);
     }
 
-    private static JettySolrRunner node(int id, String[] args) throws Exception {
+    static JettySolrRunner node(int id, String[] args) throws Exception {
         String port = args[1 + id];
         Path home = Files.createDirectories(Path.of("node" + id).toAbsolutePath());
         Files.writeString(home.resolve("solr.xml"), SOLR_XML.formatted(port, args[0], args[1]));
@@ -104,7 +104,7 @@ public class SolrWorkload {
                 .toList();
     }
 
-    private static SolrZkClient zk(JettySolrRunner node) {
+    static SolrZkClient zk(JettySolrRunner node) {
         return node.getCoreContainer().getZkController().getZkClient();
     }
 }

@@ -35,7 +35,7 @@ import org.awaitility.core.ConditionFactory;
  *   <li>optionally Java sources, which are compiled against those dependencies
  * </ul>
  */
-final class Application implements AutoCloseable {
+public final class Application implements AutoCloseable {
     /** The limit of each step. */
     static final Duration LIMIT = Duration.ofMinutes(Long.getLong("quorate.test.stepMinutes", 10));
 
@@ -51,7 +51,7 @@ final class Application implements AutoCloseable {
     private final String classPath;
     private final Path folder;
 
-    Application(String name) throws IOException, URISyntaxException {
+    public Application(String name) throws IOException, URISyntaxException {
         source = Path.of("src", "test", "applications", name).toAbsolutePath();
         installed =
                 Files.createDirectories(Path.of("target", "applications", name).toAbsolutePath());
@@ -97,7 +97,7 @@ final class Application implements AutoCloseable {
     }
 
     /** Returns a folder of this run, which stays for diagnosis until the next {@code mvn clean}. */
-    Path folder(String name) throws IOException {
+    public Path folder(String name) throws IOException {
         return Files.createDirectories(folder.resolve(name));
     }
 
@@ -106,7 +106,7 @@ final class Application implements AutoCloseable {
      *
      * @param home its working directory, which gets its log and is first on its class path
      */
-    ChildProcess start(Path home, String mainClass, String... arguments) throws IOException {
+    public ChildProcess start(Path home, String mainClass, String... arguments) throws IOException {
         var command = Jvm.command(
                 "@" + source.resolve("jvm.options"),
                 "-Djava.io.tmpdir=" + folder("tmp"),
@@ -126,7 +126,7 @@ final class Application implements AutoCloseable {
         awaitSuccess(start(home, mainClass, arguments));
     }
 
-    void awaitSuccess(ChildProcess process) {
+    public void awaitSuccess(ChildProcess process) {
         running.remove(process);
         assertSucceeds(process, LIMIT);
     }
@@ -152,7 +152,7 @@ final class Application implements AutoCloseable {
                 .ignoreExceptionsInstanceOf(IOException.class);
     }
 
-    void awaitOutput(ChildProcess process, String text) {
+    public void awaitOutput(ChildProcess process, String text) {
         var log = running.get(process);
         waiting(text)
                 .until(() -> Files.readString(log, StandardCharsets.ISO_8859_1).contains(text));

@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.framework.api.transaction.CuratorOp;
 import org.apache.curator.retry.RetryForever;
 import org.apache.curator.utils.DefaultZookeeperFactory;
 import org.apache.zookeeper.client.ConnectStringParser;
@@ -32,16 +33,35 @@ public final class ClientsContainer {
     /** Printed for each second in which every client has written and the lock has changed hands. */
     public static final String PROGRESS = "All clients write";
 
+    private static final String BULK = "/bulk";
+
     private ClientsContainer() {}
 
-    /** @param args the address of the Service, and the connect string with the Pods' names */
+    /** @param args the address of the Service, the connect string with the Pods' names, and how many znodes to create first */
     public static void main(String[] args) throws Exception {
         Security.setProperty("networkaddress.cache.ttl", "5");
         Thread.currentThread().setUncaughtExceptionHandler((thread, failure) -> {
             thread.getThreadGroup().uncaughtException(thread, failure);
             System.exit(1); // the clients' threads would keep running
         });
-        run(args[0], args[1]);
+        int znodes = Integer.parseInt(args[2]);
+        try (CuratorFramework client = connect(args[0])) {
+            fill(client, znodes);
+            run(args[0], args[1]);
+            assertThat(client.checkExists().forPath(BULK).getNumChildren()).isEqualTo(znodes);
+        }
+    }
+
+    private static void fill(CuratorFramework client, int znodes) throws Exception {
+        client.create().orSetData().forPath(BULK);
+        var batch = new ArrayList<CuratorOp>();
+        for (int i = 1; i <= znodes; i++) {
+            batch.add(client.transactionOp().create().forPath(BULK + "/" + i, new byte[100]));
+            if (i % 1000 == 0 || i == znodes) {
+                client.transaction().forOperations(batch);
+                batch.clear();
+            }
+        }
     }
 
     private static void run(String service, String pods) throws Exception {

@@ -24,7 +24,7 @@ import org.apache.zookeeper.data.Stat;
  * hold, and wait for, a second lock for the whole time, so that lock and its watch must move with their sessions.
  */
 final class LockContenders implements AutoCloseable {
-    private static final int SESSION_TIMEOUT_MS = 40_000;
+    private static final int SESSION_TIMEOUT_MS = Integer.getInteger("quorate.test.lockSessionMs", 40_000);
     private static final int CONTENDERS = 3;
 
     private final List<CuratorFramework> clients = new ArrayList<>();

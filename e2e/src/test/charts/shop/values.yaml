@@ -1,0 +1,5 @@
+global:
+  image: ""
+zookeeper:
+  enabled: true
+externalZookeeper: ""
