@@ -222,6 +222,14 @@ groups:
         annotations:
           summary: One zone has a majority of the voters of Ensemble {{ $labels.namespace }}/{{ $labels.ensemble }}
           description: The ensemble stops if that zone fails. A cluster with fewer than three zones cannot avoid this.
+      - alert: QuorateTenantNamespaceUnreadable
+        expr: max by (namespace, ensemble) (quorate_ensemble_problem{code="TenantNamespaceUnreadable"})
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: The operator cannot read a namespace of the tenants of Ensemble {{ $labels.namespace }}/{{ $labels.ensemble }}
+          description: Passwords of deleted tenants stay valid. The Ensemble's status.problems names the namespace.
       - alert: QuorateHeapShort
         # The minimum over time approximates the heap that is live after garbage collection.
         expr: >-
@@ -285,4 +293,4 @@ groups:
           severity: warning
         annotations:
           summary: EnsembleRollout {{ $labels.rollout }} is halted
-          description: An ensemble failed a check after its update, and no other one starts. The Stalled condition names it.
+          description: An ensemble failed a check or a wave is empty, and no update starts. The Stalled condition names it.

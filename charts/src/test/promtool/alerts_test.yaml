@@ -307,4 +307,4 @@ tests:
           - exp_labels: {severity: warning, rollout: main}
             exp_annotations:
               summary: EnsembleRollout main is halted
-              description: An ensemble failed a check after its update, and no other one starts. The Stalled condition names it.
+              description: An ensemble failed a check or a wave is empty, and no update starts. The Stalled condition names it.

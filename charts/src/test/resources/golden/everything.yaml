@@ -729,6 +729,17 @@ spec:
           \ }}/{{ $labels.ensemble }}"
         description: "The ensemble stops if that zone fails. A cluster with fewer\
           \ than three zones cannot avoid this."
+    - alert: "QuorateTenantNamespaceUnreadable"
+      expr: "max by (namespace, ensemble) (quorate_ensemble_problem{code=\"TenantNamespaceUnreadable\"\
+        })"
+      for: "15m"
+      labels:
+        severity: "warning"
+      annotations:
+        summary: "The operator cannot read a namespace of the tenants of Ensemble\
+          \ {{ $labels.namespace }}/{{ $labels.ensemble }}"
+        description: "Passwords of deleted tenants stay valid. The Ensemble's status.problems\
+          \ names the namespace."
     - alert: "QuorateHeapShort"
       expr: "min_over_time(jvm_memory_bytes_used{area=\"heap\", quorate_dev_ensemble!=\"\
         \"}[15m]) / jvm_memory_bytes_max{area=\"heap\", quorate_dev_ensemble!=\"\"\
@@ -804,7 +815,7 @@ spec:
         severity: "warning"
       annotations:
         summary: "EnsembleRollout {{ $labels.rollout }} is halted"
-        description: "An ensemble failed a check after its update, and no other one\
+        description: "An ensemble failed a check or a wave is empty, and no update\
           \ starts. The Stalled condition names it."
 ---
 apiVersion: "rbac.authorization.k8s.io/v1"

@@ -96,7 +96,14 @@ public final class Operator implements AutoCloseable {
                 OptionalKinds.canList(client, Set.of(ownNamespace), EnsembleRollout.class, "Rollouts", Level.INFO);
         var fleet = new Fleet(client, ownNamespace, hasRollouts);
         var reconciler = new EnsembleReconciler(
-                client, registry, settings.busyPoll(), settings.settledPoll(), settings.serverImage(), access, fleet);
+                client,
+                registry,
+                settings.busyPoll(),
+                settings.settledPoll(),
+                settings.serverImage(),
+                access,
+                fleet,
+                namespaces);
         var controllers = new ArrayList<RegisteredController<?>>();
         controllers.add(framework.register(
                 reconciler,

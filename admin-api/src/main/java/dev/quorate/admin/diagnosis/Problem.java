@@ -55,7 +55,9 @@ public record Problem(
         NearLimit(Severity.WARNING),
         TenantNearLimit(Severity.WARNING),
         MajorityOnOneNode(Severity.WARNING),
-        MajorityInOneZone(Severity.WARNING);
+        MajorityInOneZone(Severity.WARNING),
+        /** Only the operator can know this one. */
+        TenantNamespaceUnreadable(Severity.WARNING);
 
         private final Severity severity;
 

@@ -21,7 +21,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -154,12 +154,13 @@ class ProblemTableTest {
                         () -> ensemble.change("{\"replicas\": 1}")));
     }
 
+    /** The CLI and the console cannot know what the operator may read. */
     @Test
     void tableHasEveryCode() {
         assertThat(Stream.of(tenantRows(), limitRows(), memberRows())
                         .flatMap(List::stream)
                         .flatMap(row -> row.codes().stream()))
-                .containsExactlyInAnyOrderElementsOf(Arrays.asList(Code.values()));
+                .containsExactlyInAnyOrderElementsOf(EnumSet.complementOf(EnumSet.of(Code.TenantNamespaceUnreadable)));
     }
 
     @Test

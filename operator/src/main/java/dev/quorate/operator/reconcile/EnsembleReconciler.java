@@ -22,6 +22,7 @@ import dev.quorate.operator.reconcile.fleet.Fleet;
 import dev.quorate.operator.reconcile.fleet.LevelBackups;
 import dev.quorate.operator.reconcile.fleet.RolloutFollower;
 import dev.quorate.operator.reconcile.shared.SharedEnsembles;
+import dev.quorate.operator.reconcile.shared.WatchedNamespaces;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -97,6 +98,7 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
     private final AccessCheck access;
     private final BackupHealth backups = new BackupHealth();
     private final Fleet fleet;
+    private final WatchedNamespaces namespaces;
     private final LevelBackups levelBackups;
     private final SharedEnsembles shared;
     private @Nullable EnsembleObserver observer;
@@ -113,7 +115,9 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
             Duration settledPoll,
             String serverImage,
             AccessCheck access,
-            Fleet fleet) {
+            Fleet fleet,
+            WatchedNamespaces namespaces) {
+        this.namespaces = namespaces;
         this.fleet = fleet;
         this.levelBackups = new LevelBackups(client, backups::isAvailable);
         this.shared = new SharedEnsembles(client);
@@ -212,8 +216,10 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
                     Objects.requireNonNull(observer, "Event sources are not prepared")
                             .observe(ensemble, rollout),
                     ensemble);
-            ObservedState observed =
-                    rollout.constrain(found.with(access.ofMembers(ensemble.getSpec(), found)), levelBackups);
+            ObservedState observed = rollout.constrain(
+                            found.with(access.ofMembers(ensemble.getSpec(), found)), levelBackups)
+                    .withUnreadableNamespaces(
+                            namespaces.unreadable(ensemble.getSpec().tenants()));
             admin.update(observed);
             if (!polled && !observed.pods().isEmpty()) {
                 poller.setPods(id, observed.pods().values());

@@ -14,6 +14,7 @@ import dev.quorate.crds.ProblemStatus;
 import dev.quorate.crds.RecoverySpec;
 import dev.quorate.crds.ServicesSpec;
 import dev.quorate.crds.StorageSpec;
+import dev.quorate.crds.TenantsSpec;
 import dev.quorate.crds.ToleranceStatus;
 import dev.quorate.operator.act.MemberStatusMapper;
 import dev.quorate.operator.act.MemberStatuses;
@@ -40,6 +41,7 @@ import dev.quorate.operator.plan.state.TestReport;
 import dev.quorate.operator.plan.state.TestState;
 import dev.quorate.operator.plan.step.Decision;
 import dev.quorate.operator.plan.step.Step;
+import dev.quorate.operator.reconcile.shared.WatchedNamespaces;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import java.time.Instant;
 import java.util.List;
@@ -158,6 +160,23 @@ class StatusWriterTest {
 
         assertCondition(status, "Ready", Status.False, "LeaderChanging");
         assertCondition(status, "Degraded", Status.False, "Sound");
+    }
+
+    @Test
+    void tenantNamespaceThatIsNotWatchedOrReadableIsAProblemButReadyStays() {
+        var namespaces = new WatchedNamespaces(Set.of("ns", "shop", "gone"), Set.of("ns", "shop", "gone"));
+        namespaces.setReadable(Set.of("ns", "shop"));
+        ObservedState observed = observed(SPEC, Set.of(1, 2, 3), 0)
+                .withUnreadableNamespaces(namespaces.unreadable(TenantsSpec.of(List.of("shop", "gone", "unlisted"))));
+
+        EnsembleStatus status = status(observed, DONE, null);
+
+        assertThat(status.problems())
+                .filteredOn(problem -> problem.code().equals("TenantNamespaceUnreadable"))
+                .singleElement()
+                .asString()
+                .contains("namespaces gone, unlisted of spec.tenants");
+        assertCondition(status, "Ready", Status.True, "AllMembersServe");
     }
 
     @Test

@@ -3,8 +3,12 @@ package dev.quorate.operator.plan.state;
 import dev.quorate.admin.diagnosis.Health;
 import dev.quorate.admin.diagnosis.Observation;
 import dev.quorate.admin.diagnosis.Platform;
+import dev.quorate.admin.diagnosis.Problem;
+import dev.quorate.operator.desired.meta.Labels;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Applies the diagnosis of {@code kubectl quorate status} and the console to what the operator has observed. */
 public final class ObservedHealth {
@@ -18,7 +22,29 @@ public final class ObservedHealth {
                 .filter(identity -> expected)
                 .map(identity -> members(observed, Membership.of(observed, identity)))
                 .orElse(List.of());
-        return Health.of(members, Platform.KUBERNETES);
+        Health health = Health.of(members, Platform.KUBERNETES);
+        return new Health(
+                Stream.concat(health.problems().stream(), unreadableNamespaces(observed).stream())
+                        .toList(),
+                health.tolerance());
+    }
+
+    private static Optional<Problem> unreadableNamespaces(ObservedState observed) {
+        List<String> namespaces = observed.ensemble().unreadableNamespaces();
+        return namespaces.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Problem(
+                        Problem.Code.TenantNamespaceUnreadable,
+                        null,
+                        null,
+                        null,
+                        "The operator cannot read " + Plurals.noun(namespaces.size(), "namespace") + " "
+                                + String.join(", ", namespaces)
+                                + " of spec.tenants, so it neither serves the tenants there nor revokes those that are deleted",
+                        "If the team has left, remove its namespace from spec.tenants.namespaces, which revokes its passwords. Otherwise"
+                                + " run helm upgrade with it in watch.namespaces. If it stays Terminating, remove the finalizer "
+                                + Labels.DELETE_DATA + " from its EnsembleTenants.",
+                        false));
     }
 
     /** If the membership is only a guess, a member without a PVC may have been removed long ago. */

@@ -54,6 +54,7 @@ public record ObservedState(
      * @param bootstrappedClusterId the cluster id in its {@code quorate.dev/founded} annotation
      * @param rebootstrapToken the value of its {@code quorate.dev/found-again} annotation
      * @param levelHold why its rollout does not allow a raise of the feature level, or null
+     * @param unreadableNamespaces those of {@code spec.tenants} that the operator does not watch, or may not read
      */
     public record Resource(
             ResourceNames names,
@@ -61,14 +62,15 @@ public record ObservedState(
             EnsembleSpec spec,
             @Nullable String bootstrappedClusterId,
             @Nullable String rebootstrapToken,
-            @Nullable LevelHold levelHold) {
+            @Nullable LevelHold levelHold,
+            List<String> unreadableNamespaces) {
         public Resource(
                 ResourceNames names,
                 Owner owner,
                 EnsembleSpec spec,
                 @Nullable String bootstrappedClusterId,
                 @Nullable String rebootstrapToken) {
-            this(names, owner, spec, bootstrappedClusterId, rebootstrapToken, null);
+            this(names, owner, spec, bootstrappedClusterId, rebootstrapToken, null, List.of());
         }
     }
 
@@ -221,14 +223,39 @@ public record ObservedState(
     /** Returns a copy with another spec. */
     public ObservedState with(EnsembleSpec other) {
         var changed = new Resource(
-                names(), owner(), other, ensemble.bootstrappedClusterId, ensemble.rebootstrapToken, ensemble.levelHold);
+                names(),
+                owner(),
+                other,
+                ensemble.bootstrappedClusterId,
+                ensemble.rebootstrapToken,
+                ensemble.levelHold,
+                ensemble.unreadableNamespaces);
         return new ObservedState(nowMs, changed, pvcs, pods, reports, objects, planningInputs);
     }
 
     /** Returns a copy in which the feature level is not raised, for this reason. */
     public ObservedState holdingLevel(LevelHold why) {
-        var changed =
-                new Resource(names(), owner(), spec(), ensemble.bootstrappedClusterId, ensemble.rebootstrapToken, why);
+        var changed = new Resource(
+                names(),
+                owner(),
+                spec(),
+                ensemble.bootstrappedClusterId,
+                ensemble.rebootstrapToken,
+                why,
+                ensemble.unreadableNamespaces);
+        return new ObservedState(nowMs, changed, pvcs, pods, reports, objects, planningInputs);
+    }
+
+    /** Returns a copy with other {@link Resource#unreadableNamespaces}. */
+    public ObservedState withUnreadableNamespaces(List<String> namespaces) {
+        var changed = new Resource(
+                names(),
+                owner(),
+                spec(),
+                ensemble.bootstrappedClusterId,
+                ensemble.rebootstrapToken,
+                ensemble.levelHold,
+                namespaces);
         return new ObservedState(nowMs, changed, pvcs, pods, reports, objects, planningInputs);
     }
 

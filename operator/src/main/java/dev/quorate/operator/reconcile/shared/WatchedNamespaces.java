@@ -1,7 +1,11 @@
 package dev.quorate.operator.reconcile.shared;
 
+import dev.quorate.crds.TenantsSpec;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The namespaces that the operator watches, and those of its settings that it may not read. Thread-safe. */
 public final class WatchedNamespaces {
@@ -40,6 +44,14 @@ public final class WatchedNamespaces {
     /** Whether the settings list the namespace, but it or the operator's Role in it was missing at the last check. */
     public boolean hasLostAccess(String namespace) {
         return configured.contains(namespace) && !readable.contains(namespace);
+    }
+
+    /** Returns the namespaces of a spec whose tenants the operator cannot see. */
+    public List<String> unreadable(@Nullable TenantsSpec tenants) {
+        return Stream.ofNullable(tenants)
+                .flatMap(spec -> spec.namespaces().stream())
+                .filter(namespace -> !isWatched(namespace) || hasLostAccess(namespace))
+                .toList();
     }
 
     /** Takes note of a check. The controllers must already watch all of these namespaces. */

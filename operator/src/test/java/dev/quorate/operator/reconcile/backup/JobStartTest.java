@@ -20,6 +20,7 @@ import dev.quorate.operator.reconcile.EnsembleReconciler;
 import dev.quorate.operator.reconcile.access.AccessCheck;
 import dev.quorate.operator.reconcile.access.AccessPolicy;
 import dev.quorate.operator.reconcile.fleet.Fleet;
+import dev.quorate.operator.reconcile.shared.WatchedNamespaces;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
@@ -33,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
@@ -236,7 +238,8 @@ class JobStartTest {
                 Duration.ofHours(1),
                 "",
                 access,
-                new Fleet(api.client(), "default", false))) {
+                new Fleet(api.client(), "default", false),
+                new WatchedNamespaces(Set.of(), Set.of()))) {
             return new BackupReconciler(api.client(), "tools", ensembles, access)
                     .advance(request(), new BackupStatuses(request(), NOW));
         }
