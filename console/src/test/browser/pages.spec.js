@@ -132,6 +132,7 @@ for (const width of [1280, 420]) {
     for (const [name, path] of Object.entries(pages)) {
       await visit(page, writable.origin + path);
       await expect(page.locator('main').locator('tbody tr, pre').first()).toBeVisible();
+      if (name === 'history') await page.getByRole('button', { name: 'Details' }).first().click();
       await expect(page.locator('.skeleton')).toHaveCount(0);
       await expect(page.getByRole('heading', { level: 1 })).toHaveCount(1);
       for (let i = 0; i < 2; i++) {
@@ -172,6 +173,27 @@ test("a tenant's subtree gets no verdict", async ({ page, writable }) => {
     await expect(page.locator('.znode'), path).toContainText(/belongs to tenant kafka.*--digest-user super/);
     await expect(page.locator('.znode'), path).not.toContainText(/ACL|Nothing/);
   }
+});
+
+test('a tenant at its limit shows on the Overview', async ({ page, request, writable }) => {
+  /** @param {number} znodes */
+  async function limit(znodes) {
+    const url = `http://${setting('QUORATE_ENDPOINTS').split(',')[0]}/v1/tenants`;
+    const headers = { Authorization: `Bearer ${setting('QUORATE_TOKEN')}` };
+    const [{ spec }] = (await (await request.post(url, { headers })).json()).tenants;
+    const data = { tenant: { ...spec, limits: { ...spec.limits, znodes } } };
+    expect((await request.post(`${url}/set`, { headers, data })).status()).toBe(200);
+  }
+  await open(page, writable);
+  await expect(page.getByText('Failures that it still survives: 1 member')).toBeVisible();
+  await limit(1);
+  try {
+    await expect(page.locator('.problems')).toContainText(/Tenant kafka.*Next step/);
+    await expect(card(page, 'Tenants').getByRole('row', { name: /kafka/ })).toContainText('1 of 1');
+  } finally {
+    await limit(100);
+  }
+  await expect(page.getByRole('heading', { name: 'Healthy' })).toBeVisible();
 });
 
 test('the tree works with Apache ZooKeeper, and the other pages say what they need', async ({ page }) => {

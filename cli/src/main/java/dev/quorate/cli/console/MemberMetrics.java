@@ -8,17 +8,19 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One scrape of a member's {@code /metrics}.
  *
- * @param values by name; the series of one name are summed
+ * @param values by name; the series of one name are summed, and also kept {@linkplain #ofTenant by tenant}
  * @param latencyBuckets the number of requests that took at most each bound, in seconds
  */
 record MemberMetrics(long timeMs, Map<String, Double> values, NavigableMap<Double, Double> latencyBuckets) {
     private static final Pattern SAMPLE = Pattern.compile("(\\w+)(?:\\{(.*)})? (-?\\d+(?:\\.\\d+)?(?:E-?\\d+)?)");
     private static final Pattern BOUND = Pattern.compile("le=\"(\\d+(?:\\.\\d+)?|\\+Inf)\"");
+    private static final Pattern TENANT = Pattern.compile("\\btenant=\"([^\"]+)\"");
 
     static MemberMetrics parse(long timeMs, String text) {
         var values = new HashMap<String, Double>();
@@ -30,9 +32,25 @@ record MemberMetrics(long timeMs, Map<String, Double> values, NavigableMap<Doubl
                 buckets.put(Double.parseDouble(bound.group(1).replace("+Inf", "Infinity")), value);
             } else {
                 values.merge(sample.group(1), value, Double::sum);
+                Matcher tenant = TENANT.matcher(String.valueOf(sample.group(2)));
+                if (tenant.find()) {
+                    values.merge(ofTenant(sample.group(1), tenant.group(1)), value, Double::sum);
+                }
             }
         });
         return new MemberMetrics(timeMs, values, buckets);
+    }
+
+    /** Returns the name under which one tenant's share of a metric is kept. */
+    static String ofTenant(String metric, String tenant) {
+        return metric + "/" + tenant;
+    }
+
+    Stream<String> tenants() {
+        String prefix = ofTenant("tenant_znodes", "");
+        return values.keySet().stream()
+                .filter(name -> name.startsWith(prefix))
+                .map(name -> name.substring(prefix.length()));
     }
 
     /** Returns 0 for a metric that the member lacks. */

@@ -39,6 +39,7 @@ final class Monitor {
     private final Deque<Overview.Sample> samples = new ArrayDeque<>();
     private final CountDownLatch polled = new CountDownLatch(1);
     private Map<Integer, MemberMetrics> lastMetrics = Map.of();
+    private List<TenantUse> tenants = List.of();
     private long lastCommittedZxid;
     private volatile @Nullable State state;
 
@@ -71,6 +72,7 @@ final class Monitor {
                 all.members(),
                 all.findings(),
                 all.tolerance(),
+                all.tenants(),
                 all.samples().stream()
                         .filter(sample -> sample.timeMs() > afterMs)
                         .toList(),
@@ -110,7 +112,7 @@ final class Monitor {
             tolerance = report.tolerance();
         } catch (RuntimeException e) {
             failure = Failure.of(e);
-            addSample(new Overview.Sample(System.currentTimeMillis(), null, null, null, null, null, null));
+            addSample(new Overview.Sample(System.currentTimeMillis(), null, null, null, null, null, null, null, null));
         }
         long nowMs = System.currentTimeMillis();
         if (kubernetes != null) {
@@ -124,6 +126,7 @@ final class Monitor {
                         members,
                         findings,
                         tolerance,
+                        failure == null ? tenants : List.of(),
                         List.copyOf(samples),
                         timeline.events(),
                         kubernetes),
@@ -134,6 +137,7 @@ final class Monitor {
         List<Admin.Member> responding = Admin.responding(reports);
         Map<Integer, MemberMetrics> metrics = scrape(admin, responding);
         Map<Integer, MemberMetrics.Interval> intervals = intervalsUntil(metrics);
+        tenants = TenantUse.of(metrics.values(), intervals.values());
         MemberStatus leader = EnsembleReport.leader(responding);
         long nowMs = System.currentTimeMillis();
         timeline.onPoll(nowMs, reports, leader, metrics);
@@ -201,6 +205,12 @@ final class Monitor {
                 nowMs,
                 rate(intervals, "readlatency_count"),
                 rate(intervals, "updatelatency_count"),
+                intervals.isEmpty()
+                        ? null
+                        : intervals.stream()
+                                .mapToDouble(each -> TenantUse.refusals(each::perSecond))
+                                .sum(),
+                rate(intervals, "tenant_requests_delayed"),
                 MemberMetrics.latencyMs(intervals, 0.5),
                 MemberMetrics.latencyMs(intervals, 0.99),
                 members.stream()

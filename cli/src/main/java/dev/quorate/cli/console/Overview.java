@@ -23,6 +23,7 @@ record Overview(
         List<Member> members,
         List<Finding> findings,
         @Nullable Tolerance tolerance,
+        List<TenantUse> tenants,
         List<Sample> samples,
         List<Timeline.Event> events,
         @Nullable OperatorView kubernetes) {
@@ -59,6 +60,8 @@ record Overview(
             long timeMs,
             @Nullable Double readsPerSecond,
             @Nullable Double writesPerSecond,
+            @Nullable Double refusedPerSecond,
+            @Nullable Double delayedPerSecond,
             @Nullable Double p50Ms,
             @Nullable Double p99Ms,
             @Nullable Long sessions,

@@ -90,6 +90,12 @@ class ConfinementTest {
         String beforeDelete = Units.hex(ensemble.status(1).appliedZxid());
         kafka.ok("delete", "/apps/kafka/brokers", "--yes");
         try (var console = new RunningConsole(ensemble.cli().start("ui"))) {
+            JsonNode tenant = await().atMost(InProcessMembers.LIMIT)
+                    .until(() -> console.call("overview", Map.of("timeMs", 0)).at("/tenants/0"), JsonNode::isObject);
+            assertThat(tenant.at("/name").asText()).isEqualTo("kafka");
+            assertThat(tenant.at("/znodes").toString()).isEqualTo("{\"used\":1.0,\"limit\":2.0}");
+            assertThat(tenant.at("/refused").asInt()).isEqualTo(1);
+
             JsonNode undo = console.call("preview-undo", Map.of("path", "/apps", "zxid", beforeDelete));
             assertThat(undo.at("/counts/unreadable").asInt()).isEqualTo(2);
             assertThat(undo.get("denied")).singleElement().asString().contains("/apps/kafka belongs to tenant kafka");

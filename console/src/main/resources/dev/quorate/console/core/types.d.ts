@@ -47,8 +47,29 @@ export type Member = {
   requestsPerSecond: number | null;
   fsyncMs: number | null;
 };
-export type Finding = { critical: boolean; member: number | null; sentence: string; nextStep: string };
-export type Series = 'readsPerSecond' | 'writesPerSecond' | 'p50Ms' | 'p99Ms' | 'sessions' | 'connections';
+/** One entry of the ensemble's list of problems. */
+export type Finding = {
+  code: string;
+  critical: boolean;
+  member: number | null;
+  tenant: string | null;
+  limit: string | null;
+  sentence: string;
+  nextStep: string;
+};
+export type Tolerance = { members: number; nodes: number | null; zones: number | null };
+export type Use = { used: number | null; limit: number };
+export type TenantLimit = 'znodes' | 'bytes' | 'connections' | 'watches' | 'requestsPerSecond';
+export type TenantUse = { name: string; refused: number } & Record<TenantLimit, Use>;
+export type Series =
+  | 'readsPerSecond'
+  | 'writesPerSecond'
+  | 'refusedPerSecond'
+  | 'delayedPerSecond'
+  | 'p50Ms'
+  | 'p99Ms'
+  | 'sessions'
+  | 'connections';
 export type Sample = { timeMs: number } & Record<Series, number | null>;
 export type TimelineEvent = { timeMs: number; kind: 'ELECTION' | 'PROBLEM' | 'RECOVERY' | 'CHANGE'; text: string };
 export type Condition = { type: string; status: string; reason: string; message: string; lastTransitionTime: string };
@@ -77,6 +98,8 @@ export type Overview = {
   failure: Failure | null;
   members: Member[];
   findings: Finding[];
+  tolerance: Tolerance | null;
+  tenants: TenantUse[];
   samples: Sample[];
   events: TimelineEvent[];
   kubernetes: OperatorView | null;

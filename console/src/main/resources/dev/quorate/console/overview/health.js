@@ -1,9 +1,24 @@
-// Sums up the state of the ensemble in a word and a sentence.
+// Sums up the ensemble's list of problems in a word and a sentence.
 import { count } from '../logic/format.js';
-/** @import { MemberStatus, Overview } from '../core/types.js' */
+/** @import { Finding, MemberStatus, Overview } from '../core/types.js' */
 
 /** @param {MemberStatus | null} status */
 export const isServing = (status) => Boolean(status?.inSync && status.stayOutReason === null);
+
+/** @param {Finding[]} findings */
+export const lacksQuorum = (findings) => findings.some((finding) => finding.code === 'NoQuorum');
+
+/** Says how many more failures the ensemble survives. @param {Overview} overview */
+export function survives({ tolerance, kubernetes }) {
+  if (!tolerance) return null;
+  const { members, nodes, zones } = tolerance;
+  const parts = [
+    count(members, 'member'),
+    nodes !== null && count(nodes, kubernetes ? 'node' : 'host'),
+    zones !== null && count(zones, 'zone'),
+  ];
+  return `Failures that it still survives: ${parts.filter(Boolean).join(', ')}`;
+}
 
 /** @param {Overview} overview @returns {{ tone: import('../widgets/controls.js').Tone, title: string, text: string }} */
 export function health({ failure, members, findings, kubernetes }) {
@@ -13,7 +28,7 @@ export function health({ failure, members, findings, kubernetes }) {
   const text =
     `${serving.length} of ${count(members.length, 'member')} serving` +
     (leader ? ` · member ${leader.id} leads epoch ${leader.status?.epoch}` : '');
-  if (serving.length === 0) return { tone: 'bad', title: 'No quorum', text };
+  if (lacksQuorum(findings)) return { tone: 'bad', title: 'No quorum', text };
   if (findings.length > 0) {
     return {
       tone: findings.some((finding) => finding.critical) ? 'bad' : 'warn',

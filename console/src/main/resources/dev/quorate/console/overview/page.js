@@ -1,6 +1,6 @@
-// The Overview page: health, problems, members, charts and the timeline.
+// The Overview page: health, problems, members, tenants, charts and the timeline.
 import { component, el } from '../core/dom.js';
-import { route, setQuery } from '../core/router.js';
+import { address, route, setQuery } from '../core/router.js';
 import { overview } from '../core/store.js';
 import { ago, bytes, compact, duration, NONE, number, sentence, time } from '../logic/format.js';
 import { sum } from '../logic/treemap.js';
@@ -9,10 +9,11 @@ import { icon } from '../widgets/icons.js';
 import { needsAdminPort } from '../widgets/requirement.js';
 import { failureNotice, notice, skeleton } from '../widgets/states.js';
 import { chart } from './chart.js';
-import { health } from './health.js';
+import { health, survives } from './health.js';
 import { kubernetesCards, operatorStep } from './kubernetes.js';
 import { membersCard } from './members.js';
 import { rolloutCard } from './rollout.js';
+import { tenantsCard } from './tenants.js';
 /** @import { Finding, Overview } from '../core/types.js' */
 
 const EVENT_COLOURS = { ELECTION: 'violet', PROBLEM: 'bad', RECOVERY: 'good', CHANGE: 'plain' };
@@ -33,7 +34,12 @@ function summary(state) {
       '.verdict',
       { class: tone },
       el('.halo', icon(tone === 'good' ? 'check' : 'alert')),
-      el('div', el('h1', title), el('p.muted', text)),
+      el(
+        'div',
+        el('h1', title),
+        el('p.muted', text),
+        el('p', { class: state.tolerance?.members === 0 ? 'attention' : 'muted' }, survives(state)),
+      ),
     ),
     figure('Sessions', number(status?.sessions)),
     figure('Watches', status ? number(sum(statuses.map((each) => each.watches))) : NONE),
@@ -43,17 +49,21 @@ function summary(state) {
 }
 
 /** @param {Finding} finding */
-function problem(finding) {
-  // Without a next step of its own, the sentences after the first one are the step.
-  const [first = '', ...rest] = finding.nextStep
-    ? [finding.sentence, finding.nextStep]
-    : finding.sentence.split(/(?<=\.) /);
-  return notice(
-    finding.critical ? 'bad' : 'warn',
-    el('b', sentence(first)),
-    rest.length > 0 && el('p', el('span.muted', 'Next step: '), sentence(rest.join(' '))),
+const problem = ({ code, critical, sentence: message, nextStep }) =>
+  notice(
+    critical ? 'bad' : 'warn',
+    el('b', sentence(message)),
+    el('span.remark.mono', code),
+    el(
+      'p',
+      el('span.muted', 'Next step: '),
+      sentence(nextStep),
+      ['TreeFull', 'TreeNearLimit'].includes(code) && [
+        ' ',
+        el('a', { href: address('tree', '/', { tab: 'space' }) }, 'See what takes the space.'),
+      ],
+    ),
   );
-}
 
 /** @param {Overview} state */
 function charts(state) {
@@ -79,7 +89,7 @@ function charts(state) {
       ),
     ),
     el(
-      '.columns',
+      '.columns.charts',
       chart({
         ...shared,
         title: 'Requests/s',
@@ -88,6 +98,16 @@ function charts(state) {
         lines: [
           { key: 'readsPerSecond', label: 'Reads', colour: 'blue' },
           { key: 'writesPerSecond', label: 'Writes', colour: 'orange' },
+        ],
+      }),
+      chart({
+        ...shared,
+        title: 'Requests/s at a limit',
+        format: (value) => compact(Math.ceil(10 * value) / 10),
+        minTop: 2,
+        lines: [
+          { key: 'refusedPerSecond', label: 'Refused', colour: 'rose' },
+          { key: 'delayedPerSecond', label: 'Delayed', colour: 'teal', dashed: true },
         ],
       }),
       chart({
@@ -141,7 +161,8 @@ const timeline = ({ events, watchedSinceMs }) =>
 export const overviewPage = component([], () => () => {
   const state = overview.value;
   if (!state) return [el('.card', skeleton(2)), el('.card', skeleton(6))];
-  if (state.failure && !state.kubernetes && state.events.length === 0) return needsAdminPort('Overview', state.failure);
+  if (state.failure && !state.kubernetes && state.events.length === 0)
+    return [el('h1.unseen', 'Overview'), needsAdminPort('Overview', state.failure)];
   return [
     summary(state),
     el(
@@ -151,6 +172,7 @@ export const overviewPage = component([], () => () => {
       state.kubernetes && operatorStep(state.kubernetes),
     ),
     state.members.length > 0 && membersCard(state),
+    state.tenants.length > 0 && tenantsCard(state),
     state.kubernetes && kubernetesCards(state.kubernetes),
     state.kubernetes?.rollout && rolloutCard(state.kubernetes.rollout),
     charts(state),

@@ -7,7 +7,7 @@ import { announce, overview } from '../core/store.js';
 import { usePoll } from '../core/task.js';
 import { ago, bytes, dateTime, number } from '../logic/format.js';
 import { lineage, nameOf, parentOf } from '../logic/paths.js';
-import { isServing } from '../overview/health.js';
+import { lacksQuorum } from '../overview/health.js';
 import { badge, card, choice, iconButton, sessionLink, writeButton } from '../widgets/controls.js';
 import { icon } from '../widgets/icons.js';
 import { blank, notice, polled } from '../widgets/states.js';
@@ -105,8 +105,7 @@ const missing = (path) =>
 
 /** Explains why reads hang or fail. */
 const quorumNotice = () =>
-  overview.value?.failure === null &&
-  !overview.value.members.some((member) => isServing(member.row.status)) &&
+  lacksQuorum(overview.value?.findings ?? []) &&
   notice(
     'bad',
     el('b', 'The tree cannot be read without a quorum. '),
