@@ -66,6 +66,7 @@ record Row(String name, String title, Stage stage, Workload workload, Figure fig
         Workload watchers = new Workload.Watchers(1_000);
         Workload writeFlood = new Workload.Flooded(Load.flood(Mix.WRITES, SMALL, 1_000));
         Workload listFlood = new Workload.Flooded(Load.flood(Mix.LISTS, SMALL, 100));
+        Workload multiFlood = new Workload.Flooded(Load.flood(Mix.MULTIS, SMALL, 2));
         Workload storm = new Workload.Storm(10_000);
         Workload readAfterWrite = new Workload.ReadAfterWrite();
         String tree = String.format(Locale.ROOT, "%,d znodes", znodes);
@@ -125,6 +126,8 @@ record Row(String name, String title, Stage stage, Workload workload, Figure fig
                         Figure.RATE),
                 plain("flood-lists", "one write beside a flood of child lists, p99", listFlood, Figure.P99),
                 plain("flood-lists-rate", "the flood of child lists", listFlood, Figure.RATE),
+                plain("flood-multis", "one write beside a flood of large multis, p50", multiFlood, Figure.P50),
+                plain("flood-multis-rate", "the flood of large multis", multiFlood, Figure.RATE),
                 library("java-creates", "creates", Mix.CREATES, SMALL),
                 library("java-writes", "writes, 100 B", Mix.WRITES, SMALL),
                 library("java-writes-1k", "writes, 1 KiB", Mix.WRITES, LARGE),

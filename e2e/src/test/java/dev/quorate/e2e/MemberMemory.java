@@ -2,10 +2,13 @@ package dev.quorate.e2e;
 
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.testkit.SocketQueues;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.dsl.PodResource;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
+import java.util.function.ToLongFunction;
 import java.util.regex.Pattern;
 
 /** Measures the memory of a member's container from its node, because the image has no tools. */
@@ -15,15 +18,34 @@ public final class MemberMemory {
 
     private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final Pattern HISTOGRAM_TOTAL = Pattern.compile("(?m)^Total +\\d+ +(\\d+)$");
+    private static final int CLIENT_PORT = 2181;
+
     /**
-     * Samples the anonymous memory until the cgroup is gone. The kernel's own peak is of no use, because it includes
-     * the page cache. The counter is {@code anon} in cgroup v2, and {@code rss} in v1.
+     * Samples the memory until the cgroup is gone. The kernel's own peak is of no use, because it includes the page cache.
+     * A sample is the counter of anonymous memory, {@code anon} in cgroup v2 and {@code rss} in v1, followed by the sockets
+     * with a queue. Only cgroup v2 would charge those to the container.
      */
     private static final String SAMPLER = """
             stat=$(find /sys/fs/cgroup -path "*$1*" -name memory.stat | head -n 1)
-            grep -E '^(anon|rss) ' "$stat" > "/tmp/$1" || exit 1
-            while grep -E '^(anon|rss) ' "$stat"; do sleep 0.5; done >> "/tmp/$1" 2> /dev/null &
+            net=/proc/$(head -n 1 "${stat%/*}/cgroup.procs")/net
+            sample() {
+              grep -E '^(anon|rss) ' "$stat" || return 1
+              grep -hv ' 00000000:00000000 ' "$net/tcp" "$net/tcp6" || true
+            }
+            sample > "/tmp/$1" || exit 1
+            while sample; do sleep 0.5; done >> "/tmp/$1" 2> /dev/null &
             """;
+
+    /** The memory of a container at one moment. */
+    public record Sample(long anonymousBytes, SocketQueues clientSockets) {
+        public long socketBytes() {
+            return clientSockets.sendBytes() + clientSockets.receiveBytes();
+        }
+
+        public long totalBytes() {
+            return anonymousBytes + socketBytes();
+        }
+    }
 
     private final KubernetesNodes nodes = KubernetesNodes.running();
     private final PodResource pod;
@@ -43,11 +65,14 @@ public final class MemberMemory {
         nodes.run(node, "sh", "-c", SAMPLER, "sampler", containerId);
     }
 
-    public long peakAnonymousBytes() {
-        return nodes.run(node, "cat", "/tmp/" + containerId)
-                .lines()
-                .mapToLong(line -> Long.parseLong(line.substring(line.indexOf(' ') + 1)))
-                .max()
+    /** Returns the sample with the highest value. */
+    public Sample peak(ToLongFunction<Sample> value) {
+        return Pattern.compile("(?m)^(anon|rss) ")
+                .splitAsStream(nodes.run(node, "cat", "/tmp/" + containerId))
+                .filter(text -> text.contains("\n"))
+                .map(text -> new Sample(
+                        Long.parseLong(text.substring(0, text.indexOf('\n'))), SocketQueues.of(text, CLIENT_PORT)))
+                .max(Comparator.comparingLong(value))
                 .orElseThrow();
     }
 

@@ -183,7 +183,8 @@ public final class Server implements AutoCloseable {
                 metrics,
                 live::values,
                 () -> config.conf(live.values(), clientPort(), secureClientPort()),
-                build.zooKeeperText());
+                build.zooKeeperText(),
+                config.memory().budget());
         var words = new FourLetterWords(diagnostics);
         clients = new ClientServer(
                 network,
@@ -398,7 +399,8 @@ public final class Server implements AutoCloseable {
     private HttpServer.Handler adminRoutes(
             LoopGateway ask, AdminPages pages, CommandPages commandPages, Config config) {
         var membership = new MembershipCommands(member::submit);
-        var clientCommands = new ClientCommands(ask, member.inspector());
+        var clientCommands =
+                new ClientCommands(ask, member.inspector(), config.memory().budget());
         var tenants = new TenantCommands(
                 member::submit, member.inspector()::tenants, member::tenants, config.get(Settings.SKIP_ACL));
         var commands = new AdminCommands(

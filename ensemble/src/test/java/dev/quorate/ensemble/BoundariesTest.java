@@ -7,6 +7,7 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import com.tngtech.archunit.ArchConfiguration;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import dev.quorate.ensemble.member.port.Clock;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
  */
 class BoundariesTest {
     private static final String ROOT = "dev.quorate.ensemble";
+    private static final String CLIENT = ROOT + ".member.client";
     private static final JavaClasses CLASSES = importClasses();
 
     /** A layer may use only those of lower rows. A layer's name lists its packages, and every package needs a layer. */
@@ -116,6 +118,48 @@ class BoundariesTest {
                 .callMethod(System.class, "nanoTime")
                 .orShould()
                 .callMethod(Math.class, "random")
+                .check(CLASSES);
+    }
+
+    /** The simulator can drive only decisions that take their time and their events as arguments. */
+    @Test
+    void flowControlHasNoNettyClockOrThread() {
+        noClasses()
+                .that()
+                .resideInAnyPackage(CLIENT + ".admission", CLIENT + ".fairness", CLIENT + ".order")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("io.netty..", "java.time..", "java.util.concurrent..", "org.slf4j..")
+                .orShould()
+                .dependOnClassesThat()
+                .belongToAnyOf(Clock.class, System.class, Thread.class)
+                .check(CLASSES);
+    }
+
+    @Test
+    void partsOfServingClientsHaveNoArrowBack() {
+        layeredArchitecture()
+                .consideringOnlyDependenciesInLayers()
+                .layer("sessions")
+                .definedBy(CLIENT)
+                .layer("admission")
+                .definedBy(CLIENT + ".admission")
+                .layer("order")
+                .definedBy(CLIENT + ".order")
+                .layer("fairness")
+                .definedBy(CLIENT + ".fairness")
+                .layer("diagnostics")
+                .definedBy(CLIENT + ".diagnostics")
+                .whereLayer("sessions")
+                .mayNotBeAccessedByAnyLayer()
+                .whereLayer("admission")
+                .mayNotBeAccessedByAnyLayer()
+                .whereLayer("order")
+                .mayOnlyBeAccessedByLayers("sessions")
+                .whereLayer("fairness")
+                .mayOnlyBeAccessedByLayers("sessions", "admission", "order")
+                .whereLayer("diagnostics")
+                .mayOnlyBeAccessedByLayers("sessions", "order")
                 .check(CLASSES);
     }
 

@@ -19,6 +19,7 @@ import dev.quorate.sim.client.TenantAdmin;
 import dev.quorate.sim.fault.Fault;
 import dev.quorate.sim.fault.FaultCounts;
 import dev.quorate.sim.history.Call;
+import dev.quorate.sim.inject.ClientFaults;
 import dev.quorate.sim.inject.CutOffScenario;
 import dev.quorate.sim.inject.DiskFaults;
 import dev.quorate.sim.inject.DivergenceScenario;
@@ -96,6 +97,7 @@ public final class Simulation {
     private final SimRandom phases;
     private final CutOffScenario cutOff;
     private final DivergenceScenario divergence;
+    private final ClientFaults clientFaults;
 
     /** Null if the run has no migration. */
     private final @Nullable MigrationDriver migration;
@@ -184,6 +186,8 @@ public final class Simulation {
         clients.forEach(client -> client.readBackThrough(clients, readBackRandom));
         cutOff = new CutOffScenario(context, members, clients, options.clients().timeoutMs(), root.split());
         divergence = new DivergenceScenario(context, members, clients, root.split());
+        clientFaults = new ClientFaults(context, members, clients, root.split());
+        clientFaults.start(options.faults(), faults::isFaultPhase);
     }
 
     /** A migration needs feature level 2 from the start and an empty tree, so it replaces the upgrade and tenants. */
@@ -344,6 +348,11 @@ public final class Simulation {
         if (options.faults().has(Fault.DISK_ROLLBACK)) {
             checkDiskRollback();
         }
+        if (options.faults().has(Fault.FLOOD)) {
+            awaitCalm();
+            clientFaults.flood();
+            awaitIdleAndConverged();
+        }
         if (options.faults().has(Fault.CUT_OFF) && scheduler.nowNs() >= durationNs) {
             checkCutOff(false);
             checkCutOff(true);
@@ -377,6 +386,10 @@ public final class Simulation {
     private void checkCutOff(boolean ofLeader) {
         awaitCalm();
         cutOff.run(ofLeader);
+        awaitIdleAndConverged();
+    }
+
+    private void awaitIdleAndConverged() {
         await(
                 "members to converge",
                 scheduler.nowNs() + QUIET_LIMIT_NS,

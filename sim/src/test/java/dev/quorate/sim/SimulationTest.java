@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.ensemble.zab.Zxid;
 import dev.quorate.sim.fault.Fault;
+import dev.quorate.sim.fault.FaultOptions;
 import dev.quorate.sim.inject.CatchUpFaults;
 import dev.quorate.sim.kernel.SimRandom;
 import dev.quorate.sim.member.CatchUpStep;
@@ -12,6 +13,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -230,6 +232,25 @@ class SimulationTest {
     }
 
     /** Each rollback fails its run unless the member is detected, quarantines its data and is readmitted. */
+    @Test
+    void quietClientIsServedBesideFloodsUnderTinyLimits() {
+        Restriction others = Restriction.NONE;
+        for (Fault fault : EnumSet.complementOf(EnumSet.of(Fault.FLOOD, Fault.TINY_LIMITS, Fault.GREEDY_CLIENT))) {
+            others = others.without(fault);
+        }
+        long floods = 0;
+        for (long seed = 1; floods < 3; seed++) {
+            FaultOptions faults =
+                    SimulationOptions.draw(new SimRandom(seed).split(), others).faults();
+            if (faults.has(Fault.FLOOD) && faults.has(Fault.TINY_LIMITS)) {
+                Simulation.Result result = Simulation.run(new Schedule(seed, 10, others), null);
+                assertThat(result.failure()).as("seed " + seed).isNull();
+                floods += result.faults().byName().getOrDefault(Fault.FLOOD.flag(), 0L);
+            }
+            assertThat(seed).as("seeds without three complete floods").isLessThan(100);
+        }
+    }
+
     @Test
     void rolledBackDiskIsQuarantinedAndItsMemberReadmitted() {
         Restriction others = only(Fault.DISK_ROLLBACK);

@@ -11,12 +11,16 @@ package dev.quorate.bench.client;
  */
 public record Load(
         Mix mix, int dataBytes, int connectionsPerMember, int inFlight, boolean alternating, int minRequests) {
+    static final int MULTI_OPERATIONS = 8_000;
+
     /** The kinds of request, and their shares. */
     public enum Mix {
         /** New znodes only. */
         CREATES(0, 1),
         /** {@code setData} only. */
         WRITES(0, 1),
+        /** Multis of {@link #MULTI_OPERATIONS} operations, which create and delete one znode in turn. */
+        MULTIS(0, 1),
         /** {@code getData} only. */
         READS(1, 1),
         /** {@code getData} of a single znode. */
@@ -78,7 +82,7 @@ public record Load(
 
     /** Returns a buffer size that holds all requests or replies that a connection has in flight. */
     int bufferBytes() {
-        int headerBytes = 512;
+        int headerBytes = mix == Mix.MULTIS ? 64 * MULTI_OPERATIONS : 512;
         return inFlight * (dataBytes + headerBytes) + (mix == Mix.LISTS ? 2 * Znodes.LIST_BYTES : 4096);
     }
 }

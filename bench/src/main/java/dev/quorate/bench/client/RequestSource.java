@@ -44,8 +44,18 @@ final class RequestSource {
         this.parent = creates ? Znodes.newParent(member) : "";
         String path = creates ? Znodes.child(parent, 0) : Znodes.path(load.dataBytes(), 0);
         this.read = mix == Load.Mix.LISTS ? RequestBytes.getChildren(Znodes.LIST) : RequestBytes.getData(path);
-        this.write = creates ? RequestBytes.create(path, data) : RequestBytes.setData(path, data);
+        this.write = creates
+                ? RequestBytes.create(path, data)
+                : mix == Load.Mix.MULTIS ? multi() : RequestBytes.setData(path, data);
         this.pathEnd = RequestBytes.PATH_AT + path.length();
+    }
+
+    private static byte[] multi() {
+        byte[] create = RequestBytes.create("/multi", new byte[0]);
+        byte[] delete = RequestBytes.delete("/multi");
+        return RequestBytes.multi(IntStream.range(0, Load.MULTI_OPERATIONS)
+                .mapToObj(i -> i % 2 == 0 ? create : delete)
+                .toList());
     }
 
     Load load() {
@@ -75,7 +85,7 @@ final class RequestSource {
             RequestBytes.putXid(out, at, xid);
             if (mix == Load.Mix.CREATES) {
                 putNumber(out, at + pathEnd, xid);
-            } else if (mix != Load.Mix.LISTS && mix != Load.Mix.HOT_READS) {
+            } else if (mix != Load.Mix.LISTS && mix != Load.Mix.HOT_READS && mix != Load.Mix.MULTIS) {
                 out.putInt(at + pathEnd - Integer.BYTES, DIGITS[anyZnode(xid ^ (connection << 22))]);
             }
             at += request.length;

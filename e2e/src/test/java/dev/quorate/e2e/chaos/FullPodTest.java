@@ -52,7 +52,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Tests the memory budget against the kernel. The tree, the watches, the connections and the network buffers are all at
  * their default limits while members take a snapshot, catch up, serve a backup and change the leader. No member may
- * exit or be killed.
+ * exit or be killed, and its memory together with that of its sockets must stay below its limit.
  */
 @Tag("cluster")
 @Tag("full")
@@ -96,6 +96,7 @@ class FullPodTest {
     private final Map<String, MemberMemory> memory = new TreeMap<>();
     private final Map<String, GreedyClients> greedyClients = new TreeMap<>();
     private List<String> podUids = List.of();
+    private long limitBytes;
 
     /** The znodes that fill the tree. Each batch is one multi, under a parent of its own. */
     private record Filling(int znodeBytes, int znodesPerBatch) {
@@ -127,8 +128,7 @@ class FullPodTest {
         try (cluster;
                 ensemble) {
             greedyClients.values().forEach(GreedyClients::close);
-            memory.forEach((pod, member) ->
-                    System.out.printf("%s: peak anonymous memory %d MiB%n", pod, member.peakAnonymousBytes() >> 20));
+            memory.forEach(this::assertPeakFits);
             assertNoMemberExited();
         }
     }
@@ -191,6 +191,7 @@ class FullPodTest {
     }
 
     private void start(int replicas, int limitMiB) {
+        limitBytes = (long) limitMiB << 20;
         cluster.startOperator();
         // The budget has its defaults. The timeouts allow for a busy machine, and only one snapshot retains the log.
         create("""
@@ -368,6 +369,19 @@ class FullPodTest {
         }
         awaitWhileAllRun("another member leads", () -> !ensemble.leader().equals(leader));
         ensemble.awaitSettled(MEMBERS);
+    }
+
+    private void assertPeakFits(String pod, MemberMemory member) {
+        MemberMemory.Sample peak = member.peak(MemberMemory.Sample::totalBytes);
+        System.out.printf(
+                "%s: peak memory %d MiB, of which %d MiB in sockets; at most %d MiB in sockets%n",
+                pod,
+                peak.totalBytes() >> 20,
+                peak.socketBytes() >> 20,
+                member.peak(MemberMemory.Sample::socketBytes).socketBytes() >> 20);
+        assertThat(peak.totalBytes())
+                .as("anonymous and socket memory of " + pod)
+                .isLessThan(limitBytes);
     }
 
     private void printLiveHeaps() {

@@ -23,7 +23,7 @@ import org.apache.zookeeper.proto.GetDataRequest;
 
 /**
  * Clients that hold as much of one member's memory as its limits allow: idle connections, one session with all the
- * watches, slow readers, and senders of partial requests. Each resumes its session when it is disconnected.
+ * watches, slow and stalled readers, and senders of partial requests. Each resumes its session when it is disconnected.
  */
 public final class GreedyClients implements AutoCloseable {
     /** The znode that the slow readers ask for. The caller creates it with {@link #LARGE_BYTES}. */
@@ -38,6 +38,12 @@ public final class GreedyClients implements AutoCloseable {
 
     private static final int READS_PER_READER = 8;
     private static final int READER_BUFFER_BYTES = 16 << 10;
+    /** They read at full speed first, so that the kernel lets their buffers grow. */
+    private static final int STALLED_READERS = 120;
+
+    private static final int READS_PER_STALLED_READER = 100;
+    private static final Duration STALL = Duration.ofSeconds(30);
+
     /** Twice as many as the member reads from at a time. */
     private static final int PARTIAL_SENDERS = 32;
 
@@ -67,8 +73,9 @@ public final class GreedyClients implements AutoCloseable {
         this.connections = connections;
         start(1, this::watchUntilRefused);
         start(SLOW_READERS, GreedyClients::readSlowly);
+        start(STALLED_READERS, 0, GreedyClients::stopReading);
         start(PARTIAL_SENDERS, GreedyClients::sendPartialRequest);
-        start(connections - 1 - SLOW_READERS - PARTIAL_SENDERS, GreedyClients::idle);
+        start(connections - 1 - SLOW_READERS - STALLED_READERS - PARTIAL_SENDERS, GreedyClients::idle);
     }
 
     /** Waits until the clients are connected and a watch was refused. Returns the number of accepted watches. */
@@ -77,7 +84,7 @@ public final class GreedyClients implements AutoCloseable {
             assertThat(sessions).as("sessions on " + member).hasValue(connections);
             assertThat(connected.size())
                     .as("connections to " + member)
-                    .isGreaterThanOrEqualTo(connections - SLOW_READERS - PARTIAL_SENDERS);
+                    .isGreaterThanOrEqualTo(connections - SLOW_READERS - STALLED_READERS - PARTIAL_SENDERS);
             assertThat(watches).as("watches before a refusal on " + member).isPositive();
         });
         return watches;
@@ -92,10 +99,15 @@ public final class GreedyClients implements AutoCloseable {
     }
 
     private void start(int count, Behavior behavior) {
+        start(count, READER_BUFFER_BYTES, behavior);
+    }
+
+    /** @param bufferBytes the size of the receive buffer, or 0 to let the kernel tune it */
+    private void start(int count, int bufferBytes, Behavior behavior) {
         for (int i = 0; i < count; i++) {
             threads.execute(() -> {
                 try {
-                    stayConnected(behavior);
+                    stayConnected(bufferBytes, behavior);
                 } catch (InterruptedException closed) {
                     Thread.currentThread().interrupt();
                 }
@@ -103,12 +115,12 @@ public final class GreedyClients implements AutoCloseable {
         }
     }
 
-    private void stayConnected(Behavior behavior) throws InterruptedException {
+    private void stayConnected(int bufferBytes, Behavior behavior) throws InterruptedException {
         Session session = Session.NONE;
         while (true) {
             handshakes.acquire();
             boolean inHandshake = true;
-            try (var client = new RawClient(member, READER_BUFFER_BYTES)) {
+            try (var client = bufferBytes == 0 ? new RawClient(member) : new RawClient(member, bufferBytes)) {
                 boolean isNew = session.id() == 0;
                 session = client.handshake(session, SESSION_TIMEOUT_MS, 0);
                 sessions.addAndGet(isNew ? 1 : 0);
@@ -153,6 +165,14 @@ public final class GreedyClients implements AutoCloseable {
         for (int i = 0; i < READS_PER_READER; i++) {
             client.receiveSlowly(READER_BUFFER_BYTES, Duration.ofSeconds(1));
         }
+    }
+
+    private static void stopReading(RawClient client) throws IOException, InterruptedException {
+        var read = new GetDataRequest(LARGE_ZNODE, false);
+        client.sendBytes(Requests.frames(1, OpCode.getData, i -> read));
+        client.requireReply();
+        client.sendBytes(Requests.frames(READS_PER_STALLED_READER, OpCode.getData, i -> read));
+        Thread.sleep(STALL);
     }
 
     /** The request lacks its last four bytes. */

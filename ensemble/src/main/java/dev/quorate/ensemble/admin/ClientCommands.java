@@ -7,7 +7,7 @@ import dev.quorate.admin.SessionsResponse;
 import dev.quorate.admin.SlowResponse;
 import dev.quorate.ensemble.member.MemberInspector;
 import dev.quorate.ensemble.member.client.ClientTable;
-import dev.quorate.ensemble.member.client.SlowRequests;
+import dev.quorate.ensemble.member.client.diagnostics.SlowRequests;
 import dev.quorate.ensemble.settings.MemoryBudget;
 import dev.quorate.ensemble.tree.TreeListings;
 import dev.quorate.ensemble.tree.model.Session;
@@ -29,13 +29,13 @@ public final class ClientCommands {
     private static final int BYTES_PER_TEXT = 8;
 
     /** Encoding the response takes a few times its size. */
-    private static final long MAX_BYTES =
-            Math.min(8 << 20, MemoryBudget.ofProcess().listingBytes() / 4);
+    private final long maxBytes;
 
     private final LoopGateway loop;
     private final MemberInspector member;
 
-    public ClientCommands(LoopGateway loop, MemberInspector member) {
+    public ClientCommands(LoopGateway loop, MemberInspector member, MemoryBudget budget) {
+        this.maxBytes = Math.min(8 << 20, budget.listingBytes() / 4);
         this.loop = loop;
         this.member = member;
     }
@@ -95,7 +95,7 @@ public final class ClientCommands {
                 while (more) {
                     more = loop.await(this::addSlice);
                 }
-                return new CommandResult(200, new SessionsResponse(sessions, bytes > MAX_BYTES));
+                return new CommandResult(200, new SessionsResponse(sessions, bytes > maxBytes));
             } catch (LoopGateway.NoResponseException stalled) {
                 return CommandResult.error(503, LoopGateway.NO_RESPONSE);
             }
@@ -120,7 +120,7 @@ public final class ClientCommands {
                                     .toList()),
                             connected == null ? null : describe(connected, tree));
                     bytes += BYTES_PER_SESSION;
-                    if (bytes > MAX_BYTES) {
+                    if (bytes > maxBytes) {
                         return false;
                     }
                     sessions.add(described);

@@ -69,12 +69,13 @@ public final class Diagnostics {
             ZooKeeperMetrics metrics,
             Supplier<SettingValues> settings,
             Supplier<Map<String, String>> conf,
-            String version) {
+            String version,
+            MemoryBudget budget) {
         this.loop = loop;
         this.member = member;
         this.metrics = metrics;
         this.stats = new ServerStats(metrics);
-        this.listings = new Listings(loop, member, MemoryBudget.ofProcess().listingBytes());
+        this.listings = new Listings(loop, member, budget.listingBytes());
         this.settings = settings;
         this.conf = conf;
         this.version = version;

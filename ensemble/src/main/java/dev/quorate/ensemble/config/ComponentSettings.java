@@ -55,9 +55,8 @@ public final class ComponentSettings {
                 .toList();
         return MemberSettings.builder(id, config.clientAddress(), live::values)
                 .servers(lines.isEmpty() ? List.of(new ServerLine(id, true, "", "")) : lines)
-                .snapshotBufferBytes(config.memory().budget().snapshotBufferBytes())
+                .memory(config.memory().budget())
                 .maxUnappliedBytes(unappliedBytes(config))
-                .logQueueBytes(config.memory().budget().logBytes())
                 .treeBytes(config.memory()::treeBytes)
                 .clusterId(config.identity().clusterId())
                 .clientPortListener(clientPortListener)

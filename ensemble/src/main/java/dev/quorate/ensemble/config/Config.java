@@ -1,7 +1,7 @@
 package dev.quorate.ensemble.config;
 
 import dev.quorate.ensemble.auth.SaslSettings;
-import dev.quorate.ensemble.net.client.ClientLimits;
+import dev.quorate.ensemble.member.client.admission.ClientLimits;
 import dev.quorate.ensemble.net.peer.TransportSettings;
 import dev.quorate.ensemble.net.tls.TlsSettings;
 import dev.quorate.ensemble.settings.MemoryBudget;

@@ -1,6 +1,6 @@
 package dev.quorate.ensemble.config;
 
-import dev.quorate.ensemble.net.client.ClientLimits;
+import dev.quorate.ensemble.member.client.admission.ClientLimits;
 import dev.quorate.ensemble.net.peer.TransportSettings;
 import dev.quorate.ensemble.net.tls.PortMode;
 import dev.quorate.ensemble.net.tls.TlsSettings;
@@ -107,7 +107,7 @@ final class ConfigReader {
                 members,
                 ports(own, standalone, secureOnly ? secure : null),
                 clients(budget),
-                peers(members, standalone ? null : own, tls),
+                peers(members, standalone ? null : own, tls, budget),
                 tls,
                 secrets,
                 sasl,
@@ -385,7 +385,8 @@ final class ConfigReader {
                         budget.partialRequestBytes()));
     }
 
-    private TransportSettings peers(List<ServerLine> members, @Nullable ServerLine own, TlsSettings tls) {
+    private TransportSettings peers(
+            List<ServerLine> members, @Nullable ServerLine own, TlsSettings tls, MemoryBudget budget) {
         // A member with a loopback address listens only there, unless a bind address overrides that.
         var listen = own == null ? null : address(own.isLoopback() ? own.host() : null, own.peerPort());
         return new TransportSettings(
@@ -393,7 +394,8 @@ final class ConfigReader {
                 bind,
                 peerKey(members, own, tls),
                 values.get(Settings.PEER_TIMEOUT_MS),
-                values.get(Settings.PEER_QUEUE_BYTES));
+                values.get(Settings.PEER_QUEUE_BYTES),
+                budget.peerInputBytes());
     }
 
     private byte @Nullable [] peerKey(List<ServerLine> members, @Nullable ServerLine own, TlsSettings tls) {

@@ -3,9 +3,10 @@ package dev.quorate.ensemble.member;
 import dev.quorate.ensemble.member.catchup.CatchUpLog;
 import dev.quorate.ensemble.member.catchup.CatchUpSender;
 import dev.quorate.ensemble.member.client.ClientTable;
-import dev.quorate.ensemble.member.client.RequestSampler;
-import dev.quorate.ensemble.member.client.SyncRequests;
 import dev.quorate.ensemble.member.client.TenantStatus;
+import dev.quorate.ensemble.member.client.diagnostics.RequestSampler;
+import dev.quorate.ensemble.member.client.order.SyncRequests;
+import dev.quorate.ensemble.member.client.order.Wait;
 import dev.quorate.ensemble.member.divergence.DigestMonitor;
 import dev.quorate.ensemble.member.health.DiskHealth;
 import dev.quorate.ensemble.member.health.DiskPressure;
@@ -192,6 +193,11 @@ public final class Member implements Loop.Handler {
     /** Closes a few client connections if there are more than the target, and returns how many. */
     public int rebalance(long targetConnections) {
         return clients.rebalance(targetConnections);
+    }
+
+    /** Returns why the requests of a session wait on the loop. */
+    public List<Wait> waits(long sessionId) {
+        return clients.waits(sessionId);
     }
 
     /** Returns the state of each tenant, sorted by name. */

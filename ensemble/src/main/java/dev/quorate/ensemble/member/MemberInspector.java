@@ -1,7 +1,7 @@
 package dev.quorate.ensemble.member;
 
 import dev.quorate.ensemble.member.client.ClientTable;
-import dev.quorate.ensemble.member.client.SlowRequests;
+import dev.quorate.ensemble.member.client.diagnostics.SlowRequests;
 import dev.quorate.ensemble.member.history.SnapshotTaker;
 import dev.quorate.ensemble.member.port.Clock;
 import dev.quorate.ensemble.member.replica.DigestLog;

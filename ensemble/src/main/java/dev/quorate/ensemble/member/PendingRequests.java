@@ -1,8 +1,7 @@
 package dev.quorate.ensemble.member;
 
-import dev.quorate.ensemble.member.client.Client;
 import dev.quorate.ensemble.member.client.ClientTable;
-import dev.quorate.ensemble.member.client.SyncRequests;
+import dev.quorate.ensemble.member.client.order.SyncRequests;
 import dev.quorate.ensemble.member.replica.Forwarder;
 import dev.quorate.ensemble.member.replica.Replica;
 import dev.quorate.ensemble.tree.model.Outcome;
@@ -66,7 +65,7 @@ final class PendingRequests {
             clients.onSessionLeft(attached.sessionId());
         }
         clients.releaseReads(zxid);
-        releaseSyncs(zxid);
+        syncs.releaseDue(zxid);
     }
 
     void onOverQuota(Txn txn, QuotaViolation violation) {
@@ -80,12 +79,6 @@ final class PendingRequests {
     /** The leader answered a sync. The sync completes as soon as {@code zxid} is applied here. */
     void onSyncAnswered(long token, long zxid) {
         syncs.onLeaderReply(token, zxid);
-        releaseSyncs(replica.tree().lastZxid());
-    }
-
-    private void releaseSyncs(long appliedZxid) {
-        for (Client client = syncs.releaseNext(appliedZxid); client != null; client = syncs.releaseNext(appliedZxid)) {
-            clients.onSyncReleased(client);
-        }
+        syncs.releaseDue(replica.tree().lastZxid());
     }
 }

@@ -1,5 +1,7 @@
 package dev.quorate.ensemble.net;
 
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoEventLoop;
@@ -9,6 +11,7 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
@@ -68,6 +71,16 @@ public final class Network implements AutoCloseable {
 
     public Class<? extends SocketChannel> clientChannel() {
         return epoll ? EpollSocketChannel.class : NioSocketChannel.class;
+    }
+
+    /**
+     * Bounds what the kernel holds for an accepted socket whose peer does not read. Unlike a fixed send buffer, epoll's option
+     * does not slow down a distant peer. Linux adds one segment of up to 64 KiB to it, and doubles the other option.
+     */
+    public ServerBootstrap limitUnsentBytes(ServerBootstrap server, int bytes) {
+        return epoll
+                ? server.childOption(EpollChannelOption.TCP_NOTSENT_LOWAT, bytes / 2L)
+                : server.childOption(ChannelOption.SO_SNDBUF, bytes / 2);
     }
 
     /** Closes all remaining channels and stops the threads. */

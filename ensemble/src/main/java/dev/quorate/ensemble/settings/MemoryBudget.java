@@ -24,7 +24,7 @@ public record MemoryBudget(long containerBytes, long heapBytes, int maxRequestBy
 
     /** Classes, compiled code, the compilers' arenas and thread stacks. */
     private static final long JVM_BYTES = 100 * MIB;
-    /** The collector's tables and the kernel's socket buffers take this part of the container. */
+    /** The collector's tables and the sockets that are not full take this part of the container. */
     private static final int OVERHEAD_DIVISOR = 24;
     /** The buffers of the log, the snapshots and idle sockets. */
     private static final long FIXED_BUFFER_BYTES = 8 * MIB;
@@ -111,7 +111,7 @@ public record MemoryBudget(long containerBytes, long heapBytes, int maxRequestBy
         return FIXED_BUFFER_BYTES + unreadBytes(0) + partialRequestBytes() + peerQueueBytes(queueBytes());
     }
 
-    /** Returns the limit for replies that clients have not read. It admits the largest child list or znode. */
+    /** Returns the limit for replies that clients have not read, also in full sockets. It admits the largest child list or znode. */
     public long unreadBytes(int maxReplyBytes) {
         return Math.clamp(Math.max(3 * queueBytes(), Math.max(maxReplyBytes, maxRequestBytes)), 32 * MIB, 128 * MIB);
     }

@@ -113,7 +113,7 @@ public final class Settings {
             "quorate.connectionOutstandingLimit",
             integer(1, 1_000_000, "requests"),
             "1000",
-            "Unanswered requests of one connection. At the limit, its socket is not read.");
+            "Unanswered requests of one connection. At the limit, its further requests wait.");
     public static final Setting<Integer> UNAPPLIED_LIMIT = define(
             "quorate.unappliedLimit",
             integer(100, 10_000_000, "writes"),
@@ -143,8 +143,9 @@ public final class Settings {
             "quorate.unreadBytesLimit",
             number(1 << 20, 1L << 40, "bytes"),
             128L << 20,
-            "Data queued for all clients. Above the limit, large replies and the reads of clients with a queue wait; "
-                    + "above twice the limit, the client with the largest queue is disconnected. " + FROM_BUDGET);
+            "Data queued for all clients, including full socket buffers. Above the limit, large replies and the reads "
+                    + "of clients with a queue wait; above twice the limit, the client with the largest queue is disconnected. "
+                    + FROM_BUDGET);
     public static final Setting<Integer> REPLY_BYTES = define(
             "quorate.replyBytesLimit",
             integer(1 << 16, 1 << 30, "bytes"),

@@ -148,7 +148,13 @@ final class ReadProcessor {
 
     private boolean canAddWatch(Caller caller, String path, ReadLimits limits) {
         return watches.canAdd(caller.sessionId(), path, limits)
-                && (!isAboveWatchLimit(1, 1) || watches.contains(caller.sessionId(), path, WatcherType.ANY));
+                && (!(isAboveWatchLimit(1, 1) || takesReserve(caller, limits))
+                        || watches.contains(caller.sessionId(), path, WatcherType.ANY));
+    }
+
+    private boolean takesReserve(Caller caller, ReadLimits limits) {
+        Tenant tenant = confinement.tenant();
+        return tenant != null && watches.takesReserve(caller.sessionId(), tenant, limits);
     }
 
     /** Returns true if the caller's tenant, with further watches, has more than a multiple of its limit. */
@@ -453,6 +459,9 @@ final class ReadProcessor {
     private Response tooManyWatches(Caller caller, ReadLimits limits, boolean restored) {
         Tenant tenant = confinement.tenant();
         boolean byTenant = restored ? isAboveWatchLimit(0, RESTORED_WATCHES_MULTIPLE) : isAboveWatchLimit(1, 1);
+        if (tenant != null && !byTenant && !restored && takesReserve(caller, limits)) {
+            return new Response.Failed(ErrorCode.SYSTEM_ERROR, new Refusal.WatchReserve(tenant.name()));
+        }
         return new Response.Failed(
                 ErrorCode.SYSTEM_ERROR,
                 tenant != null && byTenant

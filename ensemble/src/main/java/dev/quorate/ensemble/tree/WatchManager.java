@@ -9,6 +9,7 @@ import dev.quorate.ensemble.tree.model.ReadLimits;
 import dev.quorate.ensemble.tree.model.Refusal;
 import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.ensemble.tree.model.Tenant;
+import dev.quorate.ensemble.tree.model.TenantReserve;
 import dev.quorate.ensemble.tree.model.Tenants;
 import dev.quorate.ensemble.tree.model.WatchEvent;
 import dev.quorate.ensemble.tree.model.WatchSink;
@@ -146,6 +147,16 @@ final class WatchManager {
         long memberBytes = heapBytes() + ReadLimits.HEAP_BYTES_PER_WATCH + path.length();
         boolean fitsMember = sessionBytes <= SMALL_SESSION_BYTES || memberBytes <= limits.maxMemberWatchBytes();
         return (sessionBytes <= limits.maxWatchBytes() && fitsMember) || contains(session, path, WatcherType.ANY);
+    }
+
+    /** Whether a further watch of this session would take from the reserve of the other tenants. */
+    boolean takesReserve(long session, Tenant tenant, ReadLimits limits) {
+        return TenantReserve.applies(tenants)
+                && !TenantReserve.admits(
+                        Objects.requireNonNull(groups.get(tenant.name())).heapBytes(),
+                        heapBytes(),
+                        limits.maxMemberWatchBytes())
+                && data.bytes(session) + child.bytes(session) >= SMALL_SESSION_BYTES;
     }
 
     /**

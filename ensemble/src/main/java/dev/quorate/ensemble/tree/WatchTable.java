@@ -50,9 +50,15 @@ final class WatchTable {
     /** Counts the watches of several sessions, in any number of tables. */
     static final class Group {
         private long size;
+        private long heapBytes;
 
         long size() {
             return size;
+        }
+
+        /** Counted as in {@link WatchTable#heapBytes}. */
+        long heapBytes() {
+            return heapBytes;
         }
     }
 
@@ -70,9 +76,10 @@ final class WatchTable {
             this.session = session;
         }
 
-        void countInGroup(int added) {
+        void countInGroup(int added, long addedBytes) {
             if (group != null) {
                 group.size += added;
+                group.heapBytes += heapBytes(added, addedBytes);
             }
         }
     }
@@ -108,9 +115,9 @@ final class WatchTable {
     void setGroup(long session, @Nullable Group group) {
         Watcher watcher = bySession.get(session);
         if (watcher != null) {
-            watcher.countInGroup(-watcher.paths.size());
+            watcher.countInGroup(-watcher.paths.size(), -watcher.bytes);
             watcher.group = group;
-            watcher.countInGroup(watcher.paths.size());
+            watcher.countInGroup(watcher.paths.size(), watcher.bytes);
         }
     }
 
@@ -152,7 +159,11 @@ final class WatchTable {
 
     /** Returns the approximate heap use of the watches of all sessions. */
     long heapBytes() {
-        return bytes + (long) size * (ReadLimits.HEAP_BYTES_PER_WATCH - ReadLimits.BYTES_PER_WATCH);
+        return heapBytes(size, bytes);
+    }
+
+    private static long heapBytes(long watches, long bytes) {
+        return bytes + watches * (ReadLimits.HEAP_BYTES_PER_WATCH - ReadLimits.BYTES_PER_WATCH);
     }
 
     private static int bytesOf(String path) {
@@ -165,7 +176,7 @@ final class WatchTable {
         if (watcher != null) {
             watcher.isRemoved = true;
             size -= watcher.paths.size();
-            watcher.countInGroup(-watcher.paths.size());
+            watcher.countInGroup(-watcher.paths.size(), -watcher.bytes);
             bytes -= watcher.bytes;
             removed.add(watcher);
         }
@@ -255,12 +266,12 @@ final class WatchTable {
                 watcher.bytes += bytesOf(path);
                 bytes += bytesOf(path);
                 size++;
-                watcher.countInGroup(1);
+                watcher.countInGroup(1, bytesOf(path));
             }
             return;
         }
         size--;
-        watcher.countInGroup(-1);
+        watcher.countInGroup(-1, -bytesOf(path));
         removeFromPath(watcher, path);
         watcher.paths.remove(path);
         watcher.bytes -= bytesOf(path);

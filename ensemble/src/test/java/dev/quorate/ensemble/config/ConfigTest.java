@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.ensemble.logging.Logging;
-import dev.quorate.ensemble.net.client.ClientLimits;
+import dev.quorate.ensemble.member.client.admission.ClientLimits;
 import dev.quorate.ensemble.settings.Setting;
 import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.tree.model.ServerLine;

@@ -1,5 +1,6 @@
 package dev.quorate.sim.client;
 
+import dev.quorate.ensemble.member.port.ClientListener.ClientRequest;
 import dev.quorate.ensemble.tree.model.EventType;
 import dev.quorate.ensemble.tree.model.FeatureLevel;
 import dev.quorate.ensemble.tree.model.Request;
@@ -34,6 +35,7 @@ public final class SimClient implements SimClientConnection.Inbound {
     private static final double READ_BACK_SHARE = 0.3;
     private static final int AUTH_XID = -4;
     private static final int SET_WATCHES_XID = -8;
+    private static final int MAX_OUTSTANDING = 150;
     private static final long RETRY_NS = 100_000_000;
     private static final long JAVA_BACKOFF_NS = 1_000_000_000;
 
@@ -61,6 +63,12 @@ public final class SimClient implements SimClientConnection.Inbound {
     private boolean skipsNextPing;
     private Consumer<String> onWritten = path -> {};
     private int dropped;
+    private int evictions;
+    private int connections;
+
+    /** The only process that it connects to, or null for any. */
+    private @Nullable SimProcess target;
+
     private long sessionId;
     private byte[] password = new byte[16];
     private int timeoutMs;
@@ -194,6 +202,69 @@ public final class SimClient implements SimClientConnection.Inbound {
         }
     }
 
+    /** Moves to this process and returns to it after each disconnect. Null ends that. */
+    public void stickTo(@Nullable SimProcess process) {
+        target = process;
+        if (process != null && connection != null && connection.process() != process) {
+            cut();
+        }
+    }
+
+    /** Sends this many requests at once, whatever it has outstanding. */
+    public void burst(int requests) {
+        List<ClientRequest> batch = new ArrayList<>();
+        while (batch.size() < requests && established && !silent && !isClosing() && waiting.size() < MAX_OUTSTANDING) {
+            batch.add(register(workload.next(this::memberHasLevelTwo)));
+        }
+        if (connection != null && !batch.isEmpty()) {
+            connection.send(batch);
+        }
+    }
+
+    /** Sends one request that does not end its session. */
+    public void sendOne() {
+        Call call = workload.next(this::memberHasLevelTwo);
+        send(call instanceof Call.CloseSession ? new Call.Sync("/") : call);
+    }
+
+    public void delayRequests(long delayNs) {
+        ifConnected(open -> open.delayRequests(delayNs));
+    }
+
+    public void stopReading(long durationNs) {
+        ifConnected(open -> open.stopReading(durationNs));
+    }
+
+    public void readSlowly(long durationNs, long nsPerBuffer) {
+        ifConnected(open -> open.readSlowly(durationNs, nsPerBuffer));
+    }
+
+    /** @param gapNs the time between the two halves of a large request */
+    public void sendLargeRequests(long durationNs, long gapNs) {
+        ifConnected(open -> open.sendLargeRequests(durationNs, gapNs));
+    }
+
+    private void ifConnected(Consumer<SimClientConnection> action) {
+        if (connection != null && established) {
+            action.accept(connection);
+        }
+    }
+
+    /** How often flow control has disconnected it. */
+    public int evictions() {
+        return evictions;
+    }
+
+    /** How many connections it has opened. */
+    public int connections() {
+        return connections;
+    }
+
+    /** Says why its member does not answer. */
+    public String describeWait() {
+        return connection == null ? "disconnected" : connection.describeWait();
+    }
+
     /** The session id; 0 if there is no session. */
     public long session() {
         return sessionId;
@@ -236,7 +307,7 @@ public final class SimClient implements SimClientConnection.Inbound {
     }
 
     private void connect() {
-        connectTo(random.pick(members).process());
+        connectTo(target == null ? random.pick(members).process() : target);
     }
 
     private void reconnectSlowly(SimClientConnection lost, boolean wasEstablished) {
@@ -264,6 +335,7 @@ public final class SimClient implements SimClientConnection.Inbound {
         heardNs = context.scheduler().nowNs();
         SimClientConnection made = new SimClientConnection(context, random, process, this);
         connection = made;
+        connections++;
         made.open(lastZxid, options.timeoutMs(), sessionId, password);
     }
 
@@ -301,9 +373,13 @@ public final class SimClient implements SimClientConnection.Inbound {
 
     private void send(Call call) {
         if (connection != null) {
-            waiting.add(new Waiting(++nextXid, context.scheduler().nowNs(), call));
-            connection.send(nextXid, CallTranslator.request(call));
+            connection.send(List.of(register(call)));
         }
+    }
+
+    private ClientRequest register(Call call) {
+        waiting.add(new Waiting(++nextXid, context.scheduler().nowNs(), call));
+        return new ClientRequest(nextXid, CallTranslator.request(call));
     }
 
     /** Sends pings, and abandons a connection that has been silent for too long. */
@@ -457,7 +533,9 @@ public final class SimClient implements SimClientConnection.Inbound {
     @Override
     public void closed(SimClientConnection from) {
         if (connection == from) {
-            if (from.closedByMember() && sessionId != 0) {
+            if (from.wasEvicted()) {
+                evictions++;
+            } else if (from.closedByMember() && sessionId != 0) {
                 dropped += members.stream().anyMatch(member -> member.process() == from.process() && member.isMember())
                         ? 1
                         : 0;

@@ -15,18 +15,22 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A simulated client's connection to one member process. It delivers in order in both directions, with a random delay
  * per flush, and reports the member's replies and watch events to the invariant checks.
  */
-final class SimClientConnection implements ClientConnection {
+final class SimClientConnection implements ClientConnection, SimSocket.Link {
     /** Clients ignore the zxid in a ping reply. */
     static final int PING_XID = -2;
 
     private static final long DELAY_MIN_NS = 50_000;
     private static final long DELAY_MEAN_NS = 500_000;
+    private static final int SMALL_REQUEST_BYTES = 30;
+    private static final int EVENT_BYTES = 64;
 
     private final Scheduler scheduler;
     private final SimRandom random;
@@ -40,7 +44,18 @@ final class SimClientConnection implements ClientConnection {
     /** For each unanswered sync, by xid: what any member had committed when it arrived. */
     private final Map<Integer, Long> syncFloors = new HashMap<>();
 
-    private List<Runnable> queued = new ArrayList<>();
+    private final String address;
+
+    /** Null until the connect request arrives. */
+    private @Nullable SimSocket socket;
+
+    private boolean acceptsReadOnly;
+    private boolean evicted;
+    private int credit;
+    private long slowUntilNs;
+    private long slowReadNs;
+    private long largeUntilNs;
+    private long largeGapNs;
     private long lastToClientNs;
     private long lastToMemberNs;
     private long requestedSession;
@@ -66,6 +81,7 @@ final class SimClientConnection implements ClientConnection {
         this.random = random;
         this.process = process;
         this.client = client;
+        this.address = "10.0.0." + (1 + random.below(3));
     }
 
     SimProcess process() {
@@ -76,47 +92,95 @@ final class SimClientConnection implements ClientConnection {
 
     void open(long lastZxid, int timeoutMs, long sessionId, byte[] password) {
         requestedSession = sessionId;
-        toMember(
-                "connect",
-                sessionId,
-                () -> process.clients().onConnect(this, lastZxid, timeoutMs, sessionId, password));
+        toMember("connect", sessionId, () -> accept(lastZxid, timeoutMs, sessionId, password));
+    }
+
+    /** Opens a read-only session, unless the member has left that mode in the meantime. */
+    void openReadOnly(int timeoutMs) {
+        acceptsReadOnly = true;
+        toMember("connect", 0, () -> {
+            if (process.status().readOnly()) {
+                accept(0, timeoutMs, 0, new byte[16]);
+            }
+        });
+    }
+
+    private void accept(long lastZxid, int timeoutMs, long sessionId, byte[] password) {
+        socket = new SimSocket(context, process, this, this);
+        process.clients().onConnect(this, lastZxid, timeoutMs, sessionId, password);
     }
 
     void send(int xid, Request request) {
+        send(List.of(new ClientRequest(xid, request)));
+    }
 
-        if (request instanceof Request.CloseSession) {
-            closeXids.add(xid);
+    /** Sends requests that arrive together, except for large ones. */
+    void send(List<ClientRequest> requests) {
+        List<Runnable> arrivals = new ArrayList<>();
+        int largeBytes = process.flowOptions().limits().sockets().largeBytes();
+        for (ClientRequest request : requests) {
+            if (request.request() instanceof Request.CloseSession) {
+                closeXids.add(request.xid());
+            }
+            boolean isLarge = scheduler.nowNs() < largeUntilNs && request.xid() > 0 && random.chance(0.2);
+            int bytes = isLarge ? (int) random.between(largeBytes, 4L * largeBytes) : SMALL_REQUEST_BYTES;
+            var incoming = new SimSocket.Incoming(request, bytes);
+            if (isLarge) {
+                arrivals.add(() -> socket().onArrived(incoming, bytes / 2));
+                arrive(requests.getFirst().xid(), arrivals);
+                arrivals = new ArrayList<>();
+                delayRequests(Math.min(largeGapNs, largeUntilNs - scheduler.nowNs()));
+            }
+            arrivals.add(() -> socket().onArrived(incoming, bytes));
         }
+        arrive(requests.getFirst().xid(), arrivals);
+    }
+
+    private void arrive(int xid, List<Runnable> arrivals) {
         toMember("request", xid, () -> {
-            if (request instanceof Request.ReadOp read) {
+            arrivals.forEach(Runnable::run);
+            socket().read();
+        });
+    }
+
+    @Override
+    public void onAdmitted(List<ClientRequest> requests) {
+        for (ClientRequest next : requests) {
+            if (next.request() instanceof Request.ReadOp read) {
                 context.invariants()
                         .leaderReads()
                         .onRead(
                                 process.status(),
                                 this,
-                                xid,
+                                next.xid(),
                                 read,
                                 context.settings().peerTimeoutMs());
-            } else if (request instanceof Request.Sync) {
-                syncFloors.put(xid, context.invariants().lastCommitted());
+            } else if (next.request() instanceof Request.Sync) {
+                syncFloors.put(next.xid(), context.invariants().lastCommitted());
             }
-            process.clients().onRequests(this, List.of(new ClientRequest(xid, request)));
-        });
+        }
+        process.clients().onRequests(this, requests);
     }
 
     /** Sends the requests that authenticate the client, as one batch. */
     void sendAuth(int xid, List<Request> requests) {
-        List<ClientRequest> batch =
-                requests.stream().map(each -> new ClientRequest(xid, each)).toList();
-        toMember("request", xid, () -> process.clients().onRequests(this, batch));
+        send(requests.stream().map(each -> new ClientRequest(xid, each)).toList());
     }
 
     /** Closes the connection from the client side. Requests in flight may still arrive. */
     void hangUp() {
         if (!closed) {
             closed = true;
-            toMember("hang up", 0, () -> process.clients().onDisconnected(this));
+            closeSocket("hang up");
         }
+    }
+
+    private void closeSocket(String what) {
+        toMember(what, 0, () -> {
+            if (socket != null) {
+                socket.close();
+            }
+        });
     }
 
     private void toMember(String what, long number, Runnable action) {
@@ -124,16 +188,46 @@ final class SimClientConnection implements ClientConnection {
         scheduler.at(lastToMemberNs, () -> process.post(what, number, null, action));
     }
 
+    private SimSocket socket() {
+        return Objects.requireNonNull(socket);
+    }
+
+    // Misbehavior.
+
+    /** Nothing that the client sends from now on arrives within this time. */
+    void delayRequests(long delayNs) {
+        lastToMemberNs = Math.max(lastToMemberNs, scheduler.nowNs() + delayNs);
+    }
+
+    void stopReading(long durationNs) {
+        lastToClientNs = Math.max(lastToClientNs, scheduler.nowNs() + durationNs);
+    }
+
+    void readSlowly(long durationNs, long nsPerBuffer) {
+        slowUntilNs = scheduler.nowNs() + durationNs;
+        slowReadNs = nsPerBuffer;
+    }
+
+    /** @param gapNs the time between the two halves of a large request */
+    void sendLargeRequests(long durationNs, long gapNs) {
+        largeUntilNs = scheduler.nowNs() + durationNs;
+        largeGapNs = gapNs;
+    }
+
+    String describeWait() {
+        return "socket " + socket().flow().pause() + ", loop " + process.waits(session);
+    }
+
     // Member to client.
 
     @Override
     public String remoteAddress() {
-        return "10.0.0.1";
+        return address;
     }
 
     @Override
     public boolean acceptsReadOnly() {
-        return false;
+        return acceptsReadOnly;
     }
 
     @Override
@@ -144,7 +238,10 @@ final class SimClientConnection implements ClientConnection {
         if (timeoutMs == 0) {
             context.invariants().migration().onRefusal(requestedSession);
         }
-        queued.add(() -> client.connected(this, timeoutMs, sessionId, password));
+        if (timeoutMs > 0) {
+            socket().flow().onSessionEstablished();
+        }
+        socket().queue(0, false, () -> client.connected(this, timeoutMs, sessionId, password));
     }
 
     @Override
@@ -163,41 +260,56 @@ final class SimClientConnection implements ClientConnection {
         if (!closeXids.contains(xid)) {
             context.sessions().sent(process.id(), session, beganZxid, zxid);
         }
-        queued.add(() -> client.reply(this, xid, zxid, response));
+        socket().queue(response.bytes(), xid == PING_XID, () -> client.reply(this, xid, zxid, response));
     }
 
     @Override
     public void sendWatchEvent(WatchEvent event) {
         context.sessions().sent(process.id(), session, beganZxid, event.zxid());
-        queued.add(() -> client.event(this, event));
+        socket().queue(EVENT_BYTES, false, () -> client.event(this, event));
     }
 
     @Override
     public void flush() {
-        if (!queued.isEmpty()) {
-            List<Runnable> batch = queued;
-            queued = new ArrayList<>();
-            lastToClientNs = Math.max(lastToClientNs, scheduler.nowNs() + delayNs());
-            scheduler.at(lastToClientNs, () -> deliver(batch));
-        }
+        int replies = credit;
+        credit = 0;
+        socket().flush(replies);
     }
 
-    private void deliver(List<Runnable> batch) {
-        for (Runnable message : batch) {
-            if (!closed) {
-                message.run();
+    @Override
+    public void transmit(long bytes, List<Runnable> messages) {
+        long slowNs = scheduler.nowNs() < slowUntilNs ? slowReadNs : 0;
+        lastToClientNs = Math.max(lastToClientNs, scheduler.nowNs() + delayNs() + slowNs);
+        scheduler.at(lastToClientNs, () -> {
+            for (Runnable message : messages) {
+                if (!closed) {
+                    message.run();
+                }
             }
-        }
+            socket().onConsumed(bytes);
+        });
+    }
+
+    @Override
+    public void onEvicted() {
+        evicted = true;
+        lastToClientNs = Math.max(lastToClientNs, scheduler.nowNs() + delayNs());
+        scheduler.at(lastToClientNs, this::breakNow);
     }
 
     @Override
     public void close() {
         if (!closing) {
             closing = true;
-            queued.add(this::breakNow);
-            flush();
-            process.post("client gone", 0, null, () -> process.clients().onDisconnected(this));
+            socket().queue(0, false, () -> {
+                breakNow();
+                closeSocket("client gone");
+            });
         }
+    }
+
+    boolean wasEvicted() {
+        return evicted;
     }
 
     boolean closedByMember() {
@@ -213,13 +325,28 @@ final class SimClientConnection implements ClientConnection {
     }
 
     @Override
-    public boolean isFull() {
-        return false; // the client limits its own outstanding requests
+    public boolean hasTooMuchOutput() {
+        return socket().hasTooMuchOutput();
+    }
+
+    @Override
+    public boolean isOutputScarce() {
+        return socket().flow().isOutputScarce();
+    }
+
+    @Override
+    public boolean tryReserveReply(long bytes) {
+        return socket().flow().tryReserveReply(bytes);
+    }
+
+    @Override
+    public void setTenant(String name, boolean leavesReserve) {
+        socket().flow().setTenant(leavesReserve ? name : null);
     }
 
     @Override
     public void credit(int requests) {
-        // The client limits its own outstanding requests.
+        credit += requests;
     }
 
     private long delayNs() {

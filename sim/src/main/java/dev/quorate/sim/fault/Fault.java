@@ -92,7 +92,19 @@ public enum Fault {
     /** In the last quiet phase a learner, and then the leader, loses all its links while the clients are idle. */
     CUT_OFF(Timing.AFTER_FAULTS),
     /** At the end of the run, one member's tree is corrupted. The members must notice that. */
-    DIVERGENCE(Timing.AFTER_FAULTS);
+    DIVERGENCE(Timing.AFTER_FAULTS),
+    /** Flow control has limits, windows and turns that a few requests fill. */
+    TINY_LIMITS(Timing.OWN_SCHEDULE),
+    /** A client sends a burst. It may also read slowly, stop reading, or send large requests slowly. */
+    GREEDY_CLIENT(Timing.OWN_SCHEDULE),
+    /** A client moves to another connection, and its last requests and its hang-up arrive seconds later. */
+    LATE_HANG_UP(Timing.OWN_SCHEDULE),
+    /** A further client opens sessions on the members that are in read-only mode. */
+    READ_ONLY_CLIENT(Timing.OWN_SCHEDULE),
+    /** All clients gather on one member, and all but one are greedy. That one must be served and stay connected. */
+    FLOOD(Timing.AFTER_FAULTS),
+    /** In a fault phase, all clients move to one member, where most of them stall or send large requests at once. */
+    STAMPEDE(Timing.OWN_SCHEDULE);
 
     /** When a kind of fault applies. */
     public enum Timing {

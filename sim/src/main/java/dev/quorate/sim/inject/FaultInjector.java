@@ -15,6 +15,7 @@ import dev.quorate.sim.network.SimNetwork;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 
 /** Injects each enabled kind of fault at its own random times during a fault phase. */
 public final class FaultInjector {
@@ -67,8 +68,10 @@ public final class FaultInjector {
         allMembers.forEach(member -> member.onBatch(jointFaults));
         upgrades = new UpgradeFaults(
                 members, allMembers, member -> crash(member, false, disks), context.scheduler()::nowNs, buildRandom);
-        for (Fault fault : EnumSet.complementOf(
-                EnumSet.of(Fault.MIGRATION, Fault.CATCH_UP, Fault.TENANTS, Fault.CUT_OFF, Fault.DIVERGENCE))) {
+        // The later kinds have their own classes and streams.
+        Set<Fault> kinds = EnumSet.range(Fault.KILL, Fault.SILENT_CLIENT);
+        kinds.removeAll(Set.of(Fault.MIGRATION, Fault.CATCH_UP));
+        for (Fault fault : kinds) {
             SimRandom own = random.split();
             if (fault == Fault.UPGRADE && options.has(fault)) {
                 // From feature level 1, few runs would reach the level of tenants.

@@ -85,9 +85,22 @@ public final class SimAdmin implements ClientConnection {
     public void close() {}
 
     @Override
-    public boolean isFull() {
+    public boolean hasTooMuchOutput() {
         return false;
     }
+
+    @Override
+    public boolean isOutputScarce() {
+        return false;
+    }
+
+    @Override
+    public boolean tryReserveReply(long bytes) {
+        return true;
+    }
+
+    @Override
+    public void setTenant(String name, boolean leavesReserve) {}
 
     @Override
     public void credit(int requests) {}

@@ -40,6 +40,7 @@ public final class SimMember {
     private boolean keptDown;
     private int build = SimBuilds.NEWEST;
     private boolean skipsAcl;
+    private FlowOptions flowOptions = FlowOptions.PRODUCTION;
     private boolean enforcesQuota;
     private LongSupplier treeCapacity = () -> 0;
     private boolean allowsTtl;
@@ -78,6 +79,14 @@ public final class SimMember {
     }
 
     /** Must be called before the first start. */
+    public void setFlowOptions(FlowOptions options) {
+        flowOptions = options;
+    }
+
+    FlowOptions flowOptions() {
+        return flowOptions;
+    }
+
     public void setSkipsAcl(boolean skips) {
         skipsAcl = skips;
     }

@@ -2,6 +2,8 @@ package dev.quorate.sim.member;
 
 import dev.quorate.ensemble.member.Member;
 import dev.quorate.ensemble.member.Status;
+import dev.quorate.ensemble.member.client.admission.AdmissionControl;
+import dev.quorate.ensemble.member.client.order.Wait;
 import dev.quorate.ensemble.member.port.ClientListener;
 import dev.quorate.ensemble.member.port.ClientSecurity;
 import dev.quorate.ensemble.member.port.MemberContext;
@@ -27,6 +29,7 @@ import dev.quorate.ensemble.wire.TxnCodec;
 import dev.quorate.ensemble.zab.Configuration;
 import dev.quorate.ensemble.zab.ForcedRecoveryResult;
 import dev.quorate.ensemble.zab.PeerSettings;
+import dev.quorate.sim.check.FlowCheck;
 import dev.quorate.sim.check.SingleTreeCheck;
 import dev.quorate.sim.disk.SimDisk;
 import dev.quorate.sim.disk.SimLogThread;
@@ -63,6 +66,8 @@ public final class SimProcess implements NetworkHost {
     private final SimDisk disk;
     private final MemberClock clock;
     private final SimLogThread log;
+    private final AdmissionControl admission;
+    private final FlowCheck flowCheck;
     private final Deque<Input> inputs = new ArrayDeque<>();
     private @Nullable Member member;
     private boolean stopped;
@@ -79,6 +84,28 @@ public final class SimProcess implements NetworkHost {
         this.disk = disk;
         this.clock = clock;
         this.log = new SimLogThread(context.scheduler(), disk);
+        this.admission = new AdmissionControl(
+                owner.flowOptions().limits(),
+                (delayMs, task) ->
+                        context.scheduler().after(clock.realNs(delayMs), () -> post("flow check", 0, null, task)));
+        this.flowCheck = new FlowCheck(owner.id(), owner.flowOptions().limits(), admission);
+    }
+
+    public FlowOptions flowOptions() {
+        return owner.flowOptions();
+    }
+
+    public AdmissionControl admission() {
+        return admission;
+    }
+
+    public FlowCheck flowCheck() {
+        return flowCheck;
+    }
+
+    /** Returns why the requests of a session wait on the loop. */
+    public List<Wait> waits(long sessionId) {
+        return started().waits(sessionId);
     }
 
     long wallMs() {
@@ -192,6 +219,7 @@ public final class SimProcess implements NetworkHost {
                 .heartbeatMs(200)
                 .security(new ClientSecurity(tenants -> SimProcess::acceptSaslUser, () -> "", null))
                 .maxUnappliedBytes(1 << 30)
+                .turns(flowOptions().turns())
                 .levels(SimBuilds.levels(owner.build()))
                 .release(SimBuilds.release(owner.build()))
                 .build();
@@ -372,6 +400,10 @@ public final class SimProcess implements NetworkHost {
             context.invariants().leaderReads().afterInput(id(), running::status);
         }
         running.endBatch();
+        if (running.hasBacklog()) {
+            runSoon();
+        }
+        flowCheck.afterBatch();
         Status status = running.status();
         context.invariants().afterBatch(id(), status);
         context.sessions().afterBatch();

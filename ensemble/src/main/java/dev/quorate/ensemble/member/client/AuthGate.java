@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.member.client;
 
+import dev.quorate.ensemble.member.client.diagnostics.WriteAudit;
 import dev.quorate.ensemble.member.port.ClientListener.ClientRequest;
 import dev.quorate.ensemble.member.port.MemberSettings;
 import dev.quorate.ensemble.member.port.SaslAuthenticator;
@@ -51,16 +52,16 @@ final class AuthGate {
 
     /** @param resume processes the requests that have waited for the evaluation of a token */
     AuthGate(
-            RequestPipeline.Services services,
+            ClientContext context,
             Authentication authentication,
             SessionMetrics metrics,
             TenantClients tenants,
             BiConsumer<Client, List<ClientRequest>> resume) {
-        this.settings = services.settings();
-        this.replica = services.replica();
-        this.refusals = services.refusals();
-        this.audit = services.audit();
-        this.closer = services.closer();
+        this.settings = context.settings();
+        this.replica = context.replica();
+        this.refusals = context.refusals();
+        this.audit = context.audit();
+        this.closer = context.closer();
         this.authentication = authentication;
         this.metrics = metrics;
         this.tenants = tenants;
@@ -127,7 +128,7 @@ final class AuthGate {
                 || (client.negotiation() == null
                         && !sasl.isOffered(replica.tree().tenants()))) {
             refusals.onSaslNotConfigured(client);
-            client.pipeline().add(xid, new Request.Malformed(ErrorCode.UNIMPLEMENTED, "SASL is not configured"));
+            client.pipeline().addLocal(xid, new Request.Malformed(ErrorCode.UNIMPLEMENTED, "SASL is not configured"));
             return;
         }
         Negotiation current = client.negotiation();

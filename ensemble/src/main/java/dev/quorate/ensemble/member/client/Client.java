@@ -1,23 +1,27 @@
 package dev.quorate.ensemble.member.client;
 
+import dev.quorate.ensemble.member.client.diagnostics.RequestSample;
+import dev.quorate.ensemble.member.client.diagnostics.Requester;
+import dev.quorate.ensemble.member.client.order.ClientOutput;
+import dev.quorate.ensemble.member.client.order.RequestPipeline;
 import dev.quorate.ensemble.member.port.ClientConnection;
 import dev.quorate.ensemble.tree.model.Caller;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The member's state for one connected client: its connection, session id and authenticated identities. Its output,
  * pending requests and session lease are separate objects that it holds.
  */
-public final class Client {
+final class Client implements Requester {
     private static final int MAX_LISTED_IDENTITIES = 4;
 
     private final ClientConnection connection;
     private final ClientOutput output;
     private final SessionLease lease;
     private final RequestPipeline pipeline;
-    private final FairQueue.Share readShare = new FairQueue.Share();
-    private final WriteScheduler.Account writeAccount = new WriteScheduler.Account();
+
     private Caller caller;
     private int identityBytes;
     private @Nullable TenantShare tenant;
@@ -27,21 +31,19 @@ public final class Client {
     private AuthGate.@Nullable Negotiation negotiation;
     /** True once the client has read the feature flags of {@link KeeperZnodes}. */
     private boolean keeperDialect;
-    /** {@link SlowRequests} keeps no further request of this client before this time. */
-    private long nextSlowRequestMs = Long.MIN_VALUE;
 
     Client(
             ClientConnection connection,
             Caller caller,
             ClientOutput.Batch batch,
-            RequestPipeline.Services services,
+            Function<Client, RequestPipeline> pipelines,
             long nowMs) {
         this.connection = connection;
         this.output = new ClientOutput(connection, batch);
         this.lease = new SessionLease(nowMs);
         this.caller = caller;
         this.identityBytes = caller.identities().size() == 1 ? 0 : Authentication.identityBytes(caller);
-        this.pipeline = new RequestPipeline(this, services);
+        this.pipeline = pipelines.apply(this);
     }
 
     ClientConnection connection() {
@@ -60,12 +62,9 @@ public final class Client {
         return pipeline;
     }
 
-    FairQueue.Share readShare() {
-        return readShare;
-    }
-
-    WriteScheduler.Account writeAccount() {
-        return writeAccount;
+    @Override
+    public String address() {
+        return connection.remoteAddress();
     }
 
     Caller caller() {
@@ -79,11 +78,7 @@ public final class Client {
     }
 
     void setTenant(@Nullable TenantShare next) {
-        TenantShare previous = tenant;
         tenant = next;
-        if (previous != null && previous != next && previous.rateLimit().remove(this)) {
-            pipeline.onAdmitted();
-        }
     }
 
     /** Returns an empty string if the client belongs to no tenant. */
@@ -92,7 +87,8 @@ public final class Client {
     }
 
     /** Returns 0 until the session is established. */
-    long sessionId() {
+    @Override
+    public long sessionId() {
         return caller.sessionId();
     }
 
@@ -110,20 +106,12 @@ public final class Client {
         readOnly = true;
     }
 
-    /** Returns the first identities that the client has proved, for people. */
-    List<String> userLabels() {
+    @Override
+    public List<String> userLabels() {
         return caller.userLabels().stream()
                 .limit(MAX_LISTED_IDENTITIES)
                 .map(RequestSample::shorten)
                 .toList();
-    }
-
-    long nextSlowRequestMs() {
-        return nextSlowRequestMs;
-    }
-
-    void setNextSlowRequestMs(long timeMs) {
-        nextSlowRequestMs = timeMs;
     }
 
     boolean isClosed() {
@@ -171,6 +159,6 @@ public final class Client {
     /** Marks the client as closed and drops its unanswered requests. */
     void markClosed() {
         closed = true;
-        pipeline.clear();
+        pipeline.close();
     }
 }

@@ -1,6 +1,19 @@
 package dev.quorate.ensemble.member.client;
 
 import dev.quorate.admin.Limit;
+import dev.quorate.ensemble.member.client.diagnostics.RequestSampler;
+import dev.quorate.ensemble.member.client.diagnostics.SlowRequests;
+import dev.quorate.ensemble.member.client.diagnostics.WatchMeter;
+import dev.quorate.ensemble.member.client.diagnostics.WriteAudit;
+import dev.quorate.ensemble.member.client.fairness.RateScheduler;
+import dev.quorate.ensemble.member.client.fairness.ReadScheduler;
+import dev.quorate.ensemble.member.client.fairness.WriteScheduler;
+import dev.quorate.ensemble.member.client.order.BatchTime;
+import dev.quorate.ensemble.member.client.order.ClientOutput;
+import dev.quorate.ensemble.member.client.order.FreshReads;
+import dev.quorate.ensemble.member.client.order.RequestPipeline;
+import dev.quorate.ensemble.member.client.order.SyncRequests;
+import dev.quorate.ensemble.member.client.order.Wait;
 import dev.quorate.ensemble.member.health.AppendTimes;
 import dev.quorate.ensemble.member.health.DiskPressure;
 import dev.quorate.ensemble.member.port.ClientConnection;
@@ -31,14 +44,17 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The clients connected to this member. It admits and closes connections, and routes each event to the part that
- * handles it: {@link SessionHandshake} for a connect request, {@link AuthGate} for authentication, the client's
- * {@link RequestPipeline} for reads and writes, and {@link SessionLiveness} for pings and reports to the leader.
+ * handles it: {@link SessionHandshake} for a connect request, {@link AuthGate} for authentication,
+ * {@link RequestExecutor} for reads and writes, and {@link SessionLiveness} for pings and reports to the leader.
  */
 public final class ClientTable implements ClientListener {
     /** Spreads the reconnects that an export needs. */
     private static final int EXPORT_DISCONNECTS_PER_ROUND = 50;
 
     private static final long EXPORT_ROUND_MS = 100;
+
+    /** Watches of disconnected clients that are purged in each batch. */
+    private static final int WATCHES_PURGED_PER_BATCH = 500;
 
     private final MemberSettings settings;
     private final Clock clock;
@@ -63,13 +79,11 @@ public final class ClientTable implements ClientListener {
     private final SlowRequests slow;
     private final ServingState serving;
     private final ReadOnlyMode readOnly;
-    private final ReadScheduler reads;
-    private final FreshReads freshReads;
-    private final WriteScheduler writes;
-    private final Throttle throttle;
+    private final BatchTime time = new BatchTime();
+    private final RequestPipeline.Stages stages;
     private final SessionLiveness liveness;
     private final SessionHandshake handshake;
-    private final RequestPipeline.Services pipelineServices;
+    private final RequestExecutor executor;
     private long lastExportRoundMs;
 
     public ClientTable(
@@ -115,31 +129,19 @@ public final class ClientTable implements ClientListener {
         this.slow = new SlowRequests(settings, clock, appends, log);
         this.serving = new ServingState(settings.noQuorumLimitMs(), clock.monotonicMs());
         this.readOnly = new ReadOnlyMode(settings, replica);
-        this.reads = new ReadScheduler(replica, settings.reads(), new KeeperZnodes(settings::zone), clock);
-        this.freshReads = new FreshReads(settings, replica, tail);
-        this.writes = new WriteScheduler(forwarder, clock);
-        this.throttle = new Throttle(clock);
+        this.stages = new RequestPipeline.Stages(
+                new RateScheduler(),
+                new WriteScheduler(settings.turns(), forwarder),
+                syncs,
+                new FreshReads(settings, replica, tail),
+                new ReadScheduler(settings.turns()));
         this.liveness = new SessionLiveness(clock, replica);
         this.handshake = new SessionHandshake(settings, forwarder, syncs, replica, new EstablishedSessions(), refusals);
         var audit = new WriteAudit(settings.security().audit(), replica);
-        this.pipelineServices = new RequestPipeline.Services(
-                settings,
-                clock,
-                forwarder,
-                syncs,
-                replica,
-                reads,
-                freshReads,
-                writes,
-                throttle,
-                diskPressure,
-                serving,
-                refusals,
-                audit,
-                slow,
-                this::close);
-        this.tenants = new TenantClients(pipelineServices);
-        this.authGate = new AuthGate(pipelineServices, authentication, metrics, tenants, this::process);
+        var context = new ClientContext(settings, clock, replica, forwarder, refusals, audit, this::close);
+        this.executor = new RequestExecutor(context, stages, time, diskPressure, serving, slow);
+        this.tenants = new TenantClients(context, byConnection::size);
+        this.authGate = new AuthGate(context, authentication, metrics, tenants, this::process);
     }
 
     @Override
@@ -178,7 +180,8 @@ public final class ClientTable implements ClientListener {
         }
         liveness.touch(client);
         sampler.onRequests(client, requests);
-        client.pipeline().onArrival(slow.readClock() - waitedMs, clock.monotonicNs() - waitedMs * 1_000_000);
+        client.pipeline()
+                .onArrival(time.set(clock.monotonicMs()) - waitedMs, clock.monotonicNs() - waitedMs * 1_000_000);
         process(client, requests);
     }
 
@@ -191,7 +194,7 @@ public final class ClientTable implements ClientListener {
             if (next.request() instanceof Request.Ping) {
                 liveness.onPing(client);
             } else {
-                client.pipeline().add(next.xid(), next.request());
+                executor.accept(client, next.xid(), next.request());
             }
         }
         client.pipeline().drain();
@@ -206,7 +209,7 @@ public final class ClientTable implements ClientListener {
     }
 
     @Override
-    public void onReadProgress(ClientConnection connection) {
+    public void onStillActive(ClientConnection connection) {
         Client client = byConnection.get(connection);
         if (client != null && client.sessionId() != 0) {
             liveness.touch(client);
@@ -229,11 +232,6 @@ public final class ClientTable implements ClientListener {
         if (client != null) {
             client.output().sendWatchEvent(event);
         }
-    }
-
-    /** Continues with the requests of a client whose sync was released. */
-    public void onSyncReleased(Client client) {
-        client.pipeline().drain();
     }
 
     /** Disconnects a session that was closed or has moved, unless it still awaits the reply to its own CloseSession. */
@@ -263,7 +261,7 @@ public final class ClientTable implements ClientListener {
     /** Counts a transaction of any member, after it is applied. */
     public void onApplied(Entry entry, Txn txn) {
         boolean own = txn.origin().equals(forwarder.origin());
-        writes.onApplied(txn.caller().sessionId(), entry.payload().size(), own, entry.timeMs());
+        stages.writes().onApplied(txn, entry.payload().size(), own, entry.timeMs());
     }
 
     /** Reports a write that exceeds a quota, if its client is connected to this member. */
@@ -276,18 +274,18 @@ public final class ClientTable implements ClientListener {
 
     /** Answers the reads that waited for this transaction. Call this before the next one is applied. */
     public void releaseReads(long appliedZxid) {
-        freshReads.onApplied(appliedZxid);
+        stages.freshReads().onApplied(appliedZxid);
     }
 
     /** Gives waiting clients their turns. Call this once in each batch, before its writes are sent. */
     public void serveWaiting() {
-        reads.serveWaiting();
-        writes.serveWaiting();
+        stages.reads().serveWaiting();
+        stages.writes().serveWaiting(clock.monotonicNs());
     }
 
     /** Whether reads wait only for the next batch. */
     public boolean hasWaitingReads() {
-        return reads.hasWaiting();
+        return stages.reads().hasWaiters();
     }
 
     /** Applies a change of the tenants to the connected clients. */
@@ -312,7 +310,8 @@ public final class ClientTable implements ClientListener {
     /** Ends a batch: writes the queued output and renews the budget for reads. */
     public void flush() {
         output.flush();
-        reads.endBatch();
+        stages.reads().endBatch();
+        replica.tree().purgeRemovedWatches(WATCHES_PURGED_PER_BATCH);
         slow.endBatch();
     }
 
@@ -356,7 +355,7 @@ public final class ClientTable implements ClientListener {
             List.copyOf(byConnection.values())
                     .forEach(client -> client.pipeline().drain());
         } else if (!inSync) {
-            freshReads.onStoppedServing();
+            stages.freshReads().onStoppedServing();
         }
     }
 
@@ -375,10 +374,10 @@ public final class ClientTable implements ClientListener {
 
     /** Resumes throttled requests and waiting pings, and disconnects clients that this member may no longer serve. */
     public void tick() {
-        long nowMs = slow.readClock();
-        throttle.tick(nowMs);
-        writes.tick(nowMs);
-        freshReads.tick(nowMs);
+        long nowMs = time.set(clock.monotonicMs());
+        stages.rates().tick(nowMs);
+        stages.writes().tick(nowMs);
+        stages.freshReads().tick(nowMs);
         liveness.retryDeferredPings();
         serving.tick(nowMs);
         if (readOnly.isActive()) {
@@ -493,7 +492,7 @@ public final class ClientTable implements ClientListener {
 
     Client newClient(ClientConnection connection) {
         return new Client(
-                connection, authentication.newCaller(connection), output, pipelineServices, clock.monotonicMs());
+                connection, authentication.newCaller(connection), output, executor::newPipeline, clock.monotonicMs());
     }
 
     /** Returns whether a new connection is accepted, and logs the reason if it is not. */
@@ -553,6 +552,12 @@ public final class ClientTable implements ClientListener {
                         client.userLabels(),
                         client.tenantName(),
                         client.pipeline().size());
+    }
+
+    /** Returns why the requests of a session wait on the loop. */
+    public List<Wait> waits(long sessionId) {
+        Client client = bySession.get(sessionId);
+        return client == null ? List.of() : client.pipeline().waits();
     }
 
     public SessionMetrics metrics() {

@@ -42,7 +42,7 @@ final class ConnectionShedder {
         int limit = Math.ceilDiv(clients.size() * PERCENT_PER_ROUND, 100);
         List<Client> selected = clients.stream()
                 .filter(client -> keepsSession(client) && !selectedMs.containsKey(client.sessionId()))
-                .sorted(Comparator.comparing(client -> !client.pipeline().isIdle()))
+                .sorted(Comparator.comparing(client -> client.pipeline().size() > 0))
                 .limit(Math.clamp(clients.size() - targetConnections, 0, limit))
                 .toList();
         selected.forEach(client -> selectedMs.put(client.sessionId(), nowMs));

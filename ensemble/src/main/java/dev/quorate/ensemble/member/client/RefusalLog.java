@@ -195,6 +195,10 @@ final class RefusalLog {
                 tenant.limits().connections());
     }
 
+    void onConnectionReserve(Client client, Tenant tenant, int limit) {
+        reportFor(tenant.name(), Cause.CONNECTION_RESERVE, client, tenant.name(), limit);
+    }
+
     void onRateLimited(Client client) {
         report(Cause.TENANT_REQUEST_RATE, client, client.tenantName());
     }
@@ -265,6 +269,13 @@ final class RefusalLog {
                         client,
                         watches.tenant(),
                         watches.limit());
+            case Refusal.WatchReserve reserve ->
+                reportFor(
+                        reserve.tenant(),
+                        Cause.WATCH_RESERVE,
+                        client,
+                        reserve.tenant(),
+                        settings.reads().maxMemberWatchBytes());
             case Refusal.LevelTooLow level -> onFeatureLevelTooLow(client, level.requiredLevel());
             case Refusal.PathTooLong path ->
                 report(Cause.PATH, client, LogText.quote(path.path()), ZnodePaths.MAX_LENGTH, ZnodePaths.MAX_DEPTH);

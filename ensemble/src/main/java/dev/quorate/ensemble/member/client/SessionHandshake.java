@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.member.client;
 
+import dev.quorate.ensemble.member.client.order.SyncRequests;
 import dev.quorate.ensemble.member.port.MemberSettings;
 import dev.quorate.ensemble.member.replica.Forwarder;
 import dev.quorate.ensemble.member.replica.Replica;
@@ -223,6 +224,11 @@ final class SessionHandshake {
      * unlike a write it leaves nothing behind if the client is refused.
      */
     private record AfterSync(Client client, Runnable handshake) implements SyncRequests.Sync {
+        @Override
+        public boolean isAbandoned() {
+            return client.isClosed();
+        }
+
         @Override
         public void release() {
             if (!client.isClosed()) {

@@ -10,11 +10,13 @@ import dev.quorate.ensemble.tree.DataTree;
 import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.Tenant;
+import dev.quorate.ensemble.tree.model.TenantReserve;
 import dev.quorate.ensemble.tree.model.TenantUsage;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,15 +30,23 @@ final class TenantClients {
     private final Consumer<Client> closer;
     private final boolean skipsAcl;
 
+    /** 0 for no limit. */
+    private final int maxConnections;
+
+    private final IntSupplier connections;
+
     /** By name. A client is in the set of a share exactly while {@link Client#tenant} is that share. */
     private final Map<String, TenantShare> shares = new HashMap<>();
 
-    TenantClients(RequestPipeline.Services services) {
-        this.replica = services.replica();
-        this.forwarder = services.forwarder();
-        this.refusals = services.refusals();
-        this.closer = services.closer();
-        this.skipsAcl = services.settings().get(Settings.SKIP_ACL);
+    /** @param connections returns the number of all clients */
+    TenantClients(ClientContext context, IntSupplier connections) {
+        this.connections = connections;
+        this.maxConnections = context.settings().get(Settings.MAX_CNXNS);
+        this.replica = context.replica();
+        this.forwarder = context.forwarder();
+        this.refusals = context.refusals();
+        this.closer = context.closer();
+        this.skipsAcl = context.settings().get(Settings.SKIP_ACL);
     }
 
     Confinement confinement(Caller caller) {
@@ -59,6 +69,12 @@ final class TenantClients {
             if (Tenant.Limits.exceeds(
                     share.clients().size() + 1L, tenant.limits().connections())) {
                 refusals.onTenantConnectionLimit(client, tenant);
+                return false;
+            }
+            if (maxConnections > 0
+                    && TenantReserve.applies(replica.tree().tenants())
+                    && !TenantReserve.admits(share.clients().size(), connections.getAsInt() - 1L, maxConnections)) {
+                refusals.onConnectionReserve(client, tenant, maxConnections);
                 return false;
             }
         }
@@ -106,6 +122,13 @@ final class TenantClients {
             after.clients().add(client);
         }
         client.setTenant(after);
+        client.connection()
+                .setTenant(
+                        client.tenantName(),
+                        after != null && TenantReserve.applies(replica.tree().tenants()));
+        client.pipeline()
+                .setRateLimit(
+                        after == null ? null : after.rateLimit(), client.lease().timeoutMs());
     }
 
     /** Also updates the share's rate limit, which may have changed by a transaction or with a snapshot. */

@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.member.client;
 
+import dev.quorate.ensemble.member.client.fairness.RateLimit;
 import dev.quorate.ensemble.member.refusal.Cause;
 import dev.quorate.ensemble.member.refusal.RefusalCounts;
 import dev.quorate.ensemble.metrics.Histogram;
@@ -49,8 +50,8 @@ final class TenantShare {
                 rateLimit.delayedRequests(),
                 refused.total(name, Cause.CONFINED),
                 refused.total(name, Cause.TENANT_ZNODES, Cause.TENANT_BYTES),
-                refused.total(name, Cause.TENANT_WATCHES, Cause.RESTORED_TENANT_WATCHES),
-                refused.total(name, Cause.TENANT_CONNECTIONS));
+                refused.total(name, Cause.TENANT_WATCHES, Cause.RESTORED_TENANT_WATCHES, Cause.WATCH_RESERVE),
+                refused.total(name, Cause.TENANT_CONNECTIONS, Cause.CONNECTION_RESERVE));
         return new TenantStatus(tenant, usage, clients.size(), passwordConnections, counts, latencyNs);
     }
 }

@@ -10,9 +10,6 @@ import java.util.List;
  * written when the batch ends.
  */
 public interface ClientConnection {
-    /** A reply of this size waits while {@link #isMemberFull}, even if its own client has read everything. */
-    int LARGE_REPLY_BYTES = 32 << 10;
-
     /** Returns the client's address without the port, in the form used by {@code ip} ACLs. */
     String remoteAddress();
 
@@ -41,19 +38,22 @@ public interface ClientConnection {
      */
     void reply(int xid, long zxid, Response response);
 
+    /** Whether the client must consume output before its next read. If so, {@link ClientListener#onDrained} follows. */
+    boolean hasTooMuchOutput();
+
+    /** Whether the output of all clients is near its limit, so that each read needs {@link #tryReserveReply}. */
+    boolean isOutputScarce();
+
+    /** Returns false if a reply of this size must wait for memory. If so, {@link ClientListener#onDrained} follows. */
+    boolean tryReserveReply(long bytes);
+
     /**
-     * Whether so much output is queued that no further read should be answered. {@link ClientListener#onDrained}
-     * reports when that is no longer so.
+     * Counts the connection's memory and its refusals toward a tenant.
+     *
+     * @param name empty for no tenant
+     * @param leavesReserve whether the {@link TenantReserve} applies
      */
-    boolean isFull();
-
-    /** Whether the output of all clients together has reached its limit. */
-    default boolean isMemberFull() {
-        return false;
-    }
-
-    /** Asks for {@link ClientListener#onDrained} once {@link #isMemberFull} is false and it is this client's turn. */
-    default void awaitMemberDrain() {}
+    void setTenant(String name, boolean leavesReserve);
 
     void sendWatchEvent(WatchEvent event);
 

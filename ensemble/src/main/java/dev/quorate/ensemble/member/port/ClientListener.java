@@ -22,11 +22,11 @@ public interface ClientListener {
         onRequests(connection, requests);
     }
 
-    /** A connection that was {@link ClientConnection#isFull full} can take replies again. */
+    /** A read that has waited for the memory of its reply may be tried again. */
     void onDrained(ClientConnection connection);
 
-    /** The client receives replies. This shows that it is alive while the server is not reading its requests. */
-    void onReadProgress(ClientConnection connection);
+    /** The client counts as alive, although its socket is not read and so its pings do not arrive. */
+    void onStillActive(ClientConnection connection);
 
     /** The connection has closed. Its session stays open. */
     void onDisconnected(ClientConnection connection);

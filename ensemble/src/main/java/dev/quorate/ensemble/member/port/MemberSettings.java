@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.member.port;
 
+import dev.quorate.ensemble.settings.MemoryBudget;
 import dev.quorate.ensemble.settings.Setting;
 import dev.quorate.ensemble.settings.SettingValues;
 import dev.quorate.ensemble.settings.Settings;
@@ -16,7 +17,8 @@ import java.util.function.Supplier;
 
 /** The identity of a member and the settings that it runs with. Use {@link #get} to read any of the {@link Settings}. */
 public final class MemberSettings {
-    private static final long DEFAULT_SNAPSHOT_BUFFER_BYTES = 128 << 20;
+    /** For tests and the simulator, which must not depend on the heap of their process. */
+    private static final MemoryBudget DEFAULT_BUDGET = MemoryBudget.ofHeap(4L << 30);
 
     private static final int HEARTBEATS_PER_PEER_TIMEOUT = 10;
     /** Connected clients can have twice the outstanding limit in flight. Any more is from closed connections. */
@@ -36,6 +38,7 @@ public final class MemberSettings {
     private final FeatureLevels levels;
     private final String release;
     private final ClientSecurity security;
+    private final TurnLimits turns;
 
     private MemberSettings(Builder builder) {
         id = builder.id;
@@ -52,6 +55,7 @@ public final class MemberSettings {
         levels = builder.levels;
         release = builder.release;
         security = builder.security;
+        turns = builder.turns;
     }
 
     /**
@@ -169,6 +173,10 @@ public final class MemberSettings {
         return security;
     }
 
+    public TurnLimits turns() {
+        return turns;
+    }
+
     /** Returns the {@link TxnFlags} of this member's client writes. */
     public int txnFlags() {
         return (get(Settings.ENFORCE_QUOTA) ? TxnFlags.ENFORCE_QUOTA : TxnFlags.NONE)
@@ -235,18 +243,20 @@ public final class MemberSettings {
         private String clusterId = "";
         private int heartbeatMs;
         private long maxUnappliedBytes;
-        private long snapshotBufferBytes = DEFAULT_SNAPSHOT_BUFFER_BYTES;
-        private long logQueueBytes = Storage.MAX_QUEUED_BYTES;
+        private long snapshotBufferBytes;
+        private long logQueueBytes;
         private IntToLongFunction treeBytes;
         private IntConsumer clientPortListener = port -> {};
         private FeatureLevels levels = FeatureLevels.SUPPORTED;
         private String release = "";
         private ClientSecurity security = ClientSecurity.NONE;
+        private TurnLimits turns = TurnLimits.DEFAULT;
 
         private Builder(int id, String clientAddress, Supplier<SettingValues> values) {
             this.id = id;
             this.clientAddress = clientAddress;
             this.values = values;
+            memory(DEFAULT_BUDGET);
             heartbeatMs = Math.max(1, values.get().get(Settings.PEER_TIMEOUT_MS) / HEARTBEATS_PER_PEER_TIMEOUT);
             maxUnappliedBytes = UNAPPLIED_PER_OUTSTANDING * values.get().get(Settings.OUTSTANDING_BYTES);
             treeBytes = featureLevel -> values.get().get(Settings.TREE_BYTES);
@@ -277,8 +287,10 @@ public final class MemberSettings {
             return this;
         }
 
-        public Builder logQueueBytes(long logQueueBytes) {
-            this.logQueueBytes = logQueueBytes;
+        /** Sets the limits that follow from the budget alone. */
+        public Builder memory(MemoryBudget budget) {
+            this.snapshotBufferBytes = budget.snapshotBufferBytes();
+            this.logQueueBytes = budget.logBytes();
             return this;
         }
 
@@ -304,6 +316,11 @@ public final class MemberSettings {
 
         public Builder security(ClientSecurity security) {
             this.security = security;
+            return this;
+        }
+
+        public Builder turns(TurnLimits turns) {
+            this.turns = turns;
             return this;
         }
 

@@ -74,6 +74,15 @@ public enum Cause {
             DISCONNECTED,
             Limit.TENANT_CONNECTIONS,
             "tenant {} has its limit of {} connections on this member (quorate tenant)"),
+    WATCH_RESERVE(
+            REFUSED_REQUEST,
+            Limit.WATCH_BYTES,
+            "tenant {} has most of the {} bytes for watches, and the rest is reserved for other tenants"
+                    + " (quorate.watchBytesLimit)"),
+    CONNECTION_RESERVE(
+            DISCONNECTED,
+            Limit.CONNECTIONS,
+            "tenant {} has most of the {} connections, and the rest is reserved for other tenants (maxCnxns)"),
     TENANT_REQUEST_RATE(
             THROTTLED,
             Limit.TENANT_REQUEST_RATE,

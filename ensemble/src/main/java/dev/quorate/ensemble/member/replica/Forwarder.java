@@ -36,10 +36,12 @@ public final class Forwarder {
     /** A write that was submitted and is not applied yet. */
     public static final class Unapplied {
         private final long seq;
+        private final int operations;
         private final OutcomeCallback callback;
         private Payload payload;
 
-        private Unapplied(long seq, Payload payload, OutcomeCallback callback) {
+        private Unapplied(long seq, Payload payload, int operations, OutcomeCallback callback) {
+            this.operations = operations;
             this.seq = seq;
             this.payload = payload;
             this.callback = callback;
@@ -48,6 +50,10 @@ public final class Forwarder {
         /** Returns the size of the encoded transaction. */
         public int bytes() {
             return payload.size();
+        }
+
+        public int operations() {
+            return operations;
         }
     }
 
@@ -60,6 +66,7 @@ public final class Forwarder {
 
     private long lastSeq;
     private long unappliedBytes;
+    private long unappliedOperations;
 
     public Forwarder(Origin origin) {
         this(origin, TxnCodec.MAX_BYTES);
@@ -90,6 +97,11 @@ public final class Forwarder {
         return unappliedBytes;
     }
 
+    /** Returns the number of operations in the unapplied writes. */
+    public long operations() {
+        return unappliedOperations;
+    }
+
     /** Queues a write without flags. */
     public Unapplied submit(Caller caller, Command command, OutcomeCallback callback) {
         return submit(caller, command, TxnFlags.NONE, callback);
@@ -105,10 +117,11 @@ public final class Forwarder {
         long seq = ++lastSeq;
         Payload payload = TxnCodec.encode(new Txn(origin, seq, caller, command, flags));
         Unapplied write = payload.size() <= maxBytes
-                ? new Unapplied(seq, payload, callback)
-                : new Unapplied(seq, noOp(seq), (zxid, outcome) -> callback.onApplied(zxid, TOO_LONG));
+                ? new Unapplied(seq, payload, command.operations(), callback)
+                : new Unapplied(seq, noOp(seq), 1, (zxid, outcome) -> callback.onApplied(zxid, TOO_LONG));
         unapplied.add(write);
         unappliedBytes += write.payload.size();
+        unappliedOperations += write.operations;
         unsent.add(write);
         return write;
     }
@@ -151,8 +164,7 @@ public final class Forwarder {
     /** Completes a write of this origin that was applied here. */
     public void onApplied(long seq, long zxid, Outcome outcome) {
         for (Unapplied write = unapplied.peek(); write != null && write.seq <= seq; write = unapplied.peek()) {
-            unapplied.poll();
-            unappliedBytes -= write.payload.size();
+            removeOldest();
             if (write.seq != seq) {
                 continue;
             }
@@ -165,6 +177,12 @@ public final class Forwarder {
         while (!unsent.isEmpty() && unsent.getFirst().seq <= seq) {
             unsent.removeFirst();
         }
+    }
+
+    private void removeOldest() {
+        Unapplied write = unapplied.removeFirst();
+        unappliedBytes -= write.payload.size();
+        unappliedOperations -= write.operations;
     }
 
     /** Completes a reconfig of this origin that was committed or abandoned. */
@@ -188,7 +206,7 @@ public final class Forwarder {
             return;
         }
         while (!unapplied.isEmpty() && unapplied.getFirst().seq <= last.seq()) {
-            unappliedBytes -= unapplied.removeFirst().payload.size();
+            removeOldest();
         }
         unsent.removeIf(write -> write.seq <= last.seq());
     }

@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.net.client;
 
+import dev.quorate.ensemble.member.client.admission.ClientLimits;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class ClientFrames extends LengthFieldBasedFrameDecoder {
     private static final int LENGTH_BYTES = 4;
     static final int MAX_CONNECT_BYTES = 1024;
-    private static final int LARGE_REQUEST_BYTES = 32 << 10;
+    private static final int LARGE_REQUEST_BYTES = ClientLimits.Sockets.LARGE_BYTES;
 
     private final int maxPacketBytes;
     private boolean first = true;

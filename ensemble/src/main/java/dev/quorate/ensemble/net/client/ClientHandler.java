@@ -1,11 +1,11 @@
 package dev.quorate.ensemble.net.client;
 
 import dev.quorate.ensemble.logging.LogText;
-import dev.quorate.ensemble.member.port.ClientConnection;
+import dev.quorate.ensemble.member.client.admission.ClientSocket;
+import dev.quorate.ensemble.member.client.admission.ConnectionFlow;
 import dev.quorate.ensemble.member.port.ClientListener.ClientRequest;
 import dev.quorate.ensemble.member.refusal.Cause;
 import dev.quorate.ensemble.metrics.ConnectionStats;
-import dev.quorate.ensemble.net.client.RequestAdmission.Wait;
 import dev.quorate.ensemble.net.tls.PortTls;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.wire.ClientCodec;
@@ -16,6 +16,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.codec.CorruptedFrameException;
 import io.netty.handler.codec.DecoderException;
@@ -23,28 +24,22 @@ import io.netty.handler.codec.TooLongFrameException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The netty handler of one client connection. It decodes requests, encodes replies and applies flow control.
+ * The netty handler of one client connection. It decodes requests, encodes replies, and carries out what its
+ * {@link ConnectionFlow} decides.
  *
  * <p>The requests from one socket read go to the loop as one batch. Output is encoded only as fast as the client reads
  * it, so a slow reader costs references to values and not copies. Methods run on the channel's thread unless their
  * comment names another.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the channel, and the close is reported
-final class ClientHandler extends ChannelInboundHandlerAdapter implements PartialRequest.Listener {
+final class ClientHandler extends ChannelInboundHandlerAdapter {
     private static final int CHUNK_BYTES = 64 << 10;
     private static final int REPLY_HEADER_BYTES = 128;
-    private static final int PROGRESS_CHECK_MS = 1_000;
-    private static final int MAX_BLOCKED_MS = 2_000;
-    private static final long ACTIVITY_REPORT_NS = 100_000_000;
 
     /** The state of the connection, which determines how a packet is interpreted. */
     private enum Phase {
@@ -62,37 +57,30 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Partia
     private final Channel channel;
     private final LoopConnection connection;
     private final ConnectionMeter meter;
+    private final ConnectionFlow flow;
     private final ArrayDeque<Outgoing> outgoing = new ArrayDeque<>();
-    /** The requests that are decoded and not passed to the loop. The socket is not read while any must wait. */
-    private List<ClientRequest> batch = new ArrayList<>();
-    /** The size of the requests in the batch that {@link #outstandingBytes} does not include yet. */
-    private long batchBytes;
-
-    private int outstanding;
-    private long outstandingBytes;
-    private long activityReportedNs = System.nanoTime();
     private Phase phase = Phase.NEW;
     private boolean knownToLoop;
     private boolean withReadOnly;
-    private boolean awaitingAdmission;
-    private Wait admissionWait = Wait.BUSY;
-    private int admissionWaitCount;
-    private boolean monitoringProgress;
-    private long stalledMs;
-    /** How long the socket has been busy with one chunk of output. */
-    private long unwritableMs;
 
-    private @Nullable PartialRequest partialRequest;
-    private long sentBytes;
+    /** The size of the requests that were decoded since the last poll. */
+    private long decodedBytes;
+
+    /** The writes that the socket has not accepted yet. */
+    private int unfinishedWrites;
+
+    /** True within {@link #drain}, where Netty reports the writes that complete at once. */
+    private boolean draining;
+
     /** 0 until the session is established. */
     private volatile long sessionId;
-    /** A busy client is throttled very often, so each cause is reported once per connection. */
-    private final Set<Cause> reportedThrottling = EnumSet.noneOf(Cause.class);
 
     ClientHandler(ClientServer server, Channel channel, String remoteAddress) {
         this.server = server;
         this.channel = channel;
-        this.connection = new LoopConnection(this, server.outputBudget(), remoteAddress);
+        this.flow = server.admission().open(new Decisions(), remoteAddress);
+        this.connection = new LoopConnection(
+                this::deliver, flow, server.limits().sockets().largeBytes(), remoteAddress);
         this.meter = new ConnectionMeter(
                 server.traffic(),
                 new ConnectionStats(
@@ -102,11 +90,11 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Partia
 
     /** Registers the new connection. */
     void onOpened() {
-        server.outputBudget().register(connection);
         meter.onOpened();
         channel.closeFuture().addListener(closed -> {
-            connection.onClosed();
             meter.onClosed();
+            // Closing can happen within any method of this class, and before the channel was active.
+            onChannelThread(this::onClosed);
         });
     }
 
@@ -139,10 +127,11 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Partia
             return;
         }
         if (message instanceof ClientFrames.Partial partial) {
-            onPartialRequest(partial);
+            flow.onPartialRequest(partial.bytes(), partial.receivedBytes());
+            poll(0);
             return;
         }
-        releasePartialRequest();
+
         var packet = (ByteBuf) message;
         try {
             switch (phase) {
@@ -153,57 +142,23 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Partia
         } finally {
             packet.release();
         }
-        if (batchBytes >= CHUNK_BYTES) {
+        if (decodedBytes >= CHUNK_BYTES) {
             // Netty reads a socket many times before it completes, so the limits would be checked too late.
-            resume();
-        }
-    }
-
-    private void onPartialRequest(ClientFrames.Partial partial) {
-        if (partialRequest == null) {
-            partialRequest = new PartialRequest(
-                    server.partialRequests(), channel.eventLoop(), connection.remoteAddress(), partial.bytes(), this);
-        }
-        partialRequest.onReceived(partial.receivedBytes());
-        updateAutoRead();
-    }
-
-    @Override
-    public void onGranted() {
-        updateAutoRead();
-    }
-
-    @Override
-    public void onStillDelayed() {
-        onLoop(() -> server.clients().onReadProgress(connection));
-    }
-
-    @Override
-    public void onTooSlow(int bytes) {
-        evict(Cause.SLOW_SENDER, "it sends a request of " + bytes + " bytes too slowly, while others wait");
-    }
-
-    private void releasePartialRequest() {
-        if (partialRequest != null) {
-            partialRequest.release();
-            partialRequest = null;
+            poll(0);
         }
     }
 
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
-        resume();
+        poll(0);
     }
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext context) {
-        if (channel.isWritable()) {
-            unwritableMs = 0;
+        if (channel.isWritable() && !draining) {
             drain();
-        } else {
-            monitorProgress();
+            poll(0);
         }
-        updateAutoRead();
     }
 
     /** Closes a half-closed connection, unless the client is waiting for the answer to a four-letter word. */
@@ -214,15 +169,13 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Partia
         }
     }
 
-    @Override
-    public void channelInactive(ChannelHandlerContext context) {
-        submit(batch.size()); // it may end with a CloseSession
+    private void onClosed() {
+        List<ClientRequest> backlog = flow.onClosed();
+        if (phase == Phase.CONNECTED) {
+            submit(backlog);
+        }
         phase = Phase.CLOSING;
         outgoing.clear();
-        batch.clear();
-        server.admission().cancel(this);
-        releasePartialRequest();
-        releaseRequests(outstanding);
         if (knownToLoop) {
             server.loop().execute(() -> server.clients().onDisconnected(connection));
         }
@@ -266,7 +219,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Partia
     }
 
     private void warn(Cause cause, String reason) {
-        server.log().warn(cause, connection.remoteAddress(), sessionId, reason);
+        server.log().warn(cause, connection.remoteAddress(), sessionId, connection.tenant(), reason);
     }
 
     /** Closes the connection, because a client that missed a reply must neither wait for it nor receive later ones. */
@@ -277,46 +230,15 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Partia
     }
 
     /** Passes the output of one batch to the channel's thread. Runs on the loop. */
-    void deliver(Outgoing.Batch output) {
+    private void deliver(Outgoing.Batch output) {
+        onChannelThread(() -> acceptOrClose(output));
+    }
+
+    private void onChannelThread(Runnable task) {
         try {
-            channel.eventLoop().execute(() -> acceptOrClose(output));
+            channel.eventLoop().execute(task);
         } catch (RejectedExecutionException e) {
             server.log().onConnectionLost(connection.remoteAddress(), e); // the network stopped before the loop
-        }
-    }
-
-    /** Resumes reading after {@link RequestAdmission#await}. Any thread may call this. */
-    void resumeLater() {
-        channel.eventLoop().execute(() -> {
-            awaitingAdmission = false;
-            resume();
-        });
-    }
-
-    /** Returns the size of unread output above which this client's reads wait. Any thread may call this. */
-    long maxUnreadBytes() {
-        return server.limits().connections().maxUnreadBytes();
-    }
-
-    /** Any thread may call this. */
-    void onLoop(Runnable task) {
-        server.loop().execute(task);
-    }
-
-    /** Retries the reads that waited for output to drain. Runs on the loop. */
-    void resumeReads() {
-        server.clients().onDrained(connection);
-    }
-
-    /** Reports that the loop delays this client's reads because of unread output. Runs on the loop. */
-    void onReadsDelayed(boolean sharedLimit) {
-        var limits = server.limits().connections();
-        if (sharedLimit) {
-            warn(
-                    Cause.GLOBAL_UNREAD_BYTES,
-                    "the unread output of all clients exceeds " + limits.maxTotalUnreadBytes() + " bytes");
-        } else {
-            warn(Cause.CONNECTION_UNREAD_BYTES, "its unread output exceeds " + limits.maxUnreadBytes() + " bytes");
         }
     }
 
@@ -324,6 +246,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Partia
         var request = ClientCodec.decodeConnect(packet);
         meter.onConnectRequest(request.sessionId());
         phase = Phase.CONNECTING;
+        flow.onConnectRequest();
         withReadOnly = request.hasReadOnly();
         connection.setAcceptsReadOnly(request.readOnly());
         connection.setCertificateChain(PortTls.certificateChain(channel));
@@ -339,53 +262,36 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Partia
     }
 
     private void addRequest(ByteBuf packet) throws MalformedPacketException {
-        batchBytes += packet.readableBytes();
+        int bytes = packet.readableBytes();
         var decoded = ClientCodec.decodeRequest(packet);
         meter.onDecoded(decoded.request());
-        batch.add(new ClientRequest(decoded.xid(), decoded.request()));
+        decodedBytes += bytes;
+        flow.onDecoded(new ClientRequest(decoded.xid(), decoded.request()), bytes);
     }
 
-    /** Passes on as many requests as the limits allow, and then decides whether to read more. */
-    private void resume() {
-        submit(server.admission().allowance(outstanding));
-        updateAutoRead();
+    /** Passes the requests that the flow admits to the loop, and starts or stops reading as it says. */
+    private void poll(int replies) {
+        if (decodedBytes > 0) {
+            meter.onReceived(decodedBytes);
+            decodedBytes = 0;
+        }
+        submit(flow.poll(replies, outgoing.size(), unfinishedWrites > 0 || !outgoing.isEmpty()));
+        boolean mayRead = flow.mayRead();
+        if (channel.config().isAutoRead() != mayRead) {
+            channel.config().setAutoRead(mayRead);
+            meter.setReading(mayRead);
+        }
     }
 
-    /** Passes up to this many decoded requests to the loop. They wait here until the session is established. */
-    private void submit(int allowance) {
-        if (batch.isEmpty() || phase != Phase.CONNECTED) {
+    private void submit(List<ClientRequest> requests) {
+        if (requests.isEmpty()) {
             return;
         }
-        int count = Math.min(allowance, batch.size());
-        long bytes = batchBytes;
-        batchBytes = 0;
-        outstandingBytes += bytes;
-        server.admission().acquire(count, bytes);
-        meter.onReceived(bytes);
-        if (count == 0) {
-            return;
-        }
-        List<ClientRequest> requests = takeRequests(count);
-        if (outstanding == 0) {
-            server.admission().onBusyChanged(true);
-        }
-        outstanding += count;
         long readNs = System.nanoTime();
-        meter.onSubmitted(count, readNs);
+        meter.onSubmitted(requests.size(), readNs);
         server.loop()
                 .execute(() -> server.clients()
                         .onRequests(connection, requests, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - readNs)));
-    }
-
-    private List<ClientRequest> takeRequests(int count) {
-        List<ClientRequest> all = batch;
-        if (count == all.size()) {
-            batch = new ArrayList<>(Math.min(count, 64));
-            return all;
-        }
-        List<ClientRequest> taken = new ArrayList<>(all.subList(0, count));
-        all.subList(0, count).clear();
-        return taken;
     }
 
     private void acceptOrClose(Outgoing.Batch output) {
@@ -397,70 +303,52 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Partia
     }
 
     private void acceptOutput(Outgoing.Batch output) {
-        releaseRequests(Math.min(output.credit(), outstanding));
-        if (phase == Phase.CLOSING) {
-            return;
+        if (phase != Phase.CLOSING) {
+            outgoing.addAll(output.items());
+            drain();
         }
-        outgoing.addAll(output.items());
-        drain();
-        if (outgoing.size() > server.limits().connections().maxQueued()) {
-            evict(
-                    Cause.QUEUED_OUTPUT,
-                    outgoing.size() + " replies and events are queued for it, more than "
-                            + server.limits().connections().maxQueued());
-        }
-        resume();
-        if (output.credit() > 0 && phase == Phase.CONNECTED && !channel.config().isAutoRead()) {
-            reportActivity();
-        }
-    }
-
-    /** A reply counts as session activity while the client's pings are not read. */
-    private void reportActivity() {
-        long nowNs = System.nanoTime();
-        if (nowNs - activityReportedNs >= ACTIVITY_REPORT_NS) {
-            activityReportedNs = nowNs;
-            onLoop(() -> server.clients().onReadProgress(connection));
-        }
-    }
-
-    private void releaseRequests(int requests) {
-        int unanswered = outstanding + batch.size();
-        long bytes = requests == unanswered ? outstandingBytes : outstandingBytes / unanswered * requests;
-        if (requests == 0 && bytes == 0) {
-            return;
-        }
-        outstanding -= requests;
-        outstandingBytes -= bytes;
-        if (requests > 0 && outstanding == 0) {
-            server.admission().onBusyChanged(false);
-        }
-        server.admission().release(requests, bytes);
+        poll(output.credit());
     }
 
     /** Encodes and writes queued output in chunks while the channel is writable. */
     private void drain() {
-        while (!outgoing.isEmpty() && channel.isWritable() && phase != Phase.CLOSING) {
-            ByteBuf out = channel.alloc().ioBuffer(Math.min(CHUNK_BYTES, outgoing.size() * 128));
-            long bytes;
-            try {
-                bytes = encodeChunk(out);
-            } catch (Throwable failed) {
-                out.release();
-                throw failed;
+        draining = true;
+        try {
+            while (!outgoing.isEmpty() && channel.isWritable() && phase != Phase.CLOSING) {
+                writeChunk();
             }
-            // Read the phase first: the write may complete at once and reenter this method.
-            boolean last = phase == Phase.CLOSING;
-            int size = out.readableBytes();
-            var written = channel.writeAndFlush(out).addListener(done -> {
-                sentBytes += size;
-                connection.onSent(bytes);
-            });
-            if (last) {
-                written.addListener(ChannelFutureListener.CLOSE);
-            }
+        } finally {
+            draining = false;
         }
-        connection.setSocketFull(!channel.isWritable());
+    }
+
+    private void writeChunk() {
+        ByteBuf out = channel.alloc().ioBuffer(Math.min(CHUNK_BYTES, outgoing.size() * 128));
+        long bytes;
+        try {
+            bytes = encodeChunk(out);
+        } catch (Throwable failed) {
+            out.release();
+            throw failed;
+        }
+        boolean last = phase == Phase.CLOSING;
+        // A large reply goes in slices, so that a slow reader shows progress.
+        while (out.readableBytes() > 2 * CHUNK_BYTES) {
+            channel.write(out.readRetainedSlice(CHUNK_BYTES)).addListener(done -> flow.onSent(0));
+        }
+        unfinishedWrites++;
+        var written = channel.writeAndFlush(out).addListener(done -> onWritten(bytes));
+        if (last) {
+            written.addListener(ChannelFutureListener.CLOSE);
+        }
+    }
+
+    private void onWritten(long bytes) {
+        unfinishedWrites--;
+        flow.onSent(bytes);
+        if (!draining) {
+            poll(0);
+        }
     }
 
     /** Returns the estimated size of the items that were encoded. */
@@ -496,7 +384,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Partia
                     sessionId = connected.sessionId();
                     meter.onSessionEstablished(
                             connected.sessionId(), connected.timeoutMs(), PortTls.isEncrypted(channel));
-                    submit(server.admission().allowance(outstanding));
+                    flow.onSessionEstablished();
                 }
             }
             case Outgoing.Reply reply -> {
@@ -511,162 +399,38 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Partia
         }
     }
 
-    /** Starts or stops reading from the socket according to the limits. */
-    private void updateAutoRead() {
-        boolean atOwnLimit = outstanding >= server.limits().requests().perConnection();
-        if (atOwnLimit && reportedThrottling.add(Cause.CONNECTION_OUTSTANDING)) {
-            warn(Cause.CONNECTION_OUTSTANDING, "it has " + outstanding + " outstanding requests");
+    /** Any thread may call these methods. */
+    private final class Decisions implements ClientSocket {
+        @Override
+        public void pollLater() {
+            onChannelThread(() -> poll(0));
         }
-        boolean shouldRead = !atOwnLimit && outgoing.isEmpty() && channel.isWritable() && phase != Phase.CONNECTING;
-        boolean hasWaitingRequests = !batch.isEmpty() && batchBytes == 0;
-        if (phase == Phase.CONNECTED
-                && (hasWaitingRequests
-                        || (shouldRead && server.admission().isFullFor(outstanding, outstandingBytes)))) {
-            shouldRead = false;
-            awaitAdmission();
+
+        @Override
+        public void retryReadsLater() {
+            server.loop().execute(() -> server.clients().onDrained(connection));
         }
-        if (partialRequest != null) {
-            if (shouldRead) {
-                partialRequest.reserve();
-            }
-            partialRequest.setThrottled(atOwnLimit || (awaitingAdmission && !shouldRead));
-            shouldRead &= partialRequest.isGranted();
+
+        @Override
+        public void reportActivityLater() {
+            server.loop().execute(() -> server.clients().onStillActive(connection));
         }
-        if (channel.config().isAutoRead() != shouldRead) {
-            channel.config().setAutoRead(shouldRead);
-            meter.setReading(shouldRead);
+
+        @Override
+        public void evictLater() {
+            server.traffic().slowClosed.increment();
+            onChannelThread(() -> {
+                phase = Phase.CLOSING;
+                if (channel.isOpen()) {
+                    channel.config().setOption(ChannelOption.SO_LINGER, 0);
+                    channel.close();
+                }
+            });
         }
-    }
 
-    private void awaitAdmission() {
-        // A connection that began to wait with outstanding requests can resume much earlier without them.
-        Wait wait = outstanding > 0 ? Wait.BUSY : batch.isEmpty() ? Wait.IDLE : Wait.DECODED;
-        if (!awaitingAdmission || wait.compareTo(admissionWait) > 0) {
-            awaitingAdmission = true;
-            admissionWait = wait;
-            admissionWaitCount++;
-            reportSharedRequestLimit();
-            server.admission().await(this, wait);
-            if (outstanding == 0) {
-                monitorAdmission();
-            }
+        @Override
+        public void report(Cause cause, String reason) {
+            warn(cause, reason);
         }
-    }
-
-    private void reportSharedRequestLimit() {
-        var limits = server.limits().requests();
-        if (server.admission().isAtByteLimit()) {
-            if (reportedThrottling.add(Cause.GLOBAL_OUTSTANDING_BYTES)) {
-                warn(
-                        Cause.GLOBAL_OUTSTANDING_BYTES,
-                        "the outstanding requests of all clients have reached " + limits.totalBytes() + " bytes");
-            }
-        } else if (reportedThrottling.add(Cause.GLOBAL_OUTSTANDING)) {
-            warn(
-                    Cause.GLOBAL_OUTSTANDING,
-                    "all clients together have reached " + limits.total() + " outstanding requests");
-        }
-    }
-
-    /**
-     * At twice the shared limit no connection is read, not even for pings. If that lasts, this disconnects the client
-     * that has the most of what is exhausted, so that the other sessions do not expire.
-     */
-    private void monitorAdmission() {
-        int waitCount = admissionWaitCount;
-        channel.eventLoop()
-                .schedule(
-                        () -> {
-                            if (awaitingAdmission && admissionWaitCount == waitCount && channel.isActive()) {
-                                server.outputBudget()
-                                        .evictBusiest(server.admission().isFullOfBytes());
-                                monitorAdmission();
-                            }
-                        },
-                        MAX_BLOCKED_MS,
-                        TimeUnit.MILLISECONDS);
-    }
-
-    /** Any thread may call this. The value may be stale. */
-    int outstanding() {
-        return outstanding;
-    }
-
-    /** Any thread may call this. The value may be stale. */
-    long outstandingBytes() {
-        return outstandingBytes;
-    }
-
-    /**
-     * Monitors a client whose socket buffer is full. Progress counts as session activity, because the client's pings
-     * are not read meanwhile. A client without progress is disconnected after the timeout, or sooner if its requests
-     * help to block all other clients.
-     */
-    private void monitorProgress() {
-        if (monitoringProgress) {
-            return;
-        }
-        monitoringProgress = true;
-        int limitMs = server.limits().connections().slowTimeoutMs();
-        int checkMs = Math.min(PROGRESS_CHECK_MS, limitMs);
-        long acceptedBefore = acceptedBytes();
-        channel.eventLoop()
-                .schedule(
-                        () -> {
-                            monitoringProgress = false;
-                            boolean progressed = acceptedBytes() != acceptedBefore;
-                            stalledMs = progressed ? 0 : stalledMs + checkMs;
-                            unwritableMs += checkMs;
-                            if (progressed && phase == Phase.CONNECTED) {
-                                server.loop().execute(() -> server.clients().onReadProgress(connection));
-                            }
-                            if (!channel.isActive() || channel.isWritable()) {
-                                stalledMs = 0;
-                                unwritableMs = 0;
-                            } else if (stalledMs >= limitMs) {
-                                evict(Cause.SLOW_READER, "it has read nothing for " + stalledMs + " ms");
-                            } else if (!progressed
-                                    && outstanding > 0
-                                    && server.admission().isFullForAll()) {
-                                evict(
-                                        Cause.BLOCKS_OTHER_CLIENTS,
-                                        "it has read nothing for " + stalledMs
-                                                + " ms, and outstanding requests block all clients");
-                            } else if (unwritableMs > MAX_BLOCKED_MS
-                                    && connection.unreadBytes() >= ClientConnection.LARGE_REPLY_BYTES
-                                    && server.outputBudget().hasWaiters()) {
-                                evict(
-                                        Cause.MOST_UNREAD_BYTES,
-                                        "it has not finished reading a reply for " + unwritableMs
-                                                + " ms, while others wait for that memory");
-                            } else {
-                                monitorProgress();
-                            }
-                        },
-                        checkMs,
-                        TimeUnit.MILLISECONDS);
-    }
-
-    /** Returns the total number of bytes that the socket has accepted. */
-    private long acceptedBytes() {
-        var buffer = channel.unsafe().outboundBuffer();
-        return sentBytes + (buffer == null ? 0 : buffer.currentProgress());
-    }
-
-    /** Any thread may call this. */
-    void evictLater(Cause cause, String reason) {
-        onChannelThread(() -> evict(cause, reason));
-    }
-
-    /** Runs the task later, also if the caller is on the channel's thread. */
-    void onChannelThread(Runnable task) {
-        channel.eventLoop().execute(task);
-    }
-
-    private void evict(Cause cause, String reason) {
-        server.traffic().slowClosed.increment();
-        warn(cause, reason);
-        phase = Phase.CLOSING;
-        channel.close();
     }
 }

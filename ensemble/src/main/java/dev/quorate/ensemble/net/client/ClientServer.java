@@ -1,6 +1,8 @@
 package dev.quorate.ensemble.net.client;
 
 import dev.quorate.admin.Limit;
+import dev.quorate.ensemble.member.client.admission.AdmissionControl;
+import dev.quorate.ensemble.member.client.admission.ClientLimits;
 import dev.quorate.ensemble.member.port.ClientListener;
 import dev.quorate.ensemble.member.refusal.Cause;
 import dev.quorate.ensemble.member.refusal.LimitReport;
@@ -22,6 +24,7 @@ import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,9 +42,7 @@ public final class ClientServer implements AutoCloseable {
     private final ClientListener clients;
     private final FourLetterWordHandler words;
     private final ClientPortCounters traffic;
-    private final RequestAdmission admission;
-    private final OutboundBufferBudget outputBudget;
-    private final PartialRequestBudget partialRequests;
+    private final AdmissionControl admission;
     private final ClientPortLog log;
     private final WordAnswers wordAnswers;
     private final Map<InetAddress, Integer> perAddress = new ConcurrentHashMap<>();
@@ -102,20 +103,29 @@ public final class ClientServer implements AutoCloseable {
         this.loop = loop;
         this.clients = clients;
         this.words = words;
-        this.admission = new RequestAdmission(limits.requests());
-        this.outputBudget = new OutboundBufferBudget(limits.connections().maxTotalUnreadBytes());
-        this.partialRequests = new PartialRequestBudget(limits.requests().partialBytes());
+        this.admission = new AdmissionControl(limits, (delayMs, task) -> schedule(network, delayMs, task));
         this.port = newPort(network, "clients", tls);
         this.securePort = newPort(network, "TLS clients", tls.withMode(PortMode.TLS));
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored") // the check is never cancelled
+    private static void schedule(Network network, int delayMs, Runnable task) {
+        if (!network.clients().isShuttingDown()) {
+            network.clients().schedule(task, delayMs, TimeUnit.MILLISECONDS);
+        }
+    }
+
     private ListeningPort newPort(Network network, String audience, PortTls tls) {
+        ClientLimits.Sockets sockets = limits.sockets();
         return new ListeningPort(
                 audience,
-                new ServerBootstrap()
+                network.limitUnsentBytes(new ServerBootstrap(), sockets.sendBytes())
                         .group(network.clients())
                         .channel(network.serverChannel())
                         .option(ChannelOption.SO_BACKLOG, BACKLOG)
+                        // Accepted sockets inherit the size, which Linux doubles. Without it, each could grow to
+                        // megabytes.
+                        .option(ChannelOption.SO_RCVBUF, sockets.receiveBytes() / 2)
                         .handler(descriptors)
                         .childOption(ChannelOption.TCP_NODELAY, true)
                         .childOption(ChannelOption.SO_KEEPALIVE, true)
@@ -196,7 +206,7 @@ public final class ClientServer implements AutoCloseable {
 
     /** Returns the number of unanswered requests. */
     public int outstanding() {
-        return admission.outstanding();
+        return (int) admission.usage().requests();
     }
 
     /** Stops accepting connections. Open connections stay open. */
@@ -226,16 +236,8 @@ public final class ClientServer implements AutoCloseable {
         return wordAnswers;
     }
 
-    RequestAdmission admission() {
+    AdmissionControl admission() {
         return admission;
-    }
-
-    PartialRequestBudget partialRequests() {
-        return partialRequests;
-    }
-
-    OutboundBufferBudget outputBudget() {
-        return outputBudget;
     }
 
     ClientPortLog log() {

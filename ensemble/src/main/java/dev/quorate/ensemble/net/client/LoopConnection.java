@@ -1,46 +1,40 @@
 package dev.quorate.ensemble.net.client;
 
+import dev.quorate.ensemble.member.client.admission.ConnectionFlow;
 import dev.quorate.ensemble.member.port.ClientConnection;
-import dev.quorate.ensemble.member.refusal.Cause;
+import dev.quorate.ensemble.member.refusal.RefusalCounts;
 import dev.quorate.ensemble.tree.model.Response;
 import dev.quorate.ensemble.tree.model.WatchEvent;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 
 /**
  * The {@link ClientConnection} that the event loop uses for a netty channel. It collects the output of a batch and
- * passes it to the channel's thread in one step. It also counts the output that the client has not read yet.
+ * passes it to the channel's thread in one step.
  */
 final class LoopConnection implements ClientConnection {
     private static final long EVENT_BYTES = 64;
     private static final Outgoing CLOSE = new Outgoing.Close();
 
-    private final ClientHandler handler;
+    private final Consumer<Outgoing.Batch> handler;
+    private final ConnectionFlow flow;
+    private final int largeBytes;
     private final String remoteAddress;
     private List<Outgoing> queued = new ArrayList<>();
-    private long queuedBytes;
+    /** The size of the queued output that the flow has not counted yet. */
+    private long uncountedBytes;
+
     private int credit;
-    /** Delayed reads are reported once per connection. */
-    private boolean delayReported;
-    /** Whether this connection waits in the queue of the budget. */
-    private boolean awaitsTurn;
-
-    private final OutboundBufferBudget budget;
-    private final AtomicLong unreadBytes = new AtomicLong();
-    /** Whether the loop waits to be notified that the output has drained. */
-    private volatile boolean drainAwaited;
-
-    private volatile boolean socketFull;
-    private volatile boolean evicted;
-    private volatile boolean closed;
+    private volatile String tenant = RefusalCounts.NO_TENANT;
     private volatile boolean acceptsReadOnly;
     private volatile List<X509Certificate> certificateChain = List.of();
 
-    LoopConnection(ClientHandler handler, OutboundBufferBudget budget, String remoteAddress) {
+    LoopConnection(Consumer<Outgoing.Batch> handler, ConnectionFlow flow, int largeBytes, String remoteAddress) {
         this.handler = handler;
-        this.budget = budget;
+        this.flow = flow;
+        this.largeBytes = largeBytes;
         this.remoteAddress = remoteAddress;
     }
 
@@ -77,122 +71,43 @@ final class LoopConnection implements ClientConnection {
     @Override
     public void reply(int xid, long zxid, Response response) {
         long bytes = response.bytes();
-        queuedBytes += bytes;
+        uncountedBytes += bytes;
         queued.add(new Outgoing.Reply(xid, zxid, response, bytes));
-        if (bytes >= LARGE_REPLY_BYTES) {
+        if (bytes >= largeBytes) {
             countQueuedBytes(); // the next client in this batch must already see it
         }
     }
 
     @Override
-    public boolean isFull() {
-        if (!exceedsOutputLimit()) {
-            return false;
-        }
-        drainAwaited = true;
-        reportDelay();
-        return exceedsOutputLimit(); // the client may have read its output in the meantime
+    public boolean hasTooMuchOutput() {
+        return flow.hasTooMuchOutput(uncountedBytes);
     }
 
     @Override
-    public boolean isMemberFull() {
-        return budget.isExceeded();
+    public boolean isOutputScarce() {
+        return flow.isOutputScarce();
     }
 
     @Override
-    public void awaitMemberDrain() {
-        reportDelay();
-        if (!awaitsTurn) {
-            awaitsTurn = true;
-            budget.await(this);
-        }
+    public boolean tryReserveReply(long bytes) {
+        return flow.tryReserveReply(bytes);
     }
 
-    /** Lets the loop retry this client's reads, and then passes the turn on. Any thread may call this. */
-    void takeTurn() {
-        handler.onLoop(() -> {
-            awaitsTurn = false;
-            handler.resumeReads();
-            budget.passTurn();
-        });
+    @Override
+    public void setTenant(String name, boolean leavesReserve) {
+        tenant = name;
+        flow.setTenant(leavesReserve ? name : null);
     }
 
-    private void reportDelay() {
-        if (!delayReported) {
-            delayReported = true;
-            handler.onReadsDelayed(budget.isExceeded());
-        }
-    }
-
-    private boolean exceedsOutputLimit() {
-        long bytes = unreadBytes.get() + queuedBytes;
-        return bytes > (budget.isExceeded() ? 0 : handler.maxUnreadBytes());
-    }
-
-    /** Returns the size of the output that the client has not read, excluding the small items of the loop's current batch. */
-    long unreadBytes() {
-        return unreadBytes.get();
-    }
-
-    /** Returns the approximate number of unanswered requests. Any thread may call this. */
-    int outstanding() {
-        return handler.outstanding();
-    }
-
-    /** Returns the approximate size of the unanswered requests. Any thread may call this. */
-    long outstandingBytes() {
-        return handler.outstandingBytes();
-    }
-
-    /** Records that the socket accepted this much output. Runs on the channel's thread. */
-    void onSent(long bytes) {
-        if (closed) {
-            return;
-        }
-        unreadBytes.addAndGet(-bytes);
-        budget.add(-bytes);
-        if (drainAwaited && unreadBytes.get() <= (budget.isExceeded() ? 0 : handler.maxUnreadBytes())) {
-            drainAwaited = false;
-            handler.onLoop(handler::resumeReads);
-        }
-    }
-
-    /** Runs on the channel's thread. */
-    void onClosed() {
-        closed = true;
-        budget.unregister(this, unreadBytes.getAndSet(0));
-    }
-
-    /** Records whether the socket has stopped accepting output. Runs on the channel's thread. */
-    void setSocketFull(boolean full) {
-        if (socketFull != full) {
-            socketFull = full;
-            budget.add(0);
-        }
-    }
-
-    boolean isSocketFull() {
-        return socketFull;
-    }
-
-    /** Disconnects the client because of a shared limit. Any thread may call this. */
-    void evict(Cause cause, String reason) {
-        evicted = true;
-        handler.evictLater(cause, reason);
-    }
-
-    void onChannelThread(Runnable task) {
-        handler.onChannelThread(task);
-    }
-
-    boolean isEvicted() {
-        return evicted;
+    /** Any thread may call this. */
+    String tenant() {
+        return tenant;
     }
 
     @Override
     public void sendWatchEvent(WatchEvent event) {
         long bytes = EVENT_BYTES + event.path().length();
-        queuedBytes += bytes;
+        uncountedBytes += bytes;
         queued.add(new Outgoing.Event(event, bytes));
     }
 
@@ -205,13 +120,12 @@ final class LoopConnection implements ClientConnection {
         var batch = new Outgoing.Batch(queued, credit);
         queued = new ArrayList<>(Math.min(queued.size(), 64));
         credit = 0;
-        handler.deliver(batch);
+        handler.accept(batch);
     }
 
     private void countQueuedBytes() {
-        unreadBytes.addAndGet(queuedBytes);
-        budget.add(closed ? queuedBytes - unreadBytes.getAndSet(0) : queuedBytes);
-        queuedBytes = 0;
+        flow.onQueued(uncountedBytes);
+        uncountedBytes = 0;
     }
 
     /** Takes effect at the next {@link #flush}. */

@@ -1,3 +1,3 @@
-/** The client port: connection limits, framing, flow control, and the exchange of batches with the loop. */
+/** The client port: connection limits, framing, and the exchange of batches with the loop. */
 @org.jspecify.annotations.NullMarked
 package dev.quorate.ensemble.net.client;

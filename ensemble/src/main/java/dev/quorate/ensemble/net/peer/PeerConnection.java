@@ -6,7 +6,6 @@ import dev.quorate.ensemble.logging.LogText;
 import dev.quorate.ensemble.member.port.Transport.LocalInfo;
 import dev.quorate.ensemble.member.rollback.DiskWatermark;
 import dev.quorate.ensemble.net.peer.PeerAdmission.Refusal;
-import dev.quorate.ensemble.settings.MemoryBudget;
 import dev.quorate.ensemble.wire.MalformedPacketException;
 import dev.quorate.ensemble.wire.PeerCodec;
 import dev.quorate.ensemble.zab.MemberIds;
@@ -50,7 +49,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
 
     private static final int CHUNK_BYTES = 256 << 10;
     private static final int MIN_HANDSHAKE_TIMEOUT_MS = 2000;
-    private static final long MAX_UNPROCESSED_BYTES = MemoryBudget.ofProcess().peerInputBytes();
+    private final long maxUnprocessedBytes;
 
     /** Receives the events of connections. Methods run on the loop unless their comment names another thread. */
     interface Listener {
@@ -126,12 +125,14 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
             PeerFrames frames,
             int dialedId,
             int timeoutMs,
+            long maxUnprocessedBytes,
             PeerAdmission admission,
             PeerTls tls,
             Executor loop,
             Listener listener) {
         this.channel = channel;
         this.frames = frames;
+        this.maxUnprocessedBytes = maxUnprocessedBytes;
         this.dialedId = dialedId;
         this.timeoutMs = timeoutMs;
         this.admission = admission;
@@ -216,7 +217,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         long bytes = batchBytes;
         batch = new ArrayList<>();
         batchBytes = 0;
-        if (unprocessedBytes.addAndGet(bytes) > MAX_UNPROCESSED_BYTES) {
+        if (unprocessedBytes.addAndGet(bytes) > maxUnprocessedBytes) {
             channel.config().setAutoRead(false);
         }
         loop.execute(() -> listener.onMessages(this, messages, bytes));
@@ -310,7 +311,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
 
     private void resumeReadingIfCaughtUp() {
         if (!paused
-                && unprocessedBytes.get() < MAX_UNPROCESSED_BYTES / 2
+                && unprocessedBytes.get() < maxUnprocessedBytes / 2
                 && !channel.config().isAutoRead()) {
             channel.config().setAutoRead(true);
         }

@@ -215,7 +215,8 @@ public final class PeerTransport implements Transport, WatermarkSender, AutoClos
             }
             var frames = new PeerFrames();
             int timeoutMs = settings.timeoutMs();
-            var connection = new PeerConnection(channel, frames, dialedId, timeoutMs, admission, tls, loop, links);
+            var connection = new PeerConnection(
+                    channel, frames, dialedId, timeoutMs, settings.maxUnprocessedBytes(), admission, tls, loop, links);
             // In front of TLS, so that a part of a record counts as activity.
             channel.pipeline()
                     .addLast(

@@ -12,10 +12,12 @@ import org.jspecify.annotations.Nullable;
  * @param timeoutMs a link that is silent for twice this time is closed; the member with the smaller id waits this long
  *     before it redials
  * @param maxQueuedBytes a peer with a longer send queue is disconnected
+ * @param maxUnprocessedBytes a link is not read while more of its messages wait for the event loop
  */
 public record TransportSettings(
         @Nullable InetSocketAddress listen,
         @Nullable String bind,
         byte @Nullable [] key,
         int timeoutMs,
-        long maxQueuedBytes) {}
+        long maxQueuedBytes,
+        long maxUnprocessedBytes) {}

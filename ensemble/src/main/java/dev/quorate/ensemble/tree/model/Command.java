@@ -20,6 +20,11 @@ public sealed interface Command {
         return FeatureLevel.ONE;
     }
 
+    /** Returns the number of operations in a multi, and otherwise 1. */
+    default int operations() {
+        return this instanceof Multi multi ? Math.max(1, multi.ops().size()) : 1;
+    }
+
     /** A command that is allowed in a {@link Multi}. */
     sealed interface Op extends Command {
         String path();

@@ -25,6 +25,9 @@ public sealed interface Refusal {
     /** @param restored as in {@link TooManyWatches}, which is about all sessions together */
     record TooManySessionWatches(boolean restored) implements Refusal {}
 
+    /** The rest of the member's memory for watches is the {@link TenantReserve} of the other tenants. */
+    record WatchReserve(String tenant) implements Refusal {}
+
     /** @param path null for a multiRead */
     record ReplyTooLarge(@Nullable String path) implements Refusal {}
 

@@ -29,8 +29,10 @@ class ClientLimitsTest extends ClientRig {
     @Test
     void unappliedWritesOfDisconnectedClientsAreLimited() {
         RecordedConnection idle = connect();
-        for (RecordedConnection flooding : List.of(connect(), connect(), connect(), connect(), connect())) {
-            send(flooding, set("/a", 900_000), set("/a", 900_000));
+        // A client with a few small writes does not wait for the window.
+        for (RecordedConnection flooding :
+                Stream.generate(this::connect).limit(80).toList()) {
+            send(flooding, set("/a", 30_000), set("/a", 30_000));
             clients.onDisconnected(flooding);
         }
         assertThat(forwarder.bytes()).isBetween(MAX_BYTES, MAX_BYTES + 1_000_000);

@@ -2,6 +2,7 @@ package dev.quorate.ensemble.member.client;
 
 import dev.quorate.ensemble.logging.RecordingLogger;
 import dev.quorate.ensemble.member.ManualClock;
+import dev.quorate.ensemble.member.client.order.SyncRequests;
 import dev.quorate.ensemble.member.health.AppendTimes;
 import dev.quorate.ensemble.member.health.DiskPressure;
 import dev.quorate.ensemble.member.port.ClientListener.ClientRequest;

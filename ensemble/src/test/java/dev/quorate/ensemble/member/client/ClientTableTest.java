@@ -2,6 +2,7 @@ package dev.quorate.ensemble.member.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.ensemble.member.client.order.Wait;
 import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Caller;
@@ -163,11 +164,7 @@ class ClientTableTest extends ClientRig {
 
     private void answerSync() {
         syncs.onLeaderReply(syncs.takeUnsent().getFirst(), lastZxid);
-        Client released = syncs.releaseNext(replica.tree().lastZxid());
-        assertThat(released).isNotNull();
-        if (released != null) {
-            clients.onSyncReleased(released);
-        }
+        syncs.releaseDue(replica.tree().lastZxid());
     }
 
     private List<Txn> ordered() {
@@ -200,9 +197,7 @@ class ClientTableTest extends ClientRig {
         for (long token : tokens) {
             syncs.onLeaderReply(token, lastZxid);
         }
-        for (Client next = syncs.releaseNext(lastZxid); next != null; next = syncs.releaseNext(lastZxid)) {
-            clients.onSyncReleased(next);
-        }
+        syncs.releaseDue(lastZxid);
         assertThat(ordered()).hasSize(1);
         commit(submitted.remove());
         assertThat(ordered()).hasSize(1);
@@ -367,7 +362,7 @@ class ClientTableTest extends ClientRig {
 
     private void answerHandshakeSync() {
         syncs.onLeaderReply(syncs.takeUnsent().getFirst(), lastZxid);
-        assertThat(syncs.releaseNext(lastZxid)).isNotNull();
+        syncs.releaseDue(lastZxid);
     }
 
     @Test
@@ -438,9 +433,9 @@ class ClientTableTest extends ClientRig {
     void readProgressTouchesTheSession() {
         RecordedConnection connection = connect();
         assertThat(clients.takeLocalReport(clock.nowMs, session -> false)).containsExactly(connection.sessionId);
-        clients.onReadProgress(connection);
+        clients.onStillActive(connection);
         assertThat(clients.takeLocalReport(clock.nowMs, session -> false)).containsExactly(connection.sessionId);
-        clients.onReadProgress(new RecordedConnection());
+        clients.onStillActive(new RecordedConnection());
         assertThat(clients.takeLocalReport(clock.nowMs, session -> false)).isEmpty();
     }
 
@@ -480,7 +475,7 @@ class ClientTableTest extends ClientRig {
         connection.memberFull = true;
         send(connection, new Request.Exists("/a", false), new Request.GetData("/a", false));
         assertThat(connection.replies()).hasSize(1);
-        assertThat(connection.awaitsMemberDrain).isTrue();
+        assertThat(clients.waits(connection.sessionId)).containsExactly(Wait.SHARED_OUTPUT);
 
         connection.memberFull = false;
         clients.onDrained(connection);

@@ -53,7 +53,7 @@ class MigrationClientsTest extends ClientRig {
 
     private void completeSync() {
         syncs.onLeaderReply(syncs.takeUnsent().getFirst(), lastZxid);
-        assertThat(syncs.releaseNext(lastZxid)).isNotNull();
+        syncs.releaseDue(lastZxid);
     }
 
     private void loseQuorum() {
@@ -74,7 +74,7 @@ class MigrationClientsTest extends ClientRig {
 
         assertClosedWithoutAnswer(inFlight);
         assertClosedWithoutAnswer(open(IMPORTED));
-        assertThat(log.lines()).singleElement().asString().contains("importing from ZooKeeper");
+        assertThat(log.lines()).hasSize(2).allMatch(line -> line.contains("importing from ZooKeeper"));
         loseQuorum();
         assertClosedWithoutAnswer(open(0));
     }

@@ -2,9 +2,13 @@ package dev.quorate.ensemble.member.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.ensemble.member.port.Clock;
+import dev.quorate.ensemble.member.client.fairness.ReadScheduler;
+import dev.quorate.ensemble.member.client.fairness.Turns;
+import dev.quorate.ensemble.member.port.TurnLimits;
 import dev.quorate.ensemble.tree.model.Request;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -14,44 +18,31 @@ class ReadSchedulerTest extends ClientRig {
     private static final Request.Read LIST = new Request.GetChildren("/", false, false);
     private static final Request.Read LOOKUP = new Request.GetData("/", false);
 
-    private final Client client = clients.newClient(new RecordedConnection());
-    /** Its clock makes each expensive read take 15 ms. */
-    private final ReadScheduler scheduler = new ReadScheduler(replica, LIMITS, new KeeperZnodes(() -> ""), new Clock() {
-        @Override
-        public long monotonicMs() {
-            return clock.nowMs += 15;
-        }
-
-        @Override
-        public long wallMs() {
-            return clock.nowMs;
-        }
-    });
-
-    private boolean tryRead(Request.Read read) {
-        return scheduler.read(client, read, client.caller(), true) != null;
-    }
-
     @Test
-    void readOverTheBudgetWaitsForTheNextTick() {
-        assertThat(tryRead(EXPENSIVE)).isTrue();
-        assertThat(tryRead(EXPENSIVE)).isFalse();
-        assertThat(tryRead(LOOKUP)).as("cheap read").isTrue();
-        Client other = clients.newClient(new RecordedConnection());
-        assertThat(scheduler.read(other, EXPENSIVE, other.caller(), true)).isNull();
+    void readOverTheBudgetWaitsForTheNextBatch() {
+        var scheduler = new ReadScheduler(TurnLimits.DEFAULT);
+        List<String> resumed = new ArrayList<>();
+        var first = new Turns.Ticket(() -> resumed.add("first"));
+        var second = new Turns.Ticket(() -> resumed.add("second"));
+        assertThat(scheduler.tryAdmit(first, EXPENSIVE, 1)).isTrue();
+        scheduler.onRead(first, 15_000_000, 0);
+        assertThat(scheduler.tryAdmit(first, EXPENSIVE, 1)).isFalse();
+        assertThat(scheduler.tryAdmit(first, LOOKUP, 1)).as("cheap read").isTrue();
+        assertThat(scheduler.tryAdmit(second, EXPENSIVE, 1)).isFalse();
         scheduler.serveWaiting();
+        assertThat(resumed).containsExactly("first");
         scheduler.endBatch();
-        assertThat(scheduler.hasWaiting()).as("clients are resumed in turn").isTrue();
         scheduler.serveWaiting();
-        assertThat(scheduler.hasWaiting()).isFalse();
+        assertThat(resumed).containsExactly("first", "second");
     }
 
     @Test
     void readAheadOfASubmittedWriteDoesNotWait() {
-        for (int i = 0; i < 5; i++) {
-            assertThat(scheduler.read(client, EXPENSIVE, client.caller(), false))
-                    .isNotNull();
-        }
+        RecordedConnection connection = connect();
+        flood(LOOKUP, 1_000);
+        send(connection, create("/a"), LIST, create("/b"));
+        commitNext();
+        assertThat(connection.replies()).hasSize(2);
     }
 
     @Test

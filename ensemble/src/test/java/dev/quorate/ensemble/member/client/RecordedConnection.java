@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.member.client;
 
+import dev.quorate.ensemble.member.client.admission.ClientLimits;
 import dev.quorate.ensemble.member.port.ClientConnection;
 import dev.quorate.ensemble.tree.model.Response;
 import dev.quorate.ensemble.tree.model.WatchEvent;
@@ -20,7 +21,7 @@ public final class RecordedConnection implements ClientConnection {
     boolean readOnly;
     boolean full;
     boolean memberFull;
-    boolean awaitsMemberDrain;
+    boolean leavesReserve;
     int credit;
     String address = "127.0.0.1";
     List<X509Certificate> certificates = List.of();
@@ -63,18 +64,23 @@ public final class RecordedConnection implements ClientConnection {
     }
 
     @Override
-    public boolean isFull() {
+    public boolean hasTooMuchOutput() {
         return full;
     }
 
     @Override
-    public boolean isMemberFull() {
+    public boolean isOutputScarce() {
         return memberFull;
     }
 
     @Override
-    public void awaitMemberDrain() {
-        awaitsMemberDrain = true;
+    public boolean tryReserveReply(long bytes) {
+        return bytes < ClientLimits.Sockets.LARGE_BYTES;
+    }
+
+    @Override
+    public void setTenant(String name, boolean leavesReserve) {
+        this.leavesReserve = leavesReserve;
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.quorate.ensemble.member.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.ensemble.member.client.diagnostics.SlowRequests;
 import dev.quorate.ensemble.member.port.ClientListener.ClientRequest;
 import dev.quorate.ensemble.settings.SettingValues;
 import dev.quorate.ensemble.settings.Settings;

@@ -2,6 +2,7 @@ package dev.quorate.ensemble.member.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.ensemble.member.client.order.SyncRequests;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -16,8 +17,8 @@ class SyncRequestsTest extends ClientRig {
         boolean released;
 
         @Override
-        public Client client() {
-            return client;
+        public boolean isAbandoned() {
+            return client.isClosed();
         }
 
         @Override
@@ -37,11 +38,10 @@ class SyncRequestsTest extends ClientRig {
         RecordedSync sync = addSync();
         long token = syncs.takeUnsent().getFirst();
         syncs.onLeaderReply(token, 50);
-        assertThat(syncs.releaseNext(49)).isNull();
+        syncs.releaseDue(49);
         assertThat(sync.released).isFalse();
-        assertThat(syncs.releaseNext(50)).isSameAs(client);
+        syncs.releaseDue(50);
         assertThat(sync.released).isTrue();
-        assertThat(syncs.releaseNext(50)).isNull();
     }
 
     @Test

@@ -21,7 +21,6 @@ import dev.quorate.ensemble.tree.model.Tenant;
 import dev.quorate.ensemble.tree.model.WatchEvent;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Stream;
 
 /** A member at feature level 3 whose clients log in by digest. The SASL token of a client is the user that it proves. */
@@ -93,7 +92,7 @@ class TenantRig extends ClientRig {
         commitAll();
         for (long token : syncs.takeUnsent()) {
             syncs.onLeaderReply(token, lastZxid);
-            clients.onSyncReleased(Objects.requireNonNull(syncs.releaseNext(lastZxid)));
+            syncs.releaseDue(lastZxid);
         }
         return connection.replies().getLast().response();
     }

@@ -10,6 +10,7 @@ import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.ensemble.zab.Payload;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,9 +41,15 @@ class WriteSchedulerTest extends ClientRig {
         private long slowestMs;
 
         Writer(int depth, int dataBytes) {
+            this(
+                    depth,
+                    new Request.Write(
+                            new Command.SetData("/", new Bytes(new byte[dataBytes]), -1), Request.ReplyShape.PLAIN));
+        }
+
+        Writer(int depth, Request write) {
             this.depth = depth;
-            write = new Request.Write(
-                    new Command.SetData("/", new Bytes(new byte[dataBytes]), -1), Request.ReplyShape.PLAIN);
+            this.write = write;
             writers.add(this);
         }
 
@@ -94,6 +101,20 @@ class WriteSchedulerTest extends ClientRig {
         run(200);
         run(1_000);
         assertThat(small.answered).isBetween(70 * large.answered, 120 * large.answered);
+    }
+
+    @Test
+    void clientsShareOperationsAndNotOnlyBytes() {
+        int operations = 500;
+        Writer single = new Writer(1_000, 100);
+        Writer multis = new Writer(
+                4,
+                new Request.WriteMulti(
+                        new Command.Multi(Collections.nCopies(operations, new Command.Check("/", -1))),
+                        Collections.nCopies(operations, Request.ReplyShape.PLAIN)));
+        run(200);
+        run(1_000);
+        assertThat(single.answered).isBetween(multis.answered * operations / 2, multis.answered * operations * 2);
     }
 
     @ParameterizedTest

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.ensemble.logging.RecordingLogger;
+import dev.quorate.ensemble.member.client.admission.ClientLimits;
 import dev.quorate.ensemble.member.port.ClientConnection;
 import dev.quorate.ensemble.metrics.ClientMetrics;
 import dev.quorate.ensemble.metrics.Histogram;
@@ -14,13 +15,17 @@ import dev.quorate.ensemble.tree.model.EventType;
 import dev.quorate.ensemble.tree.model.Response;
 import dev.quorate.ensemble.tree.model.Stat;
 import dev.quorate.ensemble.tree.model.WatchEvent;
+import dev.quorate.testkit.NeedsLinux;
 import dev.quorate.testkit.RawClient;
+import dev.quorate.testkit.SocketQueues;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.AbstractList;
 import java.util.ArrayList;
@@ -46,6 +51,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("integration")
 class ClientServerTest {
     private static final int EXISTS = 3;
+    private static final int PING = 11;
     private static final int PER_CONNECTION = 10;
     private static final int GLOBAL_LIMIT = 25;
     private static final long TOTAL_UNREAD_BYTES = 32 << 20;
@@ -265,7 +271,8 @@ class ClientServerTest {
             await().untilAsserted(() -> assertThat(clients.xids).hasSize(expected));
         }
         send(late, 1, 150);
-        assertWarned("Throttling client 127.0.0.1", "quorate.outstandingBytesLimit");
+        await().untilAsserted(() ->
+                assertThat(server().admission().usage().requestBytes()).isGreaterThan(2 * outstandingBytesLimit));
         clients.hold = false;
         loop.submit(clients::answerAll).get();
         for (int xid = 1; xid <= 150; xid++) {
@@ -285,13 +292,62 @@ class ClientServerTest {
         });
     }
 
+    /** kazoo drops its connection if one ping is not answered before the next is due. */
+    @Test
+    void pingOvertakesRequestsThatWaitForTheLimit() throws Exception {
+        clients.hold = true;
+        listen(100, 100);
+        var client = session();
+        send(client, 1, 500);
+        await().untilAsserted(() -> assertThat(clients.xids).hasSize(PER_CONNECTION));
+        send(client, 501, 500);
+        client.send(RawClient.request(-2, PING));
+        await().untilAsserted(() ->
+                assertThat(clients.xids).hasSize(PER_CONNECTION + 1).endsWith(-2));
+    }
+
+    /** kazoo reads nothing while it sends a request. */
+    @Test
+    void clientWithAFullSocketMayFinishItsRequest() throws Exception {
+        clients.response = MEGABYTE;
+        listen(100, 100, 60_000);
+        var client = open(new RawClient(address, 4096));
+        assertThat(client.handshake()).isPositive();
+        send(client, 1, 1);
+        await().untilAsserted(() -> assertThat(clients.xids).hasSize(1));
+        client.send(
+                ByteBuffer.allocate(1_000_000).put(RawClient.request(2, EXISTS)).array());
+        assertThat(client.requireReply().xid()).isEqualTo(1);
+        assertThat(client.requireReply().xid()).isEqualTo(2);
+    }
+
+    /** A container's memory limit includes these queues, which Linux would let grow to megabytes. */
+    @Test
+    @NeedsLinux
+    void kernelHoldsLittleForAClientThatDoesNotRead() throws Exception {
+        clients.response = MEGABYTE;
+        listen(100, 100, 60_000);
+        var client = open(new RawClient(address, 64 << 10));
+        assertThat(client.handshake()).isPositive();
+        for (int xid = 1; xid <= 20; xid++) {
+            send(client, xid, 1);
+            client.requireReply();
+        } // the buffers grow with the rate
+        send(client, 21, PER_CONNECTION);
+        await().untilAsserted(() -> assertThat(clients.xids).hasSize(20 + PER_CONNECTION));
+        clients.response = new Response.Done();
+        assertOthersAreRead();
+        String table = Files.readString(Path.of("/proc/net/tcp")) + Files.readString(Path.of("/proc/net/tcp6"));
+        assertThat(SocketQueues.of(table, address.getPort()).sendBytes()).isBetween(1L, 256L << 10);
+    }
+
     @Test
     void closedConnectionReleasesItsWaitingRequests() throws Exception {
         clients.hold = true;
         listen(100, 100);
         var client = session();
         send(client, 1, 40);
-        await().untilAsserted(() -> assertThat(clients.xids).hasSize(GLOBAL_LIMIT));
+        await().untilAsserted(() -> assertThat(clients.xids).hasSize(PER_CONNECTION));
         loop.submit(() -> {
                     clients.connections.getFirst().close();
                     clients.connections.getFirst().flush();
@@ -415,7 +471,6 @@ class ClientServerTest {
         assertThat(traffic().slowClosed()).isPositive();
     }
 
-    /** Bytes in the socket buffers, a few megabytes per connection, do not count as unread. */
     @Test
     void clientWithTheMostUnreadOutputIsDisconnectedAtTheSharedLimit() throws Exception {
         listen(100, 100, 60_000);
@@ -428,10 +483,10 @@ class ClientServerTest {
         loop.submit(() -> {
                     reply(connections.get(1), 40);
                     reply(connections.get(2), 8);
-                    assertThat(connections.get(2).isFull())
+                    assertThat(connections.get(2).hasTooMuchOutput())
                             .as("client with unread output above the shared limit")
                             .isTrue();
-                    assertThat(connections.get(0).isFull())
+                    assertThat(connections.get(0).hasTooMuchOutput())
                             .as("client without unread output")
                             .isFalse();
                     reply(connections.get(1), 40);
@@ -439,13 +494,14 @@ class ClientServerTest {
                 .get();
         await().untilAsserted(() -> assertThat(traffic().slowClosed()).isEqualTo(1));
         await().untilAsserted(() -> assertThat(clients.disconnected).hasValue(1));
-        assertThat(loop.submit(() -> connections.get(2).isFull()).get())
+        assertThat(loop.submit(() -> connections.get(2).hasTooMuchOutput()).get())
                 .as("client below its own limit")
                 .isFalse();
         for (int xid = 1; xid <= 8; xid++) {
             assertThat(other.requireReply().xid()).isEqualTo(xid);
         }
-        await().untilAsserted(() -> assertThat(server().outputBudget().bytes()).isZero());
+        await().untilAsserted(() ->
+                assertThat(server().admission().usage().bufferBytes()).isZero());
         await().untilAsserted(() -> assertThat(clients.drained).hasPositiveValue());
         assertThat(traffic().slowClosed()).isEqualTo(1);
         assertWarned("Disconnected client 127.0.0.1 (session 0x", "quorate.unreadBytesLimit");
@@ -464,9 +520,8 @@ class ClientServerTest {
                     for (int xid = 1; xid <= 40; xid++) {
                         connections.get(0).reply(xid, 1, MEGABYTE);
                     }
-                    boolean beforeTheFlush = connections.get(1).isMemberFull();
-                    connections.get(1).awaitMemberDrain();
-                    connections.get(2).awaitMemberDrain();
+                    boolean beforeTheFlush = !connections.get(1).tryReserveReply(1 << 20)
+                            && !connections.get(2).tryReserveReply(1 << 20);
                     connections.get(0).flush();
                     return beforeTheFlush;
                 })
@@ -527,8 +582,10 @@ class ClientServerTest {
 
     @Test
     void burstOfEventsDisconnectsNoClientThatReads() throws Exception {
-        listen(1000, 1000);
-        var sessions = Stream.generate(this::session).limit(80).toList();
+        listen(1000, 1000, 60_000);
+        var sessions = Stream.generate(this::session)
+                .limit(68)
+                .toList(); // the burst exceeds twice the limit until the sockets take their part
         var event = new WatchEvent(1, EventType.DATA_CHANGED, "/" + "x".repeat(10_000), 5);
         // The network thread is busy, as it is while it runs the loop.
         network.loop()
@@ -538,8 +595,8 @@ class ClientServerTest {
                         }))
                         .get())
                 .get();
-        for (var client : sessions) {
-            for (int i = 0; i < 100; i++) {
+        for (int i = 0; i < 100; i++) {
+            for (var client : sessions) {
                 assertThat(client.receive()).isNotNull();
             }
         }
@@ -563,7 +620,7 @@ class ClientServerTest {
                     .toList());
             assertThat(replies).allSatisfy(reply -> assertThat(reply.get()).isEqualTo(14));
         }
-        assertThat(server().partialRequests().hasWaiters()).isFalse();
+        assertThat(server().admission().usage().largeRequestBytes()).isZero();
     }
 
     private static void reply(ClientConnection connection, int megabytes) {
@@ -714,7 +771,7 @@ class ClientServerTest {
                             for (int xid = 1; xid <= 17; xid++) {
                                 connection.reply(xid, 1, MEGABYTE);
                             }
-                            return connection.isFull();
+                            return connection.hasTooMuchOutput();
                         })
                         .get())
                 .isTrue();

@@ -64,7 +64,7 @@ final class FakeClients implements ClientListener {
     }
 
     @Override
-    public void onReadProgress(ClientConnection connection) {
+    public void onStillActive(ClientConnection connection) {
         progressReports.incrementAndGet();
     }
 

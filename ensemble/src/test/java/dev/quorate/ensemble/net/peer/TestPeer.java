@@ -81,7 +81,12 @@ public final class TestPeer implements Listener, AutoCloseable {
         this.transport = new PeerTransport(
                 network,
                 new TransportSettings(
-                        id <= addresses.size() ? addresses.get(id - 1) : null, null, key, TIMEOUT_MS, maxQueuedBytes),
+                        id <= addresses.size() ? addresses.get(id - 1) : null,
+                        null,
+                        key,
+                        TIMEOUT_MS,
+                        maxQueuedBytes,
+                        16 << 20),
                 PeerTls.NONE,
                 rollbackDetector,
                 loop,

@@ -1,0 +1,130 @@
+package dev.quorate.ensemble.member.client.admission;
+
+import dev.quorate.ensemble.member.refusal.Cause;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Function;
+
+/**
+ * Every rule by which flow control disconnects a client. Waiting alone is never a reason: the client must have stopped
+ * reading or sending, or hold the most of some memory that is exhausted. Its session stays open.
+ */
+final class EvictionRules {
+    /** How long one client may keep others waiting. */
+    static final int MAX_BLOCKING_MS = 2_000;
+
+    /** How long buffers may exceed twice their limit. Clients need some time to read a burst of watch events. */
+    private static final int MAX_OVERFLOW_MS = 1_000;
+
+    /** The least time between two evictions for outstanding requests, so that the freed room can take effect. */
+    private static final int EVICTION_INTERVAL_MS = 1_000;
+
+    private final AdmissionControl shared;
+    private final ClientLimits.Connections limits;
+    private int overflowMs;
+    private int nextEvictionInMs;
+
+    EvictionRules(AdmissionControl shared) {
+        this.shared = shared;
+        this.limits = shared.limits.connections();
+    }
+
+    /** Applies the rules that cannot wait for the next check. */
+    void afterPoll(ConnectionFlow polled, int queuedMessages) {
+        if (queuedMessages > limits.maxQueued()) {
+            polled.evict(
+                    Cause.QUEUED_OUTPUT,
+                    queuedMessages + " replies and events are queued for it, more than " + limits.maxQueued());
+        } else if (holdsBuffers(polled)) {
+            evictUntilBuffersFit(3);
+        }
+    }
+
+    /** Applies the rules about time. */
+    void check(List<ConnectionFlow> connections, int elapsedMs) {
+        connections.forEach(this::evictIfSlow);
+
+        overflowMs = shared.bufferBytes() > 2 * limits.maxTotalUnreadBytes()
+                ? Math.min(overflowMs + elapsedMs, MAX_OVERFLOW_MS)
+                : 0;
+        if (overflowMs == MAX_OVERFLOW_MS) {
+            evictUntilBuffersFit(2);
+        }
+
+        nextEvictionInMs = Math.max(0, nextEvictionInMs - elapsedMs);
+        for (ConnectionFlow connection : connections) {
+            Pool.Account starved = connection.starvedAccount();
+            if (starved != null && connection.starvedMs() >= MAX_BLOCKING_MS && nextEvictionInMs == 0) {
+                nextEvictionInMs = EVICTION_INTERVAL_MS;
+                evictBusiest(starved, starved == connection.input.bytes);
+            }
+        }
+    }
+
+    private void evictIfSlow(ConnectionFlow connection) {
+        UnreadOutput output = connection.output;
+        LargeRequest request = connection.largeRequest;
+        if (output.stalledMs() >= limits.slowTimeoutMs()) {
+            connection.evict(Cause.SLOW_READER, "it has read nothing for " + output.stalledMs() + " ms");
+        } else if (output.blockedMs() > MAX_BLOCKING_MS && output.memory.keepsOthersWaiting()) {
+            connection.evict(
+                    Cause.MOST_UNREAD_BYTES,
+                    "it has not finished reading a reply for " + output.blockedMs()
+                            + " ms, while others wait for that memory");
+        } else if (request != null && request.slowMs() > MAX_BLOCKING_MS && request.memory.keepsOthersWaiting()) {
+            connection.evict(
+                    Cause.SLOW_SENDER,
+                    "it sends a request of " + request.bytes + " bytes too slowly, while others wait");
+        }
+    }
+
+    /** Evicts the largest holders of the tenant that holds the most. */
+    private void evictUntilBuffersFit(int timesTheLimit) {
+        while (shared.bufferBytes() > timesTheLimit * limits.maxTotalUnreadBytes()) {
+            ConnectionFlow largest = shared.connections().stream()
+                    .filter(EvictionRules::holdsBuffers)
+                    .max(Comparator.comparingLong(EvictionRules::bufferBytesOfGroup)
+                            .thenComparingLong(EvictionRules::bufferBytes))
+                    .orElse(null);
+            if (largest == null) {
+                return;
+            }
+            largest.evict(
+                    Cause.MOST_UNREAD_BYTES,
+                    "it has " + bufferBytes(largest) + " of the " + shared.bufferBytes()
+                            + " bytes in the buffers of all clients, which exceed twice the limit of "
+                            + limits.maxTotalUnreadBytes());
+        }
+    }
+
+    /**
+     * A client without any request is not read, so its session would expire. This evicts the client that holds the most
+     * of what it waits for, and prefers one that has stopped reading.
+     */
+    private void evictBusiest(Pool.Account starved, boolean byBytes) {
+        Function<ConnectionFlow, Pool.Account> account = each -> byBytes ? each.input.bytes : each.input.unanswered;
+        shared.connections().stream()
+                .filter(each ->
+                        account.apply(each).held() > 0 && account.apply(each).competesWith(starved))
+                .max(Comparator.comparing((ConnectionFlow each) -> each.output.stalledMs() > 0)
+                        .thenComparingLong(each -> account.apply(each).heldByGroup())
+                        .thenComparingLong(each -> account.apply(each).held()))
+                .ifPresent(busiest -> busiest.evict(
+                        Cause.BLOCKS_OTHER_CLIENTS,
+                        "its " + account.apply(busiest).held() + (byBytes ? " bytes of" : "")
+                                + " outstanding requests keep other clients from being read"));
+    }
+
+    /** Any other connection may be about to send all of its output. */
+    private static boolean holdsBuffers(ConnectionFlow connection) {
+        return connection.output.isSocketFull() || connection.receiveBuffer.held() > 0;
+    }
+
+    private static long bufferBytes(ConnectionFlow connection) {
+        return connection.output.memory.held() + connection.receiveBuffer.held();
+    }
+
+    private static long bufferBytesOfGroup(ConnectionFlow connection) {
+        return connection.output.memory.heldByGroup() + connection.receiveBuffer.heldByGroup();
+    }
+}

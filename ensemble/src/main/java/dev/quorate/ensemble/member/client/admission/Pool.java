@@ -1,0 +1,204 @@
+package dev.quorate.ensemble.member.client.admission;
+
+import dev.quorate.ensemble.member.client.fairness.FairQueue;
+import dev.quorate.ensemble.tree.model.TenantReserve;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Memory that connections share. Each connection has an {@link Account}, which belongs to the {@link Share} of a group of
+ * connections. An account that finds no room waits. The groups take turns for what is freed, and so do the accounts
+ * within a group.
+ *
+ * <p>A pool only counts: the caller asks for room before it adds, so the last addition may exceed the limit.
+ *
+ * <p>Invariant: no account waits while it has room.
+ */
+final class Pool {
+    /** Connections that share a limit on their part of a pool. */
+    record Group(Kind kind, String name) {
+        /** The clients of no tenant, and those of a sole tenant. */
+        static final Group UNLIMITED = new Group(Kind.UNLIMITED, "");
+
+        enum Kind {
+            UNLIMITED,
+            /** Leaves the {@link TenantReserve}. */
+            TENANT,
+            /** Gets half of the pool. */
+            ADDRESS
+        }
+    }
+
+    /** What one group holds. */
+    private final class Share extends FairQueue.User {
+        final Group group;
+        final FairQueue<Account> waiting = new FairQueue<>();
+        long held;
+        int accounts;
+
+        Share(Group group) {
+            this.group = group;
+        }
+
+        boolean hasRoom() {
+            return !isFull()
+                    && switch (group.kind()) {
+                        case UNLIMITED -> true;
+                        case TENANT -> TenantReserve.admits(held, total, limit);
+                        case ADDRESS -> held < limit / 2;
+                    };
+        }
+    }
+
+    /** What one connection holds. */
+    final class Account extends FairQueue.User {
+        private Share share;
+        private long held;
+        private long wanted;
+        private @Nullable Runnable onGranted;
+
+        private Account(Group group) {
+            share = join(group);
+        }
+
+        long held() {
+            return held;
+        }
+
+        long heldByGroup() {
+            return share.held;
+        }
+
+        boolean hasRoom() {
+            return share.hasRoom();
+        }
+
+        /** Whether the other account would get room if this one held less. Another tenant's own excess does not count. */
+        boolean competesWith(Account other) {
+            return isFull() || share == other.share;
+        }
+
+        /** Whether an account with which this one {@linkplain #competesWith competes} waits. */
+        boolean keepsOthersWaiting() {
+            return isFull() ? !waitingShares.isEmpty() : !share.waiting.isEmpty();
+        }
+
+        /** Adds a positive or negative amount, whether or not there is room. */
+        void add(long amount) {
+            held += amount;
+            share.held += amount;
+            total += amount;
+            publishRoom();
+            if (amount < 0 && !waitingShares.isEmpty()) {
+                grant();
+            }
+        }
+
+        /**
+         * Queues an account that has no room. In its turn, the amount is added to it.
+         *
+         * @param granted runs after that, and must not use the pool
+         */
+        void await(long amount, Runnable granted) {
+            wanted = amount;
+            onGranted = granted;
+            share.waiting.add(this);
+            waitingShares.add(share);
+        }
+
+        /** Moves what the account holds, and its wait, to another group. */
+        void moveTo(Group group) {
+            Runnable granted = isQueued() ? onGranted : null;
+            leave();
+            share = join(group);
+            share.held += held;
+            if (granted != null) {
+                await(wanted, granted);
+            }
+            grant();
+        }
+
+        /** Frees what the account holds. It must not be changed afterward. */
+        void close() {
+            leave();
+            total -= held;
+            held = 0;
+            publishRoom();
+            grant();
+        }
+
+        private void leave() {
+            share.held -= held;
+            share.waiting.remove(this);
+            if (share.waiting.isEmpty()) {
+                waitingShares.remove(share);
+            }
+            if (--share.accounts == 0) {
+                shares.remove(share.group);
+            }
+        }
+    }
+
+    private final long limit;
+    private final Map<Group, Share> shares = new HashMap<>();
+
+    /** Exactly the shares in which an account waits. */
+    private final FairQueue<Share> waitingShares = new FairQueue<>();
+
+    private long total;
+    private volatile boolean hasPlentyOfRoom = true;
+
+    Pool(long limit) {
+        this.limit = limit;
+    }
+
+    Account open(Group group) {
+        return new Account(group);
+    }
+
+    long total() {
+        return total;
+    }
+
+    boolean isFull() {
+        return total >= limit;
+    }
+
+    /** Whether even a tenant that holds everything has room. Unlike all other methods, this one needs no lock. */
+    boolean hasPlentyOfRoom() {
+        return hasPlentyOfRoom;
+    }
+
+    /** Writes the volatile field only if it changes, because every request passes here. */
+    private void publishRoom() {
+        boolean plenty = TenantReserve.admits(total + 1, total + 1, limit);
+        if (plenty != hasPlentyOfRoom) {
+            hasPlentyOfRoom = plenty;
+        }
+    }
+
+    private Share join(Group group) {
+        Share share = shares.computeIfAbsent(group, Share::new);
+        share.accounts++;
+        return share;
+    }
+
+    private void grant() {
+        while (!isFull()) {
+            Share share = waitingShares.takeNext(Share::hasRoom);
+            if (share == null) {
+                return;
+            }
+            Account next = share.waiting.takeNext();
+            share.waiting.charge(next, next.wanted);
+            waitingShares.charge(share, next.wanted);
+            if (!share.waiting.isEmpty()) {
+                waitingShares.add(share);
+            }
+            next.add(next.wanted);
+            Objects.requireNonNull(next.onGranted).run();
+        }
+    }
+}

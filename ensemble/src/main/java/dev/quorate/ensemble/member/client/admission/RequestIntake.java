@@ -1,0 +1,153 @@
+package dev.quorate.ensemble.member.client.admission;
+
+import dev.quorate.ensemble.member.port.ClientListener.ClientRequest;
+import dev.quorate.ensemble.tree.model.Request;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The requests of one connection, from its socket to their replies. It decides how many go to the loop, and whether
+ * there is memory to read more.
+ *
+ * <p>The limits on all requests have two steps. Below the limit, any connection may add more. Above it, each may only fill
+ * its share of what is left up to twice the limit. The shares shrink with that space, so busy connections leave some for
+ * quiet ones. Requests that were already read count at once, so each connection can exceed the size by one socket read.
+ */
+final class RequestIntake {
+    /** A connection with any room may pass this many requests, so that a small burst stays in one batch. */
+    private static final int MIN_ALLOWANCE = 16;
+
+    /** All shares together are the remaining space divided by this. */
+    private static final int SHARE_DIVISOR = 4;
+
+    /** A connection reads ahead until it holds the limit on the size of all requests divided by this. */
+    private static final int READ_AHEAD_DIVISOR = 8;
+
+    private final AdmissionControl shared;
+    private final ClientLimits.Requests limits;
+
+    /** The requests that the loop has received and not answered. */
+    final Pool.Account unanswered;
+
+    /** The size of those, and of the {@link #backlog}. */
+    final Pool.Account bytes;
+
+    /** The requests that are decoded and not passed to the loop. Only the socket's thread uses this and the next field. */
+    private List<ClientRequest> backlog = new ArrayList<>();
+
+    private long uncountedBytes;
+
+    RequestIntake(AdmissionControl shared) {
+        this.shared = shared;
+        this.limits = shared.limits.requests();
+        this.unanswered = shared.requests.open(Pool.Group.UNLIMITED);
+        this.bytes = shared.requestBytes.open(Pool.Group.UNLIMITED);
+    }
+
+    /** Needs no lock. */
+    void onDecoded(ClientRequest request, int size) {
+        backlog.add(request);
+        uncountedBytes += size;
+    }
+
+    /** Counts the requests that were decoded since the last call, and returns their size. */
+    long countDecoded() {
+        long size = uncountedBytes;
+        uncountedBytes = 0;
+        bytes.add(size);
+        return size;
+    }
+
+    /** Call this before {@link #countDecoded}, because it takes the average size of the counted requests. */
+    void onAnswered(int replies) {
+        long count = Math.min(replies, unanswered.held());
+        if (count > 0) {
+            long all = unanswered.held() + backlog.size();
+            long size = count == all ? bytes.held() : bytes.held() / all * count;
+            shared.busyConnections -= count == unanswered.held() ? 1 : 0;
+            bytes.add(-size);
+            unanswered.add(-count);
+        }
+    }
+
+    /** Removes and returns as many requests of the backlog as the limits allow. */
+    List<ClientRequest> takeAdmitted() {
+        int count = backlog.isEmpty() ? 0 : (int) Math.min(backlog.size(), allowance());
+        if (count == 0) {
+            return List.of();
+        }
+        countUnanswered(count);
+        if (count == backlog.size()) {
+            return takeAll();
+        }
+        List<ClientRequest> taken = new ArrayList<>(backlog.subList(0, count));
+        backlog.subList(0, count).clear();
+        return taken;
+    }
+
+    /** Removes and returns the first ping of the backlog, whatever the limits. It overtakes no login and no close. */
+    List<ClientRequest> takePing() {
+        for (int i = 0; i < backlog.size(); i++) {
+            Request request = backlog.get(i).request();
+            if (request instanceof Request.Ping) {
+                countUnanswered(1);
+                return List.of(backlog.remove(i));
+            }
+            if (request instanceof Request.Auth
+                    || request instanceof Request.Sasl
+                    || request instanceof Request.CloseSession) {
+                break;
+            }
+        }
+        return List.of();
+    }
+
+    List<ClientRequest> takeAll() {
+        List<ClientRequest> all = backlog;
+        backlog = new ArrayList<>(Math.min(all.size(), 64));
+        return all;
+    }
+
+    /** Returns the limit on requests that keeps the socket from being read, or {@link Pause#NONE}. */
+    Pause pause() {
+        if (unanswered.held() >= limits.perConnection()) {
+            return Pause.OWN_REQUESTS;
+        }
+        if (!backlog.isEmpty() || room(unanswered, shared.requests, limits.total()) <= 0) {
+            return Pause.SHARED_REQUESTS;
+        }
+        return room(bytes, shared.requestBytes, limits.totalBytes()) <= 0 ? Pause.SHARED_REQUEST_BYTES : Pause.NONE;
+    }
+
+    /** Whether memory is so plentiful that the backlog may grow in search of a ping. */
+    boolean hasRoomToReadAhead() {
+        return bytes.held() < limits.totalBytes() / READ_AHEAD_DIVISOR
+                && shared.requestBytes.total() < limits.totalBytes() / 2;
+    }
+
+    void close() {
+        shared.busyConnections -= unanswered.held() > 0 ? 1 : 0;
+        unanswered.close();
+        bytes.close();
+    }
+
+    private long allowance() {
+        long room = room(unanswered, shared.requests, limits.total());
+        long ownRoom = limits.perConnection() - unanswered.held();
+        return room <= 0 || ownRoom <= 0 ? 0 : Math.min(ownRoom, Math.max(room, MIN_ALLOWANCE));
+    }
+
+    /** @param limit half of the pool */
+    private long room(Pool.Account account, Pool pool, long limit) {
+        if (!account.hasRoom()) {
+            return 0;
+        }
+        long share = Math.ceilDiv(2 * limit - pool.total(), (long) SHARE_DIVISOR * Math.max(1, shared.busyConnections));
+        return Math.max(limit - pool.total(), share - account.held());
+    }
+
+    private void countUnanswered(int count) {
+        shared.busyConnections += unanswered.held() == 0 ? 1 : 0;
+        unanswered.add(count);
+    }
+}

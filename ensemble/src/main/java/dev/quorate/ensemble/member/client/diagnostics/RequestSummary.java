@@ -1,0 +1,65 @@
+package dev.quorate.ensemble.member.client.diagnostics;
+
+import dev.quorate.ensemble.tree.model.Command;
+import dev.quorate.ensemble.tree.model.Request;
+import java.util.List;
+
+/**
+ * Describes a request without its data.
+ *
+ * @param path that of the first operation; empty if there is none
+ * @param bytes the length of all its paths and data
+ */
+record RequestSummary(String operation, String path, long bytes) {
+    static RequestSummary of(Request request) {
+        return switch (request) {
+            case Request.Write write -> of(write.command());
+            case Request.WriteMulti write ->
+                several(
+                        "multi",
+                        write.multi().ops().stream().map(RequestSummary::of).toList());
+            case Request.MultiRead multi ->
+                several(
+                        "multiRead",
+                        multi.ops().stream().map(RequestSummary::of).toList());
+            case Request.ReadOp read -> named(read, read.path(), 0);
+            case Request.GetAcl read -> named(read, read.path(), 0);
+            case Request.GetAllChildrenNumber read -> named(read, read.path(), 0);
+            case Request.AddWatch watch -> named(watch, watch.path(), 0);
+            case Request.Sync sync -> named(sync, sync.path(), 0);
+            case Request.Malformed refused -> new RequestSummary("refused", "", 0);
+            default -> named(request, "", 0);
+        };
+    }
+
+    private static RequestSummary of(Command command) {
+        return switch (command) {
+            case Command.Create create ->
+                named(
+                        create,
+                        create.path(),
+                        create.data() == null ? 0 : create.data().length());
+            case Command.CreateIfNotExists maybe -> of(maybe.create());
+            case Command.SetData set ->
+                named(set, set.path(), set.data() == null ? 0 : set.data().length());
+            case Command.Op op -> named(op, op.path(), 0);
+            case Command.SetAcl set -> named(set, set.path(), 0);
+            default -> named(command, "", 0);
+        };
+    }
+
+    private static RequestSummary several(String operation, List<RequestSummary> parts) {
+        return new RequestSummary(
+                operation,
+                parts.isEmpty() ? "" : parts.getFirst().path(),
+                parts.stream().mapToLong(RequestSummary::bytes).sum());
+    }
+
+    private static RequestSummary named(Object operation, String path, long dataBytes) {
+        String type = operation.getClass().getSimpleName();
+        return new RequestSummary(
+                Character.toLowerCase(type.charAt(0)) + type.substring(1),
+                RequestSample.shorten(path),
+                path.length() + dataBytes);
+    }
+}

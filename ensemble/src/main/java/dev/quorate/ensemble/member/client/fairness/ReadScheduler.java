@@ -1,0 +1,61 @@
+package dev.quorate.ensemble.member.client.fairness;
+
+import dev.quorate.ensemble.member.port.TurnLimits;
+import dev.quorate.ensemble.tree.model.Request;
+
+/**
+ * Limits the time that reads take in one batch. Every other request passes through the loop several times, and waits for
+ * a batch each time. Clients over the budget take turns in the following batches.
+ */
+public final class ReadScheduler {
+    /** The estimated time for decoding a read and sending its reply. */
+    private static final long NS_PER_READ = 1_000;
+
+    private static final long NS_PER_REPLY_BYTE = 1;
+
+    private final TurnLimits limits;
+    private final Turns turns;
+    private long spentNs;
+
+    public ReadScheduler(TurnLimits limits) {
+        this.limits = limits;
+        this.turns = new Turns(limits.readBatchNs() / 2);
+    }
+
+    /** Whether the read finds one znode, and so takes a short and constant time in the tree. */
+    public static boolean isLookup(Request.Read read) {
+        return read instanceof Request.GetData || read instanceof Request.Exists;
+    }
+
+    /** Returns false if the client must wait. It is then resumed in its turn. */
+    public boolean tryAdmit(Turns.Ticket client, Request.Read read, int unansweredRequests) {
+        return (unansweredRequests <= limits.lightRequests() && isLookup(read))
+                || turns.tryEnter(client, spentNs < limits.readBatchNs());
+    }
+
+    /** Counts a read, also one that could not wait for a turn. */
+    public void onRead(Turns.Ticket client, long treeNs, long replyBytes) {
+        long costNs = treeNs + NS_PER_READ + replyBytes * NS_PER_REPLY_BYTE;
+        spentNs += costNs;
+        turns.charge(client, costNs);
+    }
+
+    /** Serves waiting clients until the budget is used up. Each batch has at least one turn. */
+    public void serveWaiting() {
+        while (turns.serveNext() && spentNs < limits.readBatchNs()) {
+            // Each turn answers reads, or removes a client that waits for something else.
+        }
+    }
+
+    public boolean hasWaiters() {
+        return turns.hasWaiters();
+    }
+
+    public void endBatch() {
+        spentNs = 0;
+    }
+
+    public void leave(Turns.Ticket client) {
+        turns.leave(client);
+    }
+}

@@ -1,0 +1,75 @@
+package dev.quorate.ensemble.member.client.order;
+
+import dev.quorate.ensemble.member.port.ClientConnection;
+import dev.quorate.ensemble.tree.model.Response;
+import dev.quorate.ensemble.tree.model.WatchEvent;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Queues the replies and watch events for one client. They are written when the event loop's batch ends, with one write
+ * per client. Each reply then allows the connection to read one more request.
+ */
+public final class ClientOutput {
+    /** The outputs that the current batch has added to. */
+    public static final class Batch {
+        private final List<ClientOutput> outputs = new ArrayList<>();
+
+        public void flush() {
+            for (ClientOutput output : outputs) {
+                output.flush();
+            }
+            outputs.clear();
+        }
+    }
+
+    private final ClientConnection connection;
+    private final Batch batch;
+    /** True exactly while this output is listed in the batch. */
+    private boolean inBatch;
+
+    private int repliesInBatch;
+
+    public ClientOutput(ClientConnection connection, Batch batch) {
+        this.connection = connection;
+        this.batch = batch;
+    }
+
+    public void sendConnectResponse(int timeoutMs, long sessionId, byte[] password, boolean readOnly) {
+        connection.sendConnectResponse(timeoutMs, sessionId, password, readOnly);
+        joinBatch();
+    }
+
+    public void reply(int xid, long zxid, Response response) {
+        connection.reply(xid, zxid, response);
+        repliesInBatch++;
+        joinBatch();
+    }
+
+    public void sendWatchEvent(WatchEvent event) {
+        connection.sendWatchEvent(event);
+        joinBatch();
+    }
+
+    /** Closes the connection after the queued output is written. */
+    public void close() {
+        connection.close();
+        joinBatch();
+    }
+
+    private void joinBatch() {
+        if (!inBatch) {
+            inBatch = true;
+            batch.outputs.add(this);
+        }
+    }
+
+    private void flush() {
+        inBatch = false;
+        if (repliesInBatch > 0) {
+            connection.credit(repliesInBatch);
+        }
+        repliesInBatch = 0;
+        connection.flush();
+    }
+}

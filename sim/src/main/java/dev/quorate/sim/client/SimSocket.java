@@ -1,0 +1,278 @@
+package dev.quorate.sim.client;
+
+import dev.quorate.ensemble.member.client.admission.ClientLimits;
+import dev.quorate.ensemble.member.client.admission.ClientSocket;
+import dev.quorate.ensemble.member.client.admission.ConnectionFlow;
+import dev.quorate.ensemble.member.port.ClientConnection;
+import dev.quorate.ensemble.member.port.ClientListener.ClientRequest;
+import dev.quorate.ensemble.member.refusal.Cause;
+import dev.quorate.ensemble.tree.model.Request;
+import dev.quorate.sim.check.FlowCheck;
+import dev.quorate.sim.member.SimContext;
+import dev.quorate.sim.member.SimProcess;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The member's end of a simulated connection. It takes the place of Netty and the kernel, and carries out the decisions of
+ * the production {@link ConnectionFlow}. Requests have sizes, but no bytes. It runs on the member's loop.
+ */
+final class SimSocket implements ClientSocket, FlowCheck.Holdings {
+    /** The rest of the connection. */
+    interface Link {
+        void onAdmitted(List<ClientRequest> requests);
+
+        /** Carries these bytes, which complete these messages. The client calls {@link #onConsumed} when it has read them. */
+        void transmit(long bytes, List<Runnable> messages);
+
+        void onEvicted();
+    }
+
+    /** A request in the receive buffer. */
+    static final class Incoming {
+        private final ClientRequest request;
+        private final int bytes;
+        private int arrivedBytes;
+        private int readBytes;
+
+        Incoming(ClientRequest request, int bytes) {
+            this.request = request;
+            this.bytes = bytes;
+        }
+    }
+
+    private record Outgoing(long bytes, Runnable delivery) {}
+
+    private final SimContext context;
+    private final SimProcess process;
+    private final ClientConnection connection;
+    private final Link link;
+    private final ClientLimits.Sockets sizes;
+    private final ConnectionFlow flow;
+    private final Deque<Incoming> received = new ArrayDeque<>();
+    private final Deque<Outgoing> outgoing = new ArrayDeque<>();
+
+    /** Output of the loop's current batch that the flow has not counted. */
+    private long uncountedBytes;
+
+    private long outgoingBytes;
+
+    /** The part of the first outgoing message that the socket has accepted. */
+    private long acceptedBytes;
+
+    /** Requests that were admitted at the end of a batch, and reach the loop with the next one. */
+    private List<ClientRequest> inTransit = List.of();
+
+    private long sendBufferBytes;
+    private int backlog;
+    private int unanswered;
+    private int unansweredPings;
+    private boolean closed;
+
+    SimSocket(SimContext context, SimProcess process, ClientConnection connection, Link link) {
+        this.context = context;
+        this.process = process;
+        this.connection = connection;
+        this.link = link;
+        this.sizes = process.flowOptions().limits().sockets();
+        this.flow = process.admission().open(this, connection.remoteAddress());
+        process.flowCheck().onOpened(this);
+        flow.onConnectRequest();
+    }
+
+    ConnectionFlow flow() {
+        return flow;
+    }
+
+    /** The first bytes of a request have arrived, or all of them. */
+    void onArrived(Incoming request, int arrivedBytes) {
+        if (request.arrivedBytes == 0) {
+            received.add(request);
+        }
+        request.arrivedBytes = arrivedBytes;
+    }
+
+    /** Reads while the flow allows it, and passes on what it admits. */
+    void read() {
+        do {
+            readOnce();
+            pass(poll(0));
+        } while (canRead());
+    }
+
+    private boolean canRead() {
+        Incoming next = received.peek();
+        return !closed && flow.mayRead() && next != null && next.readBytes < next.arrivedBytes;
+    }
+
+    private void readOnce() {
+        for (int left = sizes.receiveBytes(); left > 0 && canRead(); ) {
+            Incoming next = received.element();
+            boolean isLarge = next.bytes >= sizes.largeBytes();
+            int upTo = isLarge && next.readBytes == 0 ? 1 : next.arrivedBytes;
+            left -= upTo - next.readBytes;
+            next.readBytes = upTo;
+            if (upTo < next.bytes) {
+                flow.onPartialRequest(next.bytes, upTo);
+                return;
+            }
+            received.remove();
+            backlog++;
+            flow.onDecoded(next.request, next.bytes);
+        }
+    }
+
+    private List<ClientRequest> poll(int replies) {
+        unanswered -= replies;
+        List<ClientRequest> admitted = flow.poll(replies, outgoing.size(), !outgoing.isEmpty());
+        backlog -= admitted.size();
+        unanswered += admitted.size();
+        for (ClientRequest each : admitted) {
+            unansweredPings += each.request() instanceof Request.Ping ? 1 : 0;
+        }
+        return admitted;
+    }
+
+    private void pass(List<ClientRequest> admitted) {
+        List<ClientRequest> requests = concat(inTransit, admitted);
+        inTransit = List.of();
+        if (!requests.isEmpty()) {
+            link.onAdmitted(requests);
+        }
+    }
+
+    private static List<ClientRequest> concat(List<ClientRequest> first, List<ClientRequest> second) {
+        return first.isEmpty()
+                ? second
+                : Stream.concat(first.stream(), second.stream()).toList();
+    }
+
+    /** Queues a reply or an event until {@link #flush}. */
+    void queue(long bytes, boolean answersPing, Runnable delivery) {
+        unansweredPings -= answersPing ? 1 : 0;
+        outgoing.add(new Outgoing(bytes, delivery));
+        outgoingBytes += bytes;
+        uncountedBytes += bytes;
+        if (bytes >= sizes.largeBytes()) {
+            countQueued();
+        }
+    }
+
+    boolean hasTooMuchOutput() {
+        return flow.hasTooMuchOutput(uncountedBytes);
+    }
+
+    /** Ends the loop's batch. */
+    void flush(int replies) {
+        countQueued();
+        write();
+        inTransit = concat(inTransit, poll(replies));
+        if (!inTransit.isEmpty() || canRead()) {
+            pollLater();
+        }
+    }
+
+    private void countQueued() {
+        flow.onQueued(uncountedBytes);
+        uncountedBytes = 0;
+    }
+
+    /** The client has read these bytes. The process learns of it only if output waits. */
+    void onConsumed(long bytes) {
+        sendBufferBytes -= bytes;
+        if (!outgoing.isEmpty()) {
+            process.post("writable", bytes, null, () -> flush(0));
+        }
+    }
+
+    private void write() {
+        long before = sendBufferBytes;
+        List<Runnable> complete = new ArrayList<>();
+        while (!closed && !outgoing.isEmpty() && sendBufferBytes < sizes.sendBytes()) {
+            Outgoing next = outgoing.element();
+            long bytes = Math.min(next.bytes - acceptedBytes, sizes.sendBytes() - sendBufferBytes);
+            sendBufferBytes += bytes;
+            acceptedBytes += bytes;
+            if (acceptedBytes < next.bytes) {
+                flow.onSent(0);
+            } else {
+                acceptedBytes = 0;
+                outgoingBytes -= next.bytes;
+                complete.add(outgoing.remove().delivery);
+                flow.onSent(next.bytes);
+            }
+        }
+        if (sendBufferBytes > before || !complete.isEmpty()) {
+            link.transmit(sendBufferBytes - before, complete);
+        }
+    }
+
+    void close() {
+        closed = true;
+        process.flowCheck().onClosed(this);
+        pass(flow.onClosed());
+        process.clients().onDisconnected(connection);
+    }
+
+    @Override
+    public void pollLater() {
+        process.post("poll", 0, null, this::read);
+    }
+
+    @Override
+    public void retryReadsLater() {
+        process.post("drained", 0, null, () -> process.clients().onDrained(connection));
+    }
+
+    @Override
+    public void reportActivityLater() {
+        process.post("still active", 0, null, () -> process.clients().onStillActive(connection));
+    }
+
+    @Override
+    public void evictLater() {
+        closed = true;
+        process.flowCheck().onClosed(this);
+        link.onEvicted();
+        process.post("evict", 0, null, this::close);
+    }
+
+    @Override
+    public void report(Cause cause, String reason) {
+        context.trace().event(context.scheduler().nowNs(), process.id(), "flow control", 0, cause + ": " + reason);
+    }
+
+    @Override
+    public int unanswered() {
+        return unanswered;
+    }
+
+    @Override
+    public int unansweredPings() {
+        return unansweredPings;
+    }
+
+    @Override
+    public boolean hasBacklog() {
+        return backlog > 0;
+    }
+
+    @Override
+    public int largeRequestBytes() {
+        Incoming next = received.peek();
+        return next != null && next.readBytes > 1 ? next.bytes : 0;
+    }
+
+    @Override
+    public long unreadBytes() {
+        return outgoingBytes - acceptedBytes + sendBufferBytes;
+    }
+
+    @Override
+    public boolean isSocketFull() {
+        return !outgoing.isEmpty();
+    }
+}
