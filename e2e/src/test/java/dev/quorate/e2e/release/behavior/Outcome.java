@@ -67,7 +67,7 @@ final class Outcome {
         return output.isEmpty() || output.endsWith("\n") ? this : field("final line break", false);
     }
 
-    /** Adds the leaves of a document. An element of a list is known by its {@code name}, or else by its position. */
+    /** Adds the leaves of a document. An element of a list is known by its {@code name} or {@code alert}, or else by its position. */
     Outcome json(String path, JsonNode node) {
         if (node.isTextual() && node.asText().contains("\n")) {
             node.asText().lines().forEach(line -> field(path, line));
@@ -78,7 +78,10 @@ final class Outcome {
                 if (path.endsWith("x-kubernetes-validations")) {
                     validation(path, node.get(i));
                 } else {
-                    json(path + "[" + node.get(i).path("name").asText(Integer.toString(i)) + "]", node.get(i));
+                    JsonNode element = node.get(i);
+                    String key =
+                            element.path("name").asText(element.path("alert").asText(Integer.toString(i)));
+                    json(path + "[" + key + "]", element);
                 }
             }
         } else {
