@@ -90,10 +90,11 @@ public record EnsembleReport(
                     digest.name().toLowerCase(Locale.ROOT),
                     report.error(),
                     report.status()));
-            observed.add(observations.of(
-                    report,
-                    digest == DigestComparison.Result.MISMATCH,
-                    report.id() == null ? null : lags.get(report.id())));
+        }
+        for (MemberReport report : Observations.withoutDuplicates(reports)) {
+            Integer id = report.id();
+            boolean differs = id != null && digests.get(id) == DigestComparison.Result.MISMATCH;
+            observed.add(observations.of(report, differs, id == null ? null : lags.get(id)));
         }
         Health health = Health.of(observed, admin.platform());
         List<String> failures = health.problems().stream()

@@ -33,6 +33,31 @@ final class Observations {
         this.learners = leader == null ? List.of() : leader.learners();
     }
 
+    /**
+     * Members that share a host have different admin ports, so a silent endpoint cannot be matched to its member. If
+     * there are enough members without an endpoint, they get the endpoints' errors, and each failure is reported once.
+     */
+    static List<MemberReport> withoutDuplicates(List<MemberReport> reports) {
+        List<String> errors = reports.stream()
+                .filter(report -> report.id() == null)
+                .map(report -> Objects.requireNonNull(report.endpoint()).name() + ": " + report.error())
+                .toList();
+        if (errors.isEmpty()
+                || errors.size()
+                        > reports.stream()
+                                .filter(report -> report.endpoint() == null)
+                                .count()) {
+            return reports;
+        }
+        String details = " (" + String.join(", ", errors) + ")";
+        return reports.stream()
+                .filter(report -> report.id() != null)
+                .map(report -> report.endpoint() == null
+                        ? new MemberReport(report.id(), null, null, report.error() + details)
+                        : report)
+                .toList();
+    }
+
     Observation of(MemberReport report, boolean differsFromLeader, @Nullable Lag lag) {
         MemberStatus status = report.status();
         MemberStatus.Member configured = configuration.stream()
