@@ -2,6 +2,9 @@
 import { expect } from '@playwright/test';
 import { card, open, press, setting, startConsole, test, visit } from './fixtures.js';
 
+/** All members of the test are in one zone. @param {import('@playwright/test').Page} page */
+const expectOnlyTheZoneWarning = (page) => expect(page.locator('.problems .notice')).toHaveText([/MajorityInOneZone/]);
+
 test('find a znode by its gzipped data, and walk the tree by keyboard', async ({ page, writable }) => {
   await open(page, writable, '/tree?tab=search');
   await page.getByLabel('Text to find').fill('NEEDLE');
@@ -113,7 +116,7 @@ test('watch a leader change', async ({ page, request, writable }) => {
   });
   expect(response.status()).toBe(202);
   await expect(card(page, 'Timeline')).toContainText(new RegExp(`became the leader in epoch \\d+, after member ${id}`));
-  await expect(page.getByRole('heading', { name: 'Healthy' })).toBeVisible();
+  await expectOnlyTheZoneWarning(page);
 });
 
 for (const width of [1280, 420]) {
@@ -193,7 +196,7 @@ test('a tenant at its limit shows on the Overview', async ({ page, request, writ
   } finally {
     await limit(100);
   }
-  await expect(page.getByRole('heading', { name: 'Healthy' })).toBeVisible();
+  await expectOnlyTheZoneWarning(page);
 });
 
 test('the tree works with Apache ZooKeeper, and the other pages say what they need', async ({ page }) => {
