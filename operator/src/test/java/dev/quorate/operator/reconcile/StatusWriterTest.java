@@ -153,12 +153,16 @@ class StatusWriterTest {
     void memberWhoseReportPredatesTheLeaderIsNotSaidToServe() {
         ObservedState observed = observed(SPEC, Set.of(1, 2, 3), 0);
         var reports = new TreeMap<>(observed.reports());
-        reports.replaceAll((id, report) ->
-                new TestReport(report).history(id == 3 ? 7 : 8, 0).build());
+        reports.replaceAll((id, report) -> new TestReport(report)
+                .flag(MemberReport.Flag.IN_SYNC, true)
+                .role(report.election().role(), report.election().leader())
+                .history(id == 3 ? 7 : 8, 0)
+                .build());
 
         EnsembleStatus status = status(new TestState(observed).reports(reports).build(), DONE, null);
 
         assertCondition(status, "Ready", Status.False, "LeaderChanging");
+        assertThat(condition(status, "Ready").message()).isEqualTo("zk-3 has not reported since the leader changed");
         assertCondition(status, "Degraded", Status.False, "Sound");
     }
 
