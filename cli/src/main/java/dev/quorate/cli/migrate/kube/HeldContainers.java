@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -19,13 +20,18 @@ import org.jspecify.annotations.Nullable;
  */
 final class HeldContainers {
     /** An admission webhook may have put a registry in front. */
-    private static final Pattern HOLD = Pattern.compile("^.*stopped by quorate migrate \\([^)]*\\) ");
+    private static final Pattern HOLD = Pattern.compile("^.*stopped by quorate migrate \\((\\d+)[^)]*\\) ");
 
     private HeldContainers() {}
 
-    /** The name includes the original one, and a number that no earlier hold had. */
-    static void hold(KubernetesClient client, Pod pod, String container) {
-        String mark = "stopped by quorate migrate (" + pod.getMetadata().getResourceVersion() + ") ";
+    /**
+     * The name includes the original one, and a version that no earlier hold had.
+     *
+     * @param position how many servers the Job has stopped, including this one
+     */
+    static void hold(KubernetesClient client, Pod pod, String container, long position) {
+        String mark = "stopped by quorate migrate (" + position + "-"
+                + pod.getMetadata().getResourceVersion() + ") ";
         if (!isHeld(pod, container)) {
             setImage(client, pod, container, mark + image(pod, container));
         }
@@ -33,6 +39,16 @@ final class HeldContainers {
 
     static void release(KubernetesClient client, Pod pod, String container) {
         setImage(client, pod, container, HOLD.matcher(image(pod, container)).replaceFirst(""));
+    }
+
+    /** Orders held Pods for their release. Only the follower that stopped last has every acknowledged write. */
+    static Comparator<Pod> lastHeldFirst(String container) {
+        return Comparator.<Pod>comparingLong(pod -> Long.parseLong(HOLD.matcher(image(pod, container))
+                        .results()
+                        .findFirst()
+                        .orElseThrow()
+                        .group(1)))
+                .reversed();
     }
 
     static boolean isHeld(Pod pod, String container) {

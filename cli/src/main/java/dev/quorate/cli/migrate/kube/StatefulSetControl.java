@@ -22,7 +22,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -224,7 +223,10 @@ final class StatefulSetControl implements SourceControl {
         Pod current = resource(pod).get();
         if (current != null) {
             state.setStopped(pod, current.getMetadata().getUid());
-            HeldContainers.hold(client, current, plan.source().container());
+            long position = plan.source().pods().stream()
+                    .filter(each -> state.stoppedUid(each) != null)
+                    .count();
+            HeldContainers.hold(client, current, plan.source().container(), position);
         }
     }
 
@@ -307,21 +309,22 @@ final class StatefulSetControl implements SourceControl {
      */
     private boolean releaseContainers() throws IOException {
         SourceStatefulSet source = plan.source();
-        var held = new LinkedHashMap<SourceServer, Pod>();
+        var held = new ArrayList<Map.Entry<SourceServer, Pod>>();
         var serving = new ArrayList<SourceServer>();
         var starting = new ArrayList<SourceServer>();
         for (ZooKeeperPod pod : source.pods()) {
             Pod current = call(() -> resource(pod).get());
             InetAddress address = address(current);
             if (current != null && HeldContainers.isHeld(current, source.container())) {
-                held.put(pod.server(), current);
+                held.add(Map.entry(pod.server(), current));
             } else if (address != null && Probes.serves(address, source.clientPort())) {
                 serving.add(pod.server());
             } else if (state.stoppedUid(pod) != null) {
                 starting.add(pod.server());
             }
         }
-        for (var next : held.entrySet()) {
+        held.sort(Map.Entry.comparingByValue(HeldContainers.lastHeldFirst(source.container())));
+        for (var next : held) {
             var together = new ArrayList<>(starting);
             together.add(next.getKey());
             if (source.quorums().isQuorum(serving)

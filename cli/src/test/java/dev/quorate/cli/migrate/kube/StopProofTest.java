@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.ContainerStatusBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -53,6 +54,15 @@ class StopProofTest {
         assertThat(HeldContainers.state(backingOff, "zookeeper", held)).isEqualTo(State.STOPPED);
         assertThat(HeldContainers.state(waiting(later, "CrashLoopBackOff", held), "zookeeper", held))
                 .isEqualTo(State.UNKNOWN);
+    }
+
+    /** If the leader's Pod is lost, a follower that stopped earlier would elect a leader without the last writes. */
+    @Test
+    void containerThatWasHeldLastIsReleasedFirst() {
+        Pod first = waiting("stopped by quorate migrate (1-900) zookeeper:3.9", "InvalidImageName", "");
+        Pod second = waiting("stopped by quorate migrate (2-800) zookeeper:3.9", "InvalidImageName", "");
+        assertThat(Stream.of(first, second).sorted(HeldContainers.lastHeldFirst("zookeeper")))
+                .containsExactly(second, first);
     }
 
     private static Pod waiting(String image, String reason, String reportedImage) {
