@@ -113,8 +113,8 @@ record Managers(
                     + " remove ZooKeeper from Git after it.");
         }
         if (found.isEmpty()) {
-            found.add(
-                    "Applying ZooKeeper's manifests again would create the StatefulSet again. Remove them after the migration.");
+            found.add("Applying ZooKeeper's manifests would create the StatefulSet again, and 'kubectl delete -f' would"
+                    + " delete the Services. After the migration, do neither.");
         }
         return found;
     }
@@ -144,21 +144,38 @@ record Managers(
                 + " would delete the Services. After the migration, ";
         if (release == null) {
             return "The Helm release " + name + " holds the StatefulSet." + dangers
-                    + "upgrade the release with the value"
-                    + " that turns ZooKeeper off, such as zookeeper.enabled=false. If the release holds nothing but"
-                    + " ZooKeeper, leave it as it is.";
+                    + "upgrade the release with the values that turn ZooKeeper off, such as zookeeper.enabled=false,"
+                    + " and that point the application at " + address
+                    + ". If the release holds nothing but ZooKeeper, leave it as it is.";
         } else if (release.holdsOnlyZooKeeper()) {
             return "The Helm release " + name + " holds nothing but ZooKeeper." + dangers
                     + "make Helm forget it: kubectl delete secret -n " + namespace + " -l owner=helm,name=" + name;
         }
         String holds = "The Helm release " + name + " of the chart " + release.chart()
                 + " holds ZooKeeper together with its application." + dangers;
-        return release.switchValue() == null
-                ? holds + "remove ZooKeeper from the chart, point the application at " + address
-                        + ", and upgrade the release."
-                : holds + "set the chart's value for an external ZooKeeper to " + address
-                        + ", and turn its own off: helm upgrade "
-                        + name + " CHART -n " + namespace + " --version " + release.version() + " --reuse-values --set "
-                        + release.switchValue() + "=false --set VALUE=" + address;
+        if (release.switchValue() == null) {
+            return holds + "remove ZooKeeper from the chart, point the application at " + address
+                    + ", and upgrade the release.";
+        } else if (release.chart().equals("pulsar")) {
+            return holds + "upgrade it with the values of the manual's recipe for Pulsar, and the address " + address
+                    + ". Turning ZooKeeper off is not enough, because the chart then omits the bookies' address for it.";
+        }
+        String value = addressValue(release.chart(), address);
+        return holds + "turn the chart's ZooKeeper off, and keep its address. "
+                + (value == null ? "Replace VALUE with the chart's value for an external ZooKeeper, and" : "Replace")
+                + " CHART with the chart's reference: helm upgrade " + name + " CHART -n " + namespace + " --version "
+                + release.version() + " --reuse-values --set " + release.switchValue() + "=false --set "
+                + Objects.requireNonNullElse(value, "VALUE=" + address);
+    }
+
+    /** Returns the argument of {@code --set} that names an external ZooKeeper, or null for an unknown chart. */
+    private static @Nullable String addressValue(String chart, String address) {
+        String server = "clickhouse.externalZookeeper.servers[0]";
+        return switch (chart) {
+            case "druid" -> "zkHosts=" + address;
+            case "pinot" -> "zookeeper.urlOverride=" + address;
+            case "signoz" -> "'" + server + ".host=" + address.replace(":", "," + server + ".port=") + "'";
+            default -> null;
+        };
     }
 }

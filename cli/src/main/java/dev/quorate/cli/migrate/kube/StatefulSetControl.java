@@ -417,7 +417,10 @@ final class StatefulSetControl implements SourceControl {
         notes.addAll(
                 state.advice().isEmpty()
                         ? new Managers(state.originalStatefulSet(), null, null)
-                                .describe(plan.source().headlessService(), plan.guarded())
+                                .describe(
+                                        plan.source().headlessService() + ":"
+                                                + plan.source().clientPort(),
+                                        plan.guarded())
                         : state.advice());
         return new Retirement(notes, List.of());
     }

@@ -41,8 +41,37 @@ class ManagersTest {
                 .contains("helm upgrade shop CHART -n ns --version 1.2.3 --reuse-values --set zk.install=false");
         assertThat(advice("signoz", "signoz/charts/clickhouse/charts/zookeeper", Map.of(), APPLICATION))
                 .contains("--set clickhouse.zookeeper.enabled=false");
-        assertThat(advice("pulsar", "pulsar", Map.of("components", Map.of("zookeeper", true)), APPLICATION))
+        assertThat(advice("shop", "shop", Map.of("components", Map.of("zookeeper", true)), APPLICATION))
                 .contains("--set components.zookeeper=false");
+    }
+
+    /** Helm accepts any name, so an application would silently lose its address. */
+    @Test
+    void valueForTheAddressIsNamedOrMarkedAsAPlaceholder() throws IOException {
+        Map<String, ?> enabled = Map.of("zookeeper", Map.of("enabled", true));
+        assertThat(advice("pinot", "pinot", enabled, APPLICATION))
+                .endsWith("--set zookeeper.enabled=false --set zookeeper.urlOverride=zookeeper:2181");
+        assertThat(advice("druid", "druid/charts/zk", Map.of(), APPLICATION)).endsWith("--set zkHosts=zookeeper:2181");
+        assertThat(advice("signoz", "signoz/charts/clickhouse/charts/zookeeper", Map.of(), APPLICATION))
+                .endsWith("--set 'clickhouse.externalZookeeper.servers[0].host=zookeeper"
+                        + ",clickhouse.externalZookeeper.servers[0].port=2181'");
+        assertThat(advice("shop", "shop", enabled, APPLICATION))
+                .containsSubsequence("Replace VALUE", "--set VALUE=zookeeper:2181");
+    }
+
+    @Test
+    void pulsarGetsNoCommandThatLeavesItsBookiesWithoutAnAddress() throws IOException {
+        assertThat(advice("pulsar", "pulsar", Map.of("components", Map.of("zookeeper", true)), APPLICATION))
+                .contains("recipe for Pulsar", "zookeeper:2181")
+                .doesNotContain("--set");
+    }
+
+    @Test
+    void plainManifestsAreNotToBeDeletedFromTheCluster() {
+        assertThat(new Managers(statefulSet("labels: {}"), null, null).describe("zookeeper:2181", false))
+                .singleElement()
+                .asString()
+                .contains("'kubectl delete -f' would delete the Services");
     }
 
     @Test
@@ -53,7 +82,7 @@ class ManagersTest {
         assertThat(new Managers(OF_HELM, null, null).describe("zookeeper:2181", true))
                 .singleElement()
                 .asString()
-                .contains("Helm release shop", "zookeeper.enabled=false")
+                .contains("Helm release shop", "zookeeper.enabled=false", "zookeeper:2181")
                 .doesNotContain("delete secret");
     }
 
