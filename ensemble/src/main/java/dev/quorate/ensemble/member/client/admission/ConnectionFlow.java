@@ -34,7 +34,7 @@ public final class ConnectionFlow {
     final RequestIntake input;
     final UnreadOutput output;
 
-    /** The kernel's receive buffer, while it is probably full. */
+    /** What the kernel's receive buffer probably holds while the socket is not read. */
     final Pool.Account receiveBuffer;
 
     /** Only the socket's thread assigns this field. */
@@ -46,7 +46,7 @@ public final class ConnectionFlow {
     private Pause pause = Pause.NONE;
     private boolean readsAhead;
 
-    /** Whether the last read from the socket was so large that more is probably waiting there. */
+    /** Whether the client sends much without waiting for replies, so that it probably fills a socket that is not read. */
     private boolean sendsMuch;
 
     /** How long the connection has been paused. */
@@ -134,10 +134,11 @@ public final class ConnectionFlow {
             input.onAnswered(replies);
             long readBytes = input.countDecoded();
             if (readBytes > 0) {
-                sendsMuch = readBytes >= shared.limits.sockets().largeBytes();
+                sendsMuch = readBytes >= shared.limits.sockets().largeBytes() && input.size() > 1;
             }
+            sendsMuch |= largeRequest != null && input.size() > 0;
             output.setSocketFull(socketFull);
-            List<ClientRequest> admitted = phase == Phase.ESTABLISHED ? admit() : List.of();
+            List<ClientRequest> admitted = phase == Phase.ESTABLISHED ? admit(queuedMessages) : List.of();
             setPause(selectPause(queuedMessages));
             shared.afterPoll(this, queuedMessages);
             return admitted;
@@ -237,8 +238,9 @@ public final class ConnectionFlow {
 
     // Decisions. The lock is held.
 
-    private List<ClientRequest> admit() {
-        List<ClientRequest> admitted = input.takeAdmitted();
+    private List<ClientRequest> admit(int queuedMessages) {
+        // Replies to writes cannot wait, so a long backlog would otherwise get its client evicted for unread output.
+        List<ClientRequest> admitted = isOutputBlocked(queuedMessages) ? List.of() : input.takeAdmitted();
         if (!admitted.isEmpty()) {
             starvedMs = 0;
         }
@@ -254,10 +256,7 @@ public final class ConnectionFlow {
         if (phase != Phase.ESTABLISHED) {
             return phase == Phase.NEW ? Pause.NONE : Pause.HANDSHAKE;
         }
-        // A full socket alone is no reason: some clients read nothing until they have sent their whole request.
-        if (output.isSocketFull()
-                && (output.isOverLimit(0)
-                        || queuedMessages > shared.limits.connections().maxQueued() / 2)) {
+        if (isOutputBlocked(queuedMessages)) {
             return Pause.UNREAD_OUTPUT;
         }
         Pause limit = input.pause();
@@ -271,6 +270,13 @@ public final class ConnectionFlow {
         return largeRequest == null || largeRequest.tryReserve(socket::pollLater) ? Pause.NONE : Pause.LARGE_REQUEST;
     }
 
+    /** A full socket alone is not enough: some clients read nothing until they have sent their whole request. */
+    private boolean isOutputBlocked(int queuedMessages) {
+        return output.isSocketFull()
+                && (output.isOverLimit(0)
+                        || queuedMessages > shared.limits.connections().maxQueued() / 2);
+    }
+
     private void setPause(Pause next) {
         pause = next;
         if (next == Pause.NONE) {
@@ -280,10 +286,19 @@ public final class ConnectionFlow {
                 && pausedMs >= READ_AHEAD_AFTER_MS
                 && largeRequest == null
                 && input.hasRoomToReadAhead();
-        boolean fillsBuffer = !mayRead() && (sendsMuch || largeRequest != null);
-        if (fillsBuffer != (receiveBuffer.held() > 0)) {
-            receiveBuffer.add(fillsBuffer ? shared.limits.sockets().receiveBytes() : -receiveBuffer.held());
+        long bufferedBytes = mayRead() ? 0 : estimateReceiveBufferBytes();
+        if (bufferedBytes != receiveBuffer.held()) {
+            receiveBuffer.add(bufferedBytes - receiveBuffer.held());
         }
+    }
+
+    /** A client that sends one request at a time leaves only the rest of that request in a socket that is not read. */
+    private int estimateReceiveBufferBytes() {
+        int fullBytes = shared.limits.sockets().receiveBytes();
+        if (sendsMuch) {
+            return fullBytes;
+        }
+        return largeRequest == null ? 0 : Math.min(fullBytes, largeRequest.missingBytes());
     }
 
     private void onRoomForRequests() {

@@ -35,6 +35,10 @@ final class LargeRequest {
         return isReserved();
     }
 
+    int missingBytes() {
+        return bytes - receivedBytes;
+    }
+
     void onReceived(int totalBytes) {
         receivedBytes = totalBytes;
     }

@@ -1,6 +1,10 @@
 package dev.quorate.ensemble.member.client.admission;
 
-/** Why the member does not read a client's socket. {@link ConnectionFlow#poll} selects the first reason that applies. */
+/**
+ * Why a client's further requests wait, in its socket or in the backlog of its {@link RequestIntake}. {@link ConnectionFlow#poll}
+ * selects the first reason that applies. The socket is not read, except that a lasting {@link #OWN_REQUESTS} or
+ * {@link #SHARED_REQUESTS} lets it be read ahead for pings.
+ */
 public enum Pause {
     /** The socket is read. */
     NONE,

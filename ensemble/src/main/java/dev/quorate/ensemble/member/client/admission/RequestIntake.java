@@ -2,7 +2,9 @@ package dev.quorate.ensemble.member.client.admission;
 
 import dev.quorate.ensemble.member.port.ClientListener.ClientRequest;
 import dev.quorate.ensemble.tree.model.Request;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 
 /**
@@ -33,7 +35,7 @@ final class RequestIntake {
     final Pool.Account bytes;
 
     /** The requests that are decoded and not passed to the loop. Only the socket's thread uses this and the next field. */
-    private List<ClientRequest> backlog = new ArrayList<>();
+    private ArrayDeque<ClientRequest> backlog = new ArrayDeque<>(0);
 
     private long uncountedBytes;
 
@@ -62,12 +64,17 @@ final class RequestIntake {
     void onAnswered(int replies) {
         long count = Math.min(replies, unanswered.held());
         if (count > 0) {
-            long all = unanswered.held() + backlog.size();
+            long all = size();
             long size = count == all ? bytes.held() : bytes.held() / all * count;
             shared.busyConnections -= count == unanswered.held() ? 1 : 0;
             bytes.add(-size);
             unanswered.add(-count);
         }
+    }
+
+    /** Returns the number of requests that are decoded and not answered. */
+    long size() {
+        return unanswered.held() + backlog.size();
     }
 
     /** Removes and returns as many requests of the backlog as the limits allow. */
@@ -80,18 +87,22 @@ final class RequestIntake {
         if (count == backlog.size()) {
             return takeAll();
         }
-        List<ClientRequest> taken = new ArrayList<>(backlog.subList(0, count));
-        backlog.subList(0, count).clear();
+        List<ClientRequest> taken = new ArrayList<>(count);
+        while (taken.size() < count) {
+            taken.add(backlog.remove());
+        }
         return taken;
     }
 
     /** Removes and returns the first ping of the backlog, whatever the limits. It overtakes no login and no close. */
     List<ClientRequest> takePing() {
-        for (int i = 0; i < backlog.size(); i++) {
-            Request request = backlog.get(i).request();
+        for (Iterator<ClientRequest> each = backlog.iterator(); each.hasNext(); ) {
+            ClientRequest next = each.next();
+            Request request = next.request();
             if (request instanceof Request.Ping) {
                 countUnanswered(1);
-                return List.of(backlog.remove(i));
+                each.remove();
+                return List.of(next);
             }
             if (request instanceof Request.Auth
                     || request instanceof Request.Sasl
@@ -103,8 +114,8 @@ final class RequestIntake {
     }
 
     List<ClientRequest> takeAll() {
-        List<ClientRequest> all = backlog;
-        backlog = new ArrayList<>(Math.min(all.size(), 64));
+        List<ClientRequest> all = new ArrayList<>(backlog);
+        backlog = new ArrayDeque<>(Math.min(all.size(), 64)); // a deque never shrinks
         return all;
     }
 

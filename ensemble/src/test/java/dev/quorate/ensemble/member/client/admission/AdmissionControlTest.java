@@ -164,13 +164,52 @@ class AdmissionControlTest {
     void fullReceiveBuffersAreBoundedAtTwiceTheLimit() {
         int fitting = 2 * UNREAD_BYTES / SOCKET_BYTES;
         open().sendPartOf(500);
-        List<Socket> waiting = Stream.generate(() -> open().sendPartOf(500))
+        List<Socket> waiting = Stream.generate(() -> open().sendPartOf(2 * SOCKET_BYTES))
                 .limit(fitting + 10)
                 .toList();
         pass(750);
         assertThat(waiting).noneMatch(each -> each.evicted);
         pass(250);
         assertThat(waiting).filteredOn(each -> each.evicted).hasSize(10);
+    }
+
+    @Test
+    void waitingRequestCountsOnlyItsOwnSizeAsReceiveBuffer() {
+        open().sendPartOf(500);
+        List<Socket> waiting = Stream.generate(() -> open().sendPartOf(LARGE_BYTES))
+                .limit(4 * UNREAD_BYTES / SOCKET_BYTES)
+                .toList();
+        pass(1_500);
+        assertThat(waiting).noneMatch(each -> each.evicted);
+    }
+
+    @Test
+    void receiveBufferCountsAsFullOnlyIfTheClientSendsWithoutWaitingForReplies() {
+        Socket single = open().send(1, READ, REQUEST_BYTES);
+        assertThat(single.flow.pause()).isEqualTo(Pause.SHARED_REQUEST_BYTES);
+        assertThat(admission.usage().bufferBytes()).isZero();
+
+        single.sendPartOf(LARGE_BYTES);
+        assertThat(admission.usage().bufferBytes()).isEqualTo(SOCKET_BYTES);
+        open().send(2, READ, REQUEST_BYTES / 4);
+        assertThat(admission.usage().bufferBytes()).isEqualTo(2 * SOCKET_BYTES);
+    }
+
+    @Test
+    void backlogWaitsWhileItsRepliesAreNotRead() {
+        int requests = 2_000;
+        Socket client = open().send(requests, READ, 1);
+        int queued = 0;
+        while (queued < client.passed.size()) {
+            int replies = client.passed.size() - queued;
+            queued += replies;
+            client.flow.poll(replies, queued, true).forEach(each -> client.passed.add(each.request()));
+        }
+        assertThat(client.reports).doesNotContain(Cause.QUEUED_OUTPUT);
+        assertThat(client.flow.pause()).isEqualTo(Pause.UNREAD_OUTPUT);
+
+        client.poll(0);
+        assertThat(client.passed).hasSize(queued + OWN_REQUESTS);
     }
 
     @Test
