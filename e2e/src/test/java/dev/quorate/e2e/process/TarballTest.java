@@ -73,9 +73,9 @@ class TarballTest {
 
     @Test
     void exampleConfigurationRunsThreeMembersThatTheCliCanUse() throws Exception {
+        // Installation scripts for earlier releases write only these two secrets.
         Files.writeString(folder.resolve("peer.key"), "k".repeat(64) + "\n");
         Files.writeString(folder.resolve("admin.token"), "t".repeat(64) + "\n");
-        Files.writeString(folder.resolve("super.password"), "s".repeat(64) + "\n");
         String config = Files.readString(home.resolve("conf/zoo.cfg")).replace("/etc/quorate", folder.toString());
         List<String> servers = new ArrayList<>();
         List<String> endpoints = new ArrayList<>();
