@@ -59,15 +59,27 @@ public final class DiskUsageCommand extends CliCommand {
     protected void run() throws KeeperException, InterruptedException {
         var walk = new TreeWalk(target().zooKeeper(), terminal());
         Map<String, Usage> subtrees = Usage.measure(walk, path, depth);
-        print(
-                subtrees.values().stream()
-                        .sorted(largestFirst())
-                        .limit(limit + 1L)
-                        .toList(),
-                walk.denied());
-        if (subtrees.size() > limit + 1) {
+        // The size of an unread subtree is unknown, so it has no rank.
+        List<String> unread =
+                walk.denied().stream().filter(subtrees::containsKey).sorted().toList();
+        unread.forEach(subtrees::remove);
+        List<Usage> largest = subtrees.values().stream()
+                .sorted(largestFirst())
+                .limit(limit + 1L)
+                .toList();
+        if (output.isJson()) {
+            terminal().printJson(largest);
+        } else if (terminal().devices().out() == Terminal.Device.TERMINAL) {
+            Table table = table(largest, walk.denied());
+            unread.stream().limit(limit).forEach(each -> table.row("?", "?", each));
+            terminal().print(table);
+        } else {
+            // Scripts get plain numbers, and learn from the exit code that some are too low.
+            terminal().print(table(largest, List.of()));
+        }
+        if (subtrees.size() > largest.size()) {
             terminal().flush();
-            terminal().note("Not listed: " + Units.count(subtrees.size() - limit - 1L, "smaller subtree"));
+            terminal().note("Not listed: " + Units.count(subtrees.size() - largest.size(), "smaller subtree"));
         }
         walk.requireComplete("the totals are too low");
     }
@@ -80,22 +92,12 @@ public final class DiskUsageCommand extends CliCommand {
                 .thenComparing(Usage::path);
     }
 
-    private void print(List<Usage> largest, List<String> denied) {
-        if (output.isJson()) {
-            terminal().printJson(largest);
-            return;
-        }
+    private static Table table(List<Usage> subtrees, List<String> denied) {
         var table = new Table("ZNODES", "DATA", "PATH");
-        // Scripts get plain numbers, and learn from the exit code that some are too low.
-        List<String> unread = terminal().devices().out() == Terminal.Device.TERMINAL ? denied : List.of();
-        for (Usage usage : largest) {
-            String bound = usage.holdsAny(unread) ? ">= " : "";
-            if (unread.contains(usage.path())) {
-                table.row("?", "?", usage.path());
-            } else {
-                table.row(bound + usage.znodes(), bound + Units.bytes(usage.bytes()), usage.path());
-            }
+        for (Usage usage : subtrees) {
+            String bound = usage.holdsAny(denied) ? ">= " : "";
+            table.row(bound + usage.znodes(), bound + Units.bytes(usage.bytes()), usage.path());
         }
-        terminal().print(table);
+        return table;
     }
 }

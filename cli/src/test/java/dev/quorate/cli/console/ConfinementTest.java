@@ -65,6 +65,20 @@ class ConfinementTest {
             assertThat(usage.out()).containsPattern("\\? +\\? +/apps/kafka\n").containsPattern(">= 2 +>= 0 B +/apps\n");
             assertThat(usage.err())
                     .contains("totals are too low", "belongs to tenant kafka", "An ACL denies this on /private");
+            for (String format : List.of("--output=json", "--limit=20")) {
+                assertThat(admin.start("du", "/", "--depth=2", format)
+                                .exits(ExitCode.DENIED)
+                                .out())
+                        .as("a script gets no size of a subtree that was not read")
+                        .contains("/apps")
+                        .doesNotContain("/apps/kafka", "/private", ">=");
+            }
+            assertThat(admin.onTerminal("")
+                            .start("du", "/", "--depth=2", "--limit=2")
+                            .exits(ExitCode.DENIED)
+                            .out())
+                    .as("an unread subtree does not count as a small one")
+                    .contains("/apps/kafka");
 
             checkTop(ensemble);
             checkConsole(ensemble, kafka);
