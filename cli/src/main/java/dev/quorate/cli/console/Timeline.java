@@ -27,12 +27,16 @@ final class Timeline {
     /** The last status of each member, also of one that has stopped responding. */
     private final Map<Integer, MemberStatus> statuses = new HashMap<>();
 
+    /** The first start and the first election are dated by metrics, which a slow poll may lack. */
+    private final Set<Integer> startListed = new HashSet<>();
+
     private final Set<Integer> silent = new HashSet<>();
     /** The last time at which each member was behind, until it has kept up for a while. */
     private final Map<Integer, Long> lastBehindMs = new HashMap<>();
 
     private final Map<String, String> conditionReasons = new HashMap<>();
     private @Nullable MemberStatus lastLeader;
+    private boolean electionListed;
     private boolean withoutQuorum;
 
     enum Kind {
@@ -80,20 +84,19 @@ final class Timeline {
         String member = "Member " + status.id();
         MemberStatus before = statuses.put(status.id(), status);
         boolean wasSilent = silent.remove(status.id());
-        if (before == null
-                || before.boot() != status.boot()
-                || !before.incarnation().equals(status.incarnation())) {
-            boolean upgraded = before != null && !before.version().equals(status.version());
-            if (before != null || metrics != null) {
-                add(
-                        since(nowMs, metrics, "uptime"),
-                        Kind.CHANGE,
-                        member
-                                + (before == null ? " started" : " restarted")
-                                + (upgraded ? " with version " + status.version() : ""));
-            }
+        if (before != null
+                && (before.boot() != status.boot() || !before.incarnation().equals(status.incarnation()))) {
+            boolean upgraded = !before.version().equals(status.version());
+            startListed.add(status.id());
+            add(
+                    since(nowMs, metrics, "uptime"),
+                    Kind.CHANGE,
+                    member + " restarted" + (upgraded ? " with version " + status.version() : ""));
         } else if (wasSilent) {
             add(nowMs, Kind.RECOVERY, member + " responds again");
+        }
+        if (metrics != null && startListed.add(status.id())) {
+            add(since(nowMs, metrics, "uptime"), Kind.CHANGE, member + " started");
         }
         if (before != null && (before.stayOutReason() == null) != (status.stayOutReason() == null)) {
             boolean excluded = status.stayOutReason() != null;
@@ -107,7 +110,8 @@ final class Timeline {
     private void onLeader(long nowMs, MemberStatus leader, @Nullable MemberMetrics metrics) {
         MemberStatus before = lastLeader;
         lastLeader = leader;
-        if (before == null ? metrics != null : before.epoch() != leader.epoch()) {
+        if ((before != null && before.epoch() != leader.epoch()) || (!electionListed && metrics != null)) {
+            electionListed = true;
             String predecessor = before == null || before.id() == leader.id() ? "" : ", after member " + before.id();
             add(
                     since(nowMs, metrics, "leader_uptime"),

@@ -329,6 +329,21 @@ class ConsoleTest {
                 .doesNotContain("Member 2 has caught up");
     }
 
+    @Test
+    void startAndElectionAreListedOnceAlthoughTheFirstMetricsAreLate() throws Exception {
+        var timeline = new Timeline();
+        MemberStatus leader = status(2, "[]");
+        var reports = List.of(new MemberReport(2, new Endpoint("any", console.origin), leader, null));
+        var metrics = Map.of(2, MemberMetrics.parse(12_000, "uptime 9000\nleader_uptime 7000"));
+        timeline.onPoll(10_000, reports, leader, Map.of());
+        timeline.onPoll(12_000, reports, leader, metrics);
+        timeline.onPoll(14_000, reports, leader, metrics);
+
+        assertThat(timeline.events())
+                .map(event -> event.timeMs() + " " + event.text())
+                .containsExactly("5000 Member 2 became the leader in epoch " + leader.epoch(), "3000 Member 2 started");
+    }
+
     private static String cause(MemberStatus member, MemberStatus leader, MemberMetrics.Interval metrics) {
         return Objects.requireNonNull(Lag.of(member, leader, member.appliedZxid() + 1, metrics.work()))
                 .cause();
