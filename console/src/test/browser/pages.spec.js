@@ -176,6 +176,10 @@ test("a tenant's subtree gets no verdict", async ({ page, writable }) => {
     await expect(page.locator('.znode'), path).toContainText(/belongs to tenant kafka.*--digest-user super/);
     await expect(page.locator('.znode'), path).not.toContainText(/ACL|Nothing/);
   }
+
+  await visit(page, `${writable.origin}/tree/tenants/kafka/unlisted`);
+  await expect(page.getByText('Access is denied')).toBeVisible();
+  await expect(page.getByRole('tree')).not.toHaveAttribute('aria-activedescendant');
 });
 
 test('a tenant at its limit shows on the Overview', async ({ page, request, writable }) => {

@@ -83,7 +83,7 @@ export const chart = component(
           width: element.clientWidth,
           height: HEIGHT,
           ms: 1,
-          padding: [10, 16, 0, 0],
+          padding: [10, 28, 0, 0],
           legend: { show: false },
           cursor: { y: false, drag: { x: false }, sync: { key: 'overview' } },
           scales: { x: { range: timeRange }, y: { range: (_, __, max) => [0, 1.15 * Math.max(max, props.minTop)] } },

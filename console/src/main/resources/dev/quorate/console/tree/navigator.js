@@ -133,7 +133,7 @@ export const navigator = component([], () => {
         role: 'tree',
         tabindex: 0,
         'aria-label': 'Znodes',
-        'aria-activedescendant': 'selected-znode',
+        'aria-activedescendant': visibleRows().some((row) => row.path === route.value.path) ? 'selected-znode' : null,
         onKeydown: [remember('keys'), onKeydown],
         onPointerdown: remember('pointer'),
       },
