@@ -156,7 +156,8 @@ class SharedEnsembleTest {
             }
         }
         ZooKeeper current = connect(shop);
-        search.awaitReason("TenantAtLimit");
+        search.awaitReason("Active");
+        search.awaitLimitWarning("TenantAtLimit");
         assertDenied(searchsOldLogin, search.root());
         shop.awaitReason("RotatingCredentials");
         assertThat(retrying(() -> old.exists("/lock", false)).getEphemeralOwner())

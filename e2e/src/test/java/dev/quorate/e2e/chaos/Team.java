@@ -55,12 +55,19 @@ record Team(Cluster cluster, String namespace) {
         await().atMost(LoadedEnsemble.LIMIT).untilAsserted(() -> {
             EnsembleTenant tenant = tenant().require();
             assertThat(tenant.getStatus()).isNotNull();
-            assertThat(tenant.getStatus().conditions()).singleElement().satisfies(ready -> {
+            assertThat(tenant.getStatus().conditions()).first().satisfies(ready -> {
                 assertThat(ready.reason()).as(ready.message()).isEqualTo(reason);
                 assertThat(ready.observedGeneration())
                         .isEqualTo(tenant.getMetadata().getGeneration());
             });
         });
+    }
+
+    void awaitLimitWarning(String reason) {
+        await().atMost(LoadedEnsemble.LIMIT)
+                .untilAsserted(() -> assertThat(tenant().require().getStatus().conditions())
+                        .anyMatch(condition -> condition.type().equals("LimitWarning")
+                                && condition.reason().equals(reason)));
     }
 
     Resource<Secret> secret() {

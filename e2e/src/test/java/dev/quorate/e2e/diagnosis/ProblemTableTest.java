@@ -74,14 +74,14 @@ class ProblemTableTest {
                         List.of(Code.TenantAtLimit),
                         () -> {
                             fillTenant(8);
-                            awaitTenantReason("TenantAtLimit");
+                            awaitTenantReasons("Active", "TenantAtLimit");
                             awaitWarning("Ensemble", "TenantAtLimit");
                             awaitWarning("EnsembleTenant", "TenantAtLimit");
                             ensemble.awaitReady();
                         },
                         () -> {
                             emptyTenant();
-                            awaitTenantReason("Active");
+                            awaitTenantReasons("Active");
                         }));
     }
 
@@ -236,19 +236,21 @@ class ProblemTableTest {
                 .limits(TenantLimits.none().toBuilder().znodes(8L).build())
                 .build());
         ensemble.cluster.client().resource(tenant).create();
-        awaitTenantReason("Active");
+        awaitTenantReasons("Active");
         String login = ensemble.secret("app-tenant", "username") + ":" + ensemble.secret("app-tenant", "password");
         client().addAuthInfo("digest", login.getBytes(UTF_8));
     }
 
     /** Changes an annotation, so that the operator does not wait for its next round. */
-    private void awaitTenantReason(String reason) {
+    private void awaitTenantReasons(String... reasons) {
         await().atMost(StagedEnsemble.LIMIT).pollInterval(Duration.ofSeconds(1)).untilAsserted(() -> {
             EnsembleTenant tenant = tenant().patch(
                             StagedEnsemble.MERGE,
                             "{\"metadata\": {\"annotations\": {\"asked\": \"" + System.nanoTime() + "\"}}}");
             assertThat(Stream.ofNullable(tenant.getStatus()).flatMap(status -> status.conditions().stream()))
-                    .anyMatch(ready -> ready.reason().equals(reason) && ready.status() == Condition.Status.True);
+                    .allMatch(condition -> condition.status() == Condition.Status.True)
+                    .extracting(Condition::reason)
+                    .containsExactly(reasons);
         });
     }
 

@@ -44,6 +44,7 @@ import dev.quorate.operator.plan.fleet.EntryReason;
 import dev.quorate.operator.plan.fleet.RolloutReason;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.step.StepReason;
+import dev.quorate.operator.plan.tenant.LimitWarning;
 import dev.quorate.operator.plan.tenant.TenantReason;
 import java.io.IOException;
 import java.lang.reflect.Field;
@@ -198,6 +199,7 @@ final class DeclaredSurface {
         Arrays.stream(RolloutReason.values()).forEach(reason -> add("rollout-condition-reason", reason.name()));
         Arrays.stream(EntryReason.values()).forEach(reason -> add("rollout-ensemble-reason", reason.name()));
         Arrays.stream(TenantReason.values()).forEach(reason -> add("tenant-condition-reason", reason.name()));
+        add("tenant-condition-type", LimitWarning.TYPE);
         constants(Labels.class).forEach(name -> add(name.contains("/") ? "label-or-annotation" : "label-value", name));
         for (String sources : List.of("operator/src/main/java", "crds/src/main/java")) {
             addMatches("label-or-annotation", "String \\w+ = \"(quorate\\.dev/[^\"]+)\"", sources);

@@ -1,7 +1,6 @@
 package dev.quorate.operator.plan.tenant;
 
 import dev.quorate.admin.TenantSpec;
-import dev.quorate.admin.diagnosis.Problem;
 import dev.quorate.crds.BindingStatus;
 import dev.quorate.crds.Condition;
 import dev.quorate.crds.EnsembleTenantSpec.DeletionPolicy;
@@ -14,10 +13,10 @@ import dev.quorate.operator.plan.tenant.TenantState.Served;
 import dev.quorate.operator.plan.tenant.TenantStep.Report;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -184,9 +183,7 @@ public final class TenantPlanner {
                     "Ensemble " + state.spec().ensemble() + " has not published its CA, so Secret "
                             + state.name().secret() + " may not have it");
         }
-        return rotating
-                ? rotation(state, requested)
-                : limited(state, served, limits).orElseGet(() -> active(state, limits));
+        return rotating ? rotation(state, requested) : active(state, limits);
     }
 
     /** Keeps the identities that an administrator has added, such as a client certificate. */
@@ -214,27 +211,6 @@ public final class TenantPlanner {
                         + (anotherRequested ? ". The next rotation starts after this one" : ""));
     }
 
-    /** The reason is the code of the tenant's most urgent problem. */
-    private static Optional<Report> limited(TenantState state, Served served, EffectiveLimits limits) {
-        List<Problem> own = served.problems().stream()
-                .filter(problem -> state.name().user().equals(problem.tenant()))
-                .toList();
-        if (own.isEmpty()) {
-            return Optional.empty();
-        }
-        TenantReason reason = switch (own.getFirst().code()) {
-            case TenantAtLimit -> TenantReason.TenantAtLimit;
-            case AtLimit -> TenantReason.AtLimit;
-            default -> TenantReason.TenantNearLimit;
-        };
-        return Optional.of(new Report(
-                reason,
-                own.stream().map(Problem::withNextStep).collect(Collectors.joining(". "))
-                        + (limits.capped().isEmpty()
-                                ? ""
-                                : ". " + active(state, limits).message())));
-    }
-
     private static Report active(TenantState state, EffectiveLimits limits) {
         return limits.capped().isEmpty()
                 ? new Report(
@@ -251,16 +227,22 @@ public final class TenantPlanner {
             TenantState state, Report report, @Nullable EnsembleTenantStatus before, Instant now) {
         long generation = state.metadata().getGeneration();
         Condition.Status ready = report.reason().ready();
-        String since = Stream.ofNullable(before)
-                .flatMap(status -> status.conditions().stream())
-                .filter(old -> old.status() == ready && old.observedGeneration() > 0)
-                .map(Condition::lastTransitionTime)
-                .findFirst()
-                .orElse(now.toString());
+        var conditions = new ArrayList<Condition>();
+        conditions.add(new Condition(
+                "Ready",
+                ready,
+                report.reason().name(),
+                report.message(),
+                since(before, "Ready", ready, now),
+                generation));
+        if (denial(state).isEmpty()) {
+            LimitWarning.of(state, since(before, LimitWarning.TYPE, Condition.Status.True, now))
+                    .ifPresent(conditions::add);
+        }
         Optional<Entry> entry = state.entry().filter(found -> denial(state).isEmpty());
         return new EnsembleTenantStatus(
                 generation,
-                List.of(new Condition("Ready", ready, report.reason().name(), report.message(), since, generation)),
+                conditions,
                 state.ownSecret()
                         .map(own -> new BindingStatus(state.name().secret()))
                         .orElse(null),
@@ -268,5 +250,15 @@ public final class TenantPlanner {
                 entry.map(found -> EffectiveLimits.toStatus(found.spec().limits()))
                         .orElse(null),
                 entry.map(Entry::usage).orElse(null));
+    }
+
+    private static String since(
+            @Nullable EnsembleTenantStatus before, String type, Condition.Status status, Instant now) {
+        return Stream.ofNullable(before)
+                .flatMap(old -> old.conditions().stream())
+                .filter(old -> old.type().equals(type) && old.status() == status && old.observedGeneration() > 0)
+                .map(Condition::lastTransitionTime)
+                .findFirst()
+                .orElse(now.toString());
     }
 }

@@ -6,10 +6,6 @@ import dev.quorate.crds.Condition.Status;
 public enum TenantReason {
     Active(Status.True),
     LimitsCapped(Status.True),
-    TenantNearLimit(Status.True),
-    TenantAtLimit(Status.True),
-    /** A limit that all tenants share has refused this one. */
-    AtLimit(Status.True),
     RotatingCredentials(Status.True),
     EnsembleUnavailable(Status.Unknown),
     EnsembleNotFound(Status.False),
@@ -29,10 +25,5 @@ public enum TenantReason {
 
     public Status ready() {
         return ready;
-    }
-
-    /** Returns whether a change to this reason is published as a Warning. */
-    public boolean warns() {
-        return ready == Status.False || this == TenantNearLimit || this == TenantAtLimit || this == AtLimit;
     }
 }

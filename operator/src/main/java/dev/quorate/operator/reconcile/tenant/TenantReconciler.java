@@ -9,6 +9,7 @@ import dev.quorate.operator.act.StaleViewException;
 import dev.quorate.operator.act.StepRefusedException;
 import dev.quorate.operator.act.TenantActuator;
 import dev.quorate.operator.desired.tenant.TenantName;
+import dev.quorate.operator.plan.tenant.LimitWarning;
 import dev.quorate.operator.plan.tenant.TenantPlanner;
 import dev.quorate.operator.plan.tenant.TenantReason;
 import dev.quorate.operator.plan.tenant.TenantState;
@@ -194,15 +195,22 @@ public final class TenantReconciler implements Reconciler<EnsembleTenant> {
             }
             throw e;
         }
-        Condition after = status.conditions().getFirst();
-        if (ready(tenant)
-                .filter(before -> before.reason().equals(after.reason()))
-                .isEmpty()) {
-            if (report.reason().warns()) {
-                events.warn(tenant, after, now);
+        for (Condition condition : transitions(tenant.getStatus(), status)) {
+            if (condition.status() == Condition.Status.False || condition.type().equals(LimitWarning.TYPE)) {
+                events.warn(tenant, condition, now);
             } else {
-                events.inform(tenant, after, now);
+                events.inform(tenant, condition, now);
             }
         }
+    }
+
+    /** Returns the conditions that are new or have another reason. */
+    static List<Condition> transitions(@Nullable EnsembleTenantStatus before, EnsembleTenantStatus after) {
+        List<Condition> earlier = before == null ? List.of() : before.conditions();
+        return after.conditions().stream()
+                .filter(condition -> earlier.stream()
+                        .noneMatch(old -> old.type().equals(condition.type())
+                                && old.reason().equals(condition.reason())))
+                .toList();
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.admin.TenantSpec;
 import dev.quorate.admin.diagnosis.Problem;
 import dev.quorate.crds.BindingStatus;
+import dev.quorate.crds.Condition;
 import dev.quorate.crds.EnsembleTenantSpec.DeletionPolicy;
 import dev.quorate.crds.EnsembleTenantStatus;
 import dev.quorate.crds.TenantLimits;
@@ -14,6 +15,7 @@ import dev.quorate.operator.desired.network.BindingSecret;
 import dev.quorate.operator.desired.tenant.TenantSecret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -63,16 +65,38 @@ class TenantPlannerTest {
     }
 
     @Test
-    void tenantAtItsLimitSaysSoAndStaysReady() {
+    void limitIsAConditionOfItsOwnAndLeavesReadyUnchanged() {
         model.problems = List.of(
                 new Problem(Problem.Code.TenantAtLimit, null, "other.app", "bytes", "Other is full", "Wait.", false));
-        assertSettlesAs(TenantReason.Active);
+        Condition active = new Condition(
+                "Ready",
+                Condition.Status.True,
+                "Active",
+                "Connect with Secret kafka-tenant",
+                Instant.EPOCH.toString(),
+                1);
+        EnsembleTenantStatus healthy = model.status();
+        assertThat(healthy.conditions()).containsExactly(active);
 
         model.problems = List.of(
-                new Problem(Problem.Code.TenantAtLimit, null, TenantModel.USER, "znodes", "Full", "Raise it.", false));
-        assertThat(model.settle()).isEqualTo(new TenantStep.Report(TenantReason.TenantAtLimit, "Full. Raise it"));
-        assertThat(TenantReason.TenantAtLimit.ready()).isEqualTo(TenantReason.Active.ready());
-        assertThat(TenantReason.TenantAtLimit.warns()).isTrue();
+                new Problem(Problem.Code.TenantNearLimit, null, TenantModel.USER, "znodes", "75%", "Raise it.", false));
+        Instant begin = Instant.EPOCH.plusSeconds(60);
+        EnsembleTenantStatus warned = TenantPlanner.status(model.state(), model.settle(), healthy, begin);
+        assertThat(warned.conditions())
+                .containsExactly(
+                        active,
+                        new Condition(
+                                "LimitWarning",
+                                Condition.Status.True,
+                                "TenantNearLimit",
+                                "75%. Raise it",
+                                begin.toString(),
+                                1));
+        assertThat(TenantPlanner.status(model.state(), model.settle(), warned, begin.plusSeconds(30)))
+                .isEqualTo(warned);
+
+        model.allowed = TenantsSpec.of(List.of());
+        assertThat(model.status().conditions()).extracting(Condition::reason).containsExactly("NamespaceNotAllowed");
     }
 
     @Test
