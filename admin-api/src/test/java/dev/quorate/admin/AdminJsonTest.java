@@ -40,7 +40,8 @@ class AdminJsonTest {
                                 "\"settings\":",
                                 "\"treeSize\":null,\"tls\":null,\"peerKeyIds\":null,\"heap\":null,"
                                         + "\"memoryBudget\":null,\"migration\":null,\"zone\":null,\"diskSlow\":null,"
-                                        + "\"handedOverEpoch\":null,\"limits\":null,\"settings\":"));
+                                        + "\"handedOverEpoch\":null,\"limits\":null,\"divergence\":null,"
+                                        + "\"settings\":"));
     }
 
     @Test
