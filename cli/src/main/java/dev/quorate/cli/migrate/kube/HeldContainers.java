@@ -1,6 +1,8 @@
 package dev.quorate.cli.migrate.kube;
 
+import dev.quorate.cli.migrate.live.Quorums;
 import dev.quorate.cli.migrate.live.SourceControl.State;
+import dev.quorate.cli.migrate.live.SourceServer;
 import io.fabric8.kubernetes.api.model.ContainerState;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -10,6 +12,7 @@ import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -41,14 +44,32 @@ final class HeldContainers {
         setImage(client, pod, container, HOLD.matcher(image(pod, container)).replaceFirst(""));
     }
 
-    /** Orders held Pods for their release. Only the follower that stopped last has every acknowledged write. */
-    static Comparator<Pod> lastHeldFirst(String container) {
-        return Comparator.<Pod>comparingLong(pod -> Long.parseLong(HOLD.matcher(image(pod, container))
-                        .results()
-                        .findFirst()
-                        .orElseThrow()
-                        .group(1)))
-                .reversed();
+    /**
+     * Returns the server whose container may start now. Only the follower that stopped last has every acknowledged write,
+     * so no other one starts before it. Containers may also have lost their data, so those that are starting must never
+     * be a quorum by themselves.
+     */
+    static Optional<SourceServer> nextToRelease(
+            Map<SourceServer, Pod> held,
+            String container,
+            Quorums quorums,
+            List<SourceServer> serving,
+            List<SourceServer> starting) {
+        return held.entrySet().stream()
+                .max(Comparator.comparingLong(each -> position(each.getValue(), container)))
+                .filter(last -> quorums.isQuorum(serving)
+                        || (state(last.getValue(), container, null) != State.RUNNING
+                                && !quorums.isQuorum(Stream.concat(starting.stream(), Stream.of(last.getKey()))
+                                        .toList())))
+                .map(Map.Entry::getKey);
+    }
+
+    private static long position(Pod pod, String container) {
+        return Long.parseLong(HOLD.matcher(image(pod, container))
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group(1));
     }
 
     static boolean isHeld(Pod pod, String container) {

@@ -25,6 +25,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -303,36 +304,27 @@ final class StatefulSetControl implements SourceControl {
         run(state::reset);
     }
 
-    /**
-     * Starts held containers again, and returns true when none is left. They may have lost their data, so those that are
-     * starting must never be a quorum by themselves.
-     */
+    /** Starts the next held container again, and returns true when none is left. */
     private boolean releaseContainers() throws IOException {
         SourceStatefulSet source = plan.source();
-        var held = new ArrayList<Map.Entry<SourceServer, Pod>>();
+        var held = new HashMap<SourceServer, Pod>();
         var serving = new ArrayList<SourceServer>();
         var starting = new ArrayList<SourceServer>();
         for (ZooKeeperPod pod : source.pods()) {
             Pod current = call(() -> resource(pod).get());
             InetAddress address = address(current);
             if (current != null && HeldContainers.isHeld(current, source.container())) {
-                held.add(Map.entry(pod.server(), current));
+                held.put(pod.server(), current);
             } else if (address != null && Probes.serves(address, source.clientPort())) {
                 serving.add(pod.server());
             } else if (state.stoppedUid(pod) != null) {
                 starting.add(pod.server());
             }
         }
-        held.sort(Map.Entry.comparingByValue(HeldContainers.lastHeldFirst(source.container())));
-        for (var next : held) {
-            var together = new ArrayList<>(starting);
-            together.add(next.getKey());
-            if (source.quorums().isQuorum(serving)
-                    || (HeldContainers.state(next.getValue(), source.container(), null) != State.RUNNING
-                            && !source.quorums().isQuorum(together))) {
-                run(() -> HeldContainers.release(client, next.getValue(), source.container()));
-                break;
-            }
+        Optional<SourceServer> next =
+                HeldContainers.nextToRelease(held, source.container(), source.quorums(), serving, starting);
+        if (next.isPresent()) {
+            run(() -> HeldContainers.release(client, Objects.requireNonNull(held.get(next.get())), source.container()));
         }
         return held.isEmpty();
     }

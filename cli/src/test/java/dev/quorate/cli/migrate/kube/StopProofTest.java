@@ -2,13 +2,20 @@ package dev.quorate.cli.migrate.kube;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.cli.migrate.live.Quorums;
 import dev.quorate.cli.migrate.live.SourceControl.State;
+import dev.quorate.cli.migrate.live.SourceServer;
+import io.fabric8.kubernetes.api.model.ContainerState;
+import io.fabric8.kubernetes.api.model.ContainerStateRunning;
 import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.ContainerStatusBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
-import java.util.stream.Stream;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -17,6 +24,10 @@ import org.junit.jupiter.api.Test;
  * itself, or its hold on the container, proves that. A crashed container or a Pod that vanished by itself does not.
  */
 class StopProofTest {
+    private static final List<SourceServer> SERVERS = IntStream.rangeClosed(1, 3)
+            .mapToObj(id -> new SourceServer(id, "zk-" + id, 2888, 3888, 2181, true))
+            .toList();
+
     @Test
     void deletedPodHasStoppedOnceItsContainerHasTerminated() {
         assertThat(state(pod(true, false), "uid")).isEqualTo(State.RUNNING);
@@ -61,8 +72,27 @@ class StopProofTest {
     void containerThatWasHeldLastIsReleasedFirst() {
         Pod first = waiting("stopped by quorate migrate (1-900) zookeeper:3.9", "InvalidImageName", "");
         Pod second = waiting("stopped by quorate migrate (2-800) zookeeper:3.9", "InvalidImageName", "");
-        assertThat(Stream.of(first, second).sorted(HeldContainers.lastHeldFirst("zookeeper")))
-                .containsExactly(second, first);
+        assertThat(nextToRelease(Map.of(SERVERS.get(0), first, SERVERS.get(1), second), List.of()))
+                .contains(SERVERS.get(1));
+        assertThat(nextToRelease(Map.of(SERVERS.get(0), first), List.of(SERVERS.get(1))))
+                .as("two servers that may be empty would be a quorum")
+                .isEmpty();
+    }
+
+    @Test
+    void noContainerIsReleasedWhileTheLastOneIsStillInItsPreStopHook() {
+        Pod first = waiting("stopped by quorate migrate (1-900) zookeeper:3.9", "InvalidImageName", "");
+        Pod second = waiting("stopped by quorate migrate (2-800) zookeeper:3.9", "", "");
+        second.getStatus()
+                .getContainerStatuses()
+                .getLast()
+                .setState(new ContainerState(new ContainerStateRunning(), null, null));
+        assertThat(nextToRelease(Map.of(SERVERS.get(0), first, SERVERS.get(1), second), List.of()))
+                .isEmpty();
+    }
+
+    private static Optional<SourceServer> nextToRelease(Map<SourceServer, Pod> held, List<SourceServer> starting) {
+        return HeldContainers.nextToRelease(held, "zookeeper", Quorums.of(SERVERS, Map.of()), List.of(), starting);
     }
 
     private static Pod waiting(String image, String reason, String reportedImage) {
