@@ -43,6 +43,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.zookeeper.ZooKeeper;
 import org.jspecify.annotations.Nullable;
@@ -208,7 +209,21 @@ public final class KubeTarget implements Target {
         return client().pods().withLabels(EnsembleNames.memberLabels(name())).list().getItems().stream()
                 .filter(pod -> pod.getStatus() != null
                         && "Running".equals(pod.getStatus().getPhase()))
+                .filter(pod -> !isOfRemovedMember(pod, this::ensemble))
                 .toList();
+    }
+
+    /** On a dead node, the Pod of a replaced member stays Running and Terminating until that node is deleted. */
+    static boolean isOfRemovedMember(Pod pod, Supplier<Ensemble> ensemble) {
+        if (!pod.isMarkedForDeletion()) {
+            return false;
+        }
+        var status = ensemble.get().getStatus();
+        return status != null
+                && !status.members().isEmpty()
+                && status.members().stream()
+                        .noneMatch(
+                                member -> member.pod().equals(pod.getMetadata().getName()));
     }
 
     /** Returns whether the admin port of this member requires HTTPS. */
