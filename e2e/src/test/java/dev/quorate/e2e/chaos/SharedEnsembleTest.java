@@ -156,7 +156,7 @@ class SharedEnsembleTest {
             }
         }
         ZooKeeper current = connect(shop);
-        search.awaitReason("Active");
+        search.awaitReason("LimitsCapped");
         search.awaitLimitWarning("TenantAtLimit");
         assertDenied(searchsOldLogin, search.root());
         shop.awaitReason("RotatingCredentials");
