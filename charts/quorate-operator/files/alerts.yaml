@@ -214,7 +214,7 @@ groups:
           summary: One node has a majority of the voters of Ensemble {{ $labels.namespace }}/{{ $labels.ensemble }}
           description: The ensemble stops if that node fails. The Ensemble's status.problems names it.
       - alert: QuorateMajorityInOneZone
-        # It pages nobody, because it never ends in a cluster with one zone.
+        # It does not page, because it never ends in a cluster with one zone.
         expr: max by (namespace, ensemble) (quorate_ensemble_problem{code="MajorityInOneZone"})
         for: 15m
         labels:
