@@ -161,7 +161,7 @@ class LoadTest {
     void mixesHaveTheirShareOfReads() {
         assertThat(Mix.values())
                 .extracting(mix -> IntStream.range(0, 300).filter(mix::isRead).count())
-                .containsExactly(0L, 0L, 300L, 300L, 300L, 210L, 200L);
+                .containsExactly(0L, 0L, 0L, 300L, 300L, 300L, 210L, 200L);
     }
 
     private static long treeDigest() {
