@@ -37,6 +37,7 @@ public record EnsembleReport(
         List<Problem> findings,
         @Nullable Tolerance tolerance,
         @JsonIgnore Platform platform) {
+    private static final Comparator<Problem> LINE_ORDER = Comparator.comparingLong(EnsembleReport::position);
 
     /** Returns the report of a tool that could not ask the members. */
     public static EnsembleReport ofFailure(String message, Platform platform) {
@@ -99,10 +100,22 @@ public record EnsembleReport(
         Health health = Health.of(observed, admin.platform());
         List<String> failures = health.problems().stream()
                 .filter(Problem::failsStatus)
+                .sorted(LINE_ORDER)
                 .map(EnsembleReport::line)
                 .toList();
         return new EnsembleReport(
                 failures.isEmpty(), rows, failures, health.problems(), health.tolerance(), admin.platform());
+    }
+
+    /** The released order: the ensemble, each member by its id, and the endpoints without an id. Warnings come last. */
+    private static long position(Problem problem) {
+        if (!problem.failsStatus()) {
+            return Long.MAX_VALUE;
+        }
+        if (problem.member() != null) {
+            return problem.member();
+        }
+        return problem.code() == Problem.Code.MemberUnreachable ? Integer.MAX_VALUE : Integer.MIN_VALUE;
     }
 
     private static String line(Problem problem) {
@@ -186,7 +199,7 @@ public record EnsembleReport(
         if (healthy) {
             terminal.note("");
         }
-        for (Problem problem : findings) {
+        for (Problem problem : findings.stream().sorted(LINE_ORDER).toList()) {
             if (problem.failsStatus()) {
                 terminal.println(line(problem));
                 terminal.flush();
