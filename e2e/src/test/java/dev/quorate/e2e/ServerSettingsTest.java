@@ -105,7 +105,7 @@ class ServerSettingsTest {
     @Test
     void bothAgreeOnLiveSettings() throws Exception {
         var text = new StringBuilder("dataDir=" + folder + "\nclientPort=2181\n4lw.commands.whitelist=ruok\n");
-        text.append("quorate.logLevel=warn\n");
+        text.append("quorate.logLevel=warn\nquorate.onDivergence=alarm\n");
         ServerSettings.RANGES.forEach(
                 (key, range) -> text.append(key).append('=').append(range.max()).append('\n'));
         var config = Config.load(Files.writeString(folder.resolve("zoo.cfg"), text), Map.of(), null);
