@@ -55,6 +55,9 @@ public final class ConnectionFlow {
     /** How long it has waited for the memory of its first request. */
     private int starvedMs;
 
+    /** Whether the socket's thread has yet to run the poll that the last check asked for. */
+    private boolean pollIsDue;
+
     /** Each check lets one ping overtake the backlog. */
     private boolean mayPassPing;
 
@@ -131,6 +134,7 @@ public final class ConnectionFlow {
             if (phase == Phase.CLOSED) {
                 return List.of();
             }
+            pollIsDue = false;
             input.onAnswered(replies);
             long readBytes = input.countDecoded();
             if (readBytes > 0) {
@@ -313,15 +317,19 @@ public final class ConnectionFlow {
 
     /** Lets time pass for a connection that {@link #needsChecks}, and keeps its session alive. */
     void advance(int elapsedMs) {
-        output.advance(elapsedMs);
-        if (largeRequest != null) {
-            largeRequest.advance(elapsedMs, pause == Pause.NONE || pause == Pause.UNREAD_OUTPUT);
+        // A client can neither read nor send while the thread of its socket is stalled.
+        if (!pollIsDue) {
+            output.advance(elapsedMs);
+            if (largeRequest != null) {
+                largeRequest.advance(elapsedMs, pause == Pause.NONE || pause == Pause.UNREAD_OUTPUT);
+            }
+            pollIsDue = true;
+            socket.pollLater();
         }
         starvedMs = starvedAccount() == null ? 0 : starvedMs + elapsedMs;
         if (isThrottled()) {
             pausedMs = Math.min(pausedMs + elapsedMs, READ_AHEAD_AFTER_MS);
             mayPassPing = true;
-            socket.pollLater();
             // The member cannot see the client's pings, so it takes the client for alive unless that has stopped
             // reading.
             if (output.stalledMs() == 0) {

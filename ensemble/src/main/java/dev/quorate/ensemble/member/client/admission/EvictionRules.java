@@ -3,6 +3,7 @@ package dev.quorate.ensemble.member.client.admission;
 import dev.quorate.ensemble.member.refusal.Cause;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 
 /**
@@ -42,7 +43,8 @@ final class EvictionRules {
 
     /** Applies the rules about time. */
     void check(List<ConnectionFlow> connections, int elapsedMs) {
-        connections.forEach(this::evictIfSlow);
+        connections.forEach(this::evictIfSlowReader);
+        evictSlowSenders(connections);
 
         overflowMs = shared.bufferBytes() > 2 * limits.maxTotalUnreadBytes()
                 ? Math.min(overflowMs + elapsedMs, MAX_OVERFLOW_MS)
@@ -61,9 +63,8 @@ final class EvictionRules {
         }
     }
 
-    private void evictIfSlow(ConnectionFlow connection) {
+    private void evictIfSlowReader(ConnectionFlow connection) {
         UnreadOutput output = connection.output;
-        LargeRequest request = connection.largeRequest;
         if (output.stalledMs() >= limits.slowTimeoutMs()) {
             connection.evict(Cause.SLOW_READER, "it has read nothing for " + output.stalledMs() + " ms");
         } else if (output.blockedMs() > MAX_BLOCKING_MS && output.memory.keepsOthersWaiting()) {
@@ -71,18 +72,41 @@ final class EvictionRules {
                     Cause.MOST_UNREAD_BYTES,
                     "it has not finished reading a reply for " + output.blockedMs()
                             + " ms, while others wait for that memory");
-        } else if (request != null && request.slowMs() > MAX_BLOCKING_MS && request.memory.keepsOthersWaiting()) {
-            connection.evict(
-                    Cause.SLOW_SENDER,
-                    "it sends a request of " + request.bytes + " bytes too slowly, while others wait");
         }
+    }
+
+    /**
+     * Evicts the largest first, and spares the rest if their memory would let no other client in. A client may be late
+     * through no fault of its own, because TCP's retransmissions back off while its request waits.
+     */
+    private static void evictSlowSenders(List<ConnectionFlow> connections) {
+        List<ConnectionFlow> slow = connections.stream()
+                .filter(each -> slowRequestBytes(each) > 0)
+                .sorted(Comparator.comparingLong(EvictionRules::slowRequestBytes).reversed())
+                .toList();
+        long remainingBytes =
+                slow.stream().mapToLong(EvictionRules::slowRequestBytes).sum();
+        for (ConnectionFlow connection : slow) {
+            LargeRequest request = Objects.requireNonNull(connection.largeRequest);
+            if (request.memory.keepsOthersWaiting() && request.memory.isShortOfAtMost(remainingBytes)) {
+                connection.evict(
+                        Cause.SLOW_SENDER,
+                        "it sends a request of " + request.bytes + " bytes too slowly, while others wait");
+            }
+            remainingBytes -= request.bytes;
+        }
+    }
+
+    private static long slowRequestBytes(ConnectionFlow connection) {
+        LargeRequest request = connection.largeRequest;
+        return request != null && request.slowMs() > MAX_BLOCKING_MS ? request.memory.held() : 0;
     }
 
     /** Evicts the largest holders of the tenant that holds the most. */
     private void evictUntilBuffersFit(int timesTheLimit) {
         while (shared.bufferBytes() > timesTheLimit * limits.maxTotalUnreadBytes()) {
             ConnectionFlow largest = shared.connections().stream()
-                    .filter(EvictionRules::holdsBuffers)
+                    .filter(this::holdsBuffers)
                     .max(Comparator.comparingLong(EvictionRules::bufferBytesOfGroup)
                             .thenComparingLong(EvictionRules::bufferBytes))
                     .orElse(null);
@@ -115,9 +139,14 @@ final class EvictionRules {
                                 + " outstanding requests keep other clients from being read"));
     }
 
-    /** Any other connection may be about to send all of its output. */
-    private static boolean holdsBuffers(ConnectionFlow connection) {
-        return connection.output.isSocketFull() || connection.receiveBuffer.held() > 0;
+    /**
+     * A connection whose socket is not full may be about to send all of its output. Such a burst is no reason to evict
+     * those that wait to be read, so they count only if their buffers exceed the limit by themselves.
+     */
+    private boolean holdsBuffers(ConnectionFlow connection) {
+        return connection.output.isSocketFull()
+                || (connection.receiveBuffer.held() > 0
+                        && shared.receiveBuffers.total() > limits.maxTotalUnreadBytes());
     }
 
     private static long bufferBytes(ConnectionFlow connection) {

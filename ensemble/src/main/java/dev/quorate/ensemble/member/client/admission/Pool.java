@@ -43,11 +43,15 @@ final class Pool {
         }
 
         boolean hasRoom() {
-            return !isFull()
+            return hasRoomWithout(0);
+        }
+
+        boolean hasRoomWithout(long freed) {
+            return total - freed < limit
                     && switch (group.kind()) {
                         case UNLIMITED -> true;
-                        case TENANT -> TenantReserve.admits(held, total, limit);
-                        case ADDRESS -> held < limit / 2;
+                        case TENANT -> TenantReserve.admits(held - freed, total - freed, limit);
+                        case ADDRESS -> held - freed < limit / 2;
                     };
         }
     }
@@ -83,6 +87,11 @@ final class Pool {
         /** Whether an account with which this one {@linkplain #competesWith competes} waits. */
         boolean keepsOthersWaiting() {
             return isFull() ? !waitingShares.isEmpty() : !share.waiting.isEmpty();
+        }
+
+        /** Whether freeing this much would lift the limit at which it {@linkplain #keepsOthersWaiting keeps others waiting}. */
+        boolean isShortOfAtMost(long amount) {
+            return isFull() ? total - amount < limit : share.hasRoomWithout(amount);
         }
 
         /** Adds a positive or negative amount, whether or not there is room. */

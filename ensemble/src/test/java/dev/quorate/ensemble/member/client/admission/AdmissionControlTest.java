@@ -25,6 +25,7 @@ class AdmissionControlTest {
     private static final Request PING = new Request.Ping();
 
     private final ArrayDeque<Runnable> timers = new ArrayDeque<>();
+    private final List<Socket> sockets = new ArrayList<>();
     private final AdmissionControl admission = new AdmissionControl(
             new ClientLimits(
                     new ClientLimits.Connections(0, 0, 10_000, 15_000, 1_000, 50_000, UNREAD_BYTES),
@@ -38,6 +39,8 @@ class AdmissionControlTest {
         final List<Cause> reports = new ArrayList<>();
         boolean full;
         boolean evicted;
+        boolean threadStalled;
+        boolean pollIsDue;
         int polls;
         int retries;
         int activity;
@@ -47,6 +50,7 @@ class AdmissionControlTest {
             flow.onConnectRequest();
             flow.onSessionEstablished();
             flow.setTenant(tenant);
+            sockets.add(this);
         }
 
         Socket poll(int replies) {
@@ -75,6 +79,7 @@ class AdmissionControlTest {
         @Override
         public void pollLater() {
             polls++;
+            pollIsDue = true;
         }
 
         @Override
@@ -282,6 +287,58 @@ class AdmissionControlTest {
         assertThat(next.poll(0).flow.mayRead()).isTrue();
     }
 
+    /** TCP backs off while a request waits, so the rest of it may arrive long after its turn. */
+    @Test
+    void lateSenderStaysIfItsMemoryWouldLetNoOtherClientIn() {
+        Socket first = open().sendPartOf(600);
+        Socket late = open().sendPartOf(LARGE_BYTES);
+        List<Socket> stalled =
+                Stream.generate(() -> open().sendPartOf(600)).limit(4).toList();
+        pass(2_250);
+        assertThat(first.evicted).isTrue();
+        assertThat(late.flow.mayRead()).isTrue();
+
+        pass(3 * 2_250);
+        assertThat(stalled).filteredOn(each -> each.evicted).hasSize(3);
+        assertThat(late.evicted).isFalse();
+    }
+
+    @Test
+    void smallStalledRequestsAreEvictedIfTogetherTheyKeepOthersWaiting() {
+        List<Socket> stalled =
+                Stream.generate(() -> open().sendPartOf(LARGE_BYTES)).limit(4).toList();
+        pass(1_000);
+        open().sendPartOf(450);
+        Socket waiting = open().sendPartOf(450);
+        pass(1_250);
+        assertThat(stalled).allMatch(each -> each.evicted);
+        assertThat(waiting.flow.mayRead()).isTrue();
+    }
+
+    @Test
+    void clientIsNotSlowWhileTheThreadOfItsSocketIsStalled() {
+        List<Socket> clients = List.of(open().sendPartOf(500), open().stallWith(UNREAD_BYTES));
+        open().sendPartOf(500);
+        assertThat(open().flow.tryReserveReply(LARGE_BYTES)).isFalse();
+        clients.forEach(each -> each.threadStalled = true);
+        pass(60_000);
+        assertThat(clients).noneMatch(each -> each.evicted);
+
+        clients.forEach(each -> each.threadStalled = false);
+        pass(2_250);
+        assertThat(clients).allMatch(each -> each.evicted);
+    }
+
+    @Test
+    void waitingRequestIsNotEvictedForABurstOfOutputToOthers() {
+        open().sendPartOf(500);
+        Socket waiting = open().sendPartOf(LARGE_BYTES);
+        open().flow.onQueued(3 * UNREAD_BYTES);
+        waiting.poll(0);
+        pass(1_500);
+        assertThat(waiting.evicted).isFalse();
+    }
+
     private Socket open() {
         return new Socket("address", null);
     }
@@ -293,6 +350,12 @@ class AdmissionControlTest {
     private void pass(int durationMs) {
         for (int ms = 0; ms < durationMs && !timers.isEmpty(); ms += 250) {
             timers.remove().run();
+            for (Socket socket : sockets) {
+                if (socket.pollIsDue && !socket.threadStalled) {
+                    socket.pollIsDue = false;
+                    socket.poll(0);
+                }
+            }
         }
     }
 }
