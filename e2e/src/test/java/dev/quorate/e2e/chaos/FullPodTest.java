@@ -35,6 +35,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import java.util.stream.Gatherers;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.KeeperException.Code;
@@ -76,6 +77,8 @@ class FullPodTest {
     private static final int SPARE_FILE_DESCRIPTORS = 1_000;
     /** The part of the tree's limit that is left for the znodes and sessions of the other clients. */
     private static final int SPARE_TREE_BYTES = 64 << 10;
+
+    private static final int DELETES_PER_SMALL_MULTI = 500;
 
     private static final String BACKUP = """
             apiVersion: v1
@@ -177,9 +180,7 @@ class FullPodTest {
             assertThat(znodes).isGreaterThanOrEqualTo(minZnodes);
 
             startGreedyClients();
-            while (freeTreeBytes() < SPARE_TREE_BYTES) { // Sessions count toward the limit, but are never refused.
-                client.multi(filling.deletes(--batches));
-            }
+            makeRoom(client, filling, batches);
         }
         ensemble.expectFullTree();
         ensemble.start(MEMBERS, HISTORY_CLIENTS);
@@ -223,6 +224,21 @@ class FullPodTest {
                 client.multi(filling.creates(batch));
             } catch (KeeperException.QuotaExceededException full) {
                 return batch;
+            }
+        }
+    }
+
+    /**
+     * Sessions count toward the limit, but are never refused. The first multi may be so large that it waits behind the partial
+     * requests, and must still succeed. Each such wait takes seconds, so the others are small.
+     */
+    private void makeRoom(ZooKeeper client, Filling filling, int batches) throws Exception {
+        client.multi(filling.deletes(batches - 1));
+        for (int batch = batches - 2; freeTreeBytes() < SPARE_TREE_BYTES; batch--) {
+            for (List<Op> deletes : filling.deletes(batch).stream()
+                    .gather(Gatherers.windowFixed(DELETES_PER_SMALL_MULTI))
+                    .toList()) {
+                client.multi(deletes);
             }
         }
     }
@@ -297,6 +313,8 @@ class FullPodTest {
             client.handshake(RawClient.Session.NONE, GreedyClients.SESSION_TIMEOUT_MS, 0);
             // Larger requests would wait behind the partial ones.
             long zxid = sendFailingWrites(client, 7, 30_000);
+            // A snapshot is due after one transaction for every two znodes.
+            sendFailingWrites(client, Math.toIntExact(cluster.memberStatus(leader).znodes() / 2_000), 0);
             for (String pod : members) {
                 awaitWhileAllRun("a snapshot on " + pod, () -> {
                     boolean taken = SNAPSHOT_TAKEN

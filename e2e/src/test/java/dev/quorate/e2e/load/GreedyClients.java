@@ -7,9 +7,11 @@ import dev.quorate.testkit.RawClient;
 import dev.quorate.testkit.RawClient.Session;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -38,8 +40,13 @@ public final class GreedyClients implements AutoCloseable {
 
     private static final int READS_PER_READER = 8;
     private static final int READER_BUFFER_BYTES = 16 << 10;
-    /** They read at full speed first, so that the kernel lets their buffers grow. */
+    /** They read at full speed first, so that the kernel lets the member's send buffers grow. */
     private static final int STALLED_READERS = 120;
+    /**
+     * Buffers that the kernel tunes would grow until the whole machine is short of TCP memory. It would then drop the packets
+     * of all other clients.
+     */
+    private static final int STALLED_READER_BUFFER_BYTES = 256 << 10;
 
     private static final int READS_PER_STALLED_READER = 100;
     private static final Duration STALL = Duration.ofSeconds(30);
@@ -49,6 +56,7 @@ public final class GreedyClients implements AutoCloseable {
 
     private static final int WATCHES_IN_FLIGHT = 1_000;
     private static final int HANDSHAKES_IN_FLIGHT = 100;
+    private static final int SOCKET_TIMEOUT_MS = 60_000;
     private static final Duration RECONNECT_DELAY = Duration.ofSeconds(5);
     private static final byte[] PARTIAL_REQUEST =
             ByteBuffer.allocate(LARGE_BYTES).putInt(LARGE_BYTES).array();
@@ -57,7 +65,8 @@ public final class GreedyClients implements AutoCloseable {
     private final int connections;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final Semaphore handshakes = new Semaphore(HANDSHAKES_IN_FLIGHT);
-    private final Set<RawClient> connected = ConcurrentHashMap.newKeySet();
+    private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
+    private final AtomicInteger connected = new AtomicInteger();
     private final AtomicInteger sessions = new AtomicInteger();
     /** The watches that the member accepted before it refused one, or 0 until then. */
     private volatile int watches;
@@ -73,7 +82,7 @@ public final class GreedyClients implements AutoCloseable {
         this.connections = connections;
         start(1, this::watchUntilRefused);
         start(SLOW_READERS, GreedyClients::readSlowly);
-        start(STALLED_READERS, 0, GreedyClients::stopReading);
+        start(STALLED_READERS, STALLED_READER_BUFFER_BYTES, GreedyClients::stopReading);
         start(PARTIAL_SENDERS, GreedyClients::sendPartialRequest);
         start(connections - 1 - SLOW_READERS - STALLED_READERS - PARTIAL_SENDERS, GreedyClients::idle);
     }
@@ -82,7 +91,7 @@ public final class GreedyClients implements AutoCloseable {
     public int awaitLimits(Duration limit) {
         await().atMost(limit).pollInterval(Duration.ofMillis(500)).untilAsserted(() -> {
             assertThat(sessions).as("sessions on " + member).hasValue(connections);
-            assertThat(connected.size())
+            assertThat(connected.get())
                     .as("connections to " + member)
                     .isGreaterThanOrEqualTo(connections - SLOW_READERS - STALLED_READERS - PARTIAL_SENDERS);
             assertThat(watches).as("watches before a refusal on " + member).isPositive();
@@ -90,11 +99,14 @@ public final class GreedyClients implements AutoCloseable {
         return watches;
     }
 
-    /** Makes all clients reconnect. They do not ping, so they cannot notice a partition themselves. */
+    /**
+     * Makes all clients reconnect. They do not ping, so they cannot notice a partition themselves. It also ends the
+     * handshakes that began during the partition, because they would keep all others waiting until TCP retries.
+     */
     public void disconnect() throws IOException {
         watches = 0;
-        for (RawClient client : connected) {
-            client.close();
+        for (Socket socket : List.copyOf(sockets)) {
+            socket.close();
         }
     }
 
@@ -102,7 +114,7 @@ public final class GreedyClients implements AutoCloseable {
         start(count, READER_BUFFER_BYTES, behavior);
     }
 
-    /** @param bufferBytes the size of the receive buffer, or 0 to let the kernel tune it */
+    /** @param bufferBytes the size of the receive buffer */
     private void start(int count, int bufferBytes, Behavior behavior) {
         for (int i = 0; i < count; i++) {
             threads.execute(() -> {
@@ -120,7 +132,12 @@ public final class GreedyClients implements AutoCloseable {
         while (true) {
             handshakes.acquire();
             boolean inHandshake = true;
-            try (var client = bufferBytes == 0 ? new RawClient(member) : new RawClient(member, bufferBytes)) {
+            var socket = new Socket();
+            sockets.add(socket);
+            try (socket) {
+                socket.setReceiveBufferSize(bufferBytes);
+                socket.setSoLinger(true, 0); // sockets in TIME_WAIT would use up the ephemeral ports
+                var client = new RawClient(socket, member, SOCKET_TIMEOUT_MS);
                 boolean isNew = session.id() == 0;
                 session = client.handshake(session, SESSION_TIMEOUT_MS, 0);
                 sessions.addAndGet(isNew ? 1 : 0);
@@ -130,17 +147,18 @@ public final class GreedyClients implements AutoCloseable {
             } catch (IOException disconnected) {
                 // A member that refuses clients is then asked at a low rate, because the permit is still held.
             }
+            sockets.remove(socket);
             Thread.sleep(RECONNECT_DELAY);
             handshakes.release(inHandshake ? 1 : 0);
         }
     }
 
     private void runConnected(RawClient client, Behavior behavior) throws IOException, InterruptedException {
-        connected.add(client);
+        connected.incrementAndGet();
         try {
             behavior.run(client);
         } finally {
-            connected.remove(client);
+            connected.decrementAndGet();
         }
     }
 
