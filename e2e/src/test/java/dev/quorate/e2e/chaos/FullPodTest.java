@@ -314,7 +314,8 @@ class FullPodTest {
             // Larger requests would wait behind the partial ones.
             long zxid = sendFailingWrites(client, 7, 30_000);
             // A snapshot is due after one transaction for every two znodes.
-            sendFailingWrites(client, Math.toIntExact(cluster.memberStatus(leader).znodes() / 2_000), 0);
+            sendFailingWrites(
+                    client, Math.toIntExact(cluster.memberStatus(leader).znodes() / 2_000), 0);
             for (String pod : members) {
                 awaitWhileAllRun("a snapshot on " + pod, () -> {
                     boolean taken = SNAPSHOT_TAKEN

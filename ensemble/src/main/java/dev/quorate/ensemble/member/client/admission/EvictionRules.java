@@ -82,7 +82,8 @@ final class EvictionRules {
     private static void evictSlowSenders(List<ConnectionFlow> connections) {
         List<ConnectionFlow> slow = connections.stream()
                 .filter(each -> slowRequestBytes(each) > 0)
-                .sorted(Comparator.comparingLong(EvictionRules::slowRequestBytes).reversed())
+                .sorted(Comparator.comparingLong(EvictionRules::slowRequestBytes)
+                        .reversed())
                 .toList();
         long remainingBytes =
                 slow.stream().mapToLong(EvictionRules::slowRequestBytes).sum();
