@@ -8,8 +8,8 @@ import java.io.PrintStream;
 import java.nio.charset.Charset;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,12 +22,13 @@ import org.slf4j.LoggerFactory;
  */
 public final class Logging {
     private static final String CONFIGURATION_PROPERTY = "logback.configurationFile";
-    /** Read by the configuration files. */
-    static final String LEVEL_PROPERTY = "quorate.logback.level";
 
     private static final Duration FLUSH_LIMIT = Duration.ofSeconds(2);
     private static final List<QueuedOutput> OUTPUTS = new CopyOnWriteArrayList<>();
     private static final List<QueuedAppender> APPENDERS = new CopyOnWriteArrayList<>();
+
+    /** Null if a configuration file decides. */
+    private static volatile @Nullable Selection selection;
 
     /** The lowest severity that is logged. */
     public enum Level {
@@ -41,21 +42,22 @@ public final class Logging {
     /** The format of a log line. */
     public enum Format {
         TEXT,
-        JSON;
-
-        String resource() {
-            return "dev/quorate/ensemble/logging/logback-" + name().toLowerCase(Locale.ROOT) + ".xml";
-        }
+        JSON
     }
+
+    record Selection(Level level, Format format) {}
 
     private Logging() {}
 
     /** Must be called before the first logger is created, because logback reads its configuration only once. */
     public static void configure(Level level, Format format) {
         if (System.getProperty(CONFIGURATION_PROPERTY) == null) {
-            System.setProperty(CONFIGURATION_PROPERTY, format.resource());
-            System.setProperty(LEVEL_PROPERTY, level.name());
+            selection = new Selection(level, format);
         }
+    }
+
+    static @Nullable Selection selection() {
+        return selection;
     }
 
     /** Makes a member's logging non-blocking. Call it after {@link #configure}, and call {@link #finish} at exit. */
@@ -101,10 +103,9 @@ public final class Logging {
         }
     }
 
-    /** Changes the level while the process runs. It has no effect if another configuration file decides the level. */
+    /** Changes the level while the process runs. It has no effect if a configuration file decides the level. */
     public static void changeLevel(Level level) {
-        if (System.getProperty(LEVEL_PROPERTY) != null
-                && LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
+        if (selection != null && LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
             changeLevel(context, level);
         }
     }

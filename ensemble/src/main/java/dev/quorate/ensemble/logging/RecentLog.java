@@ -7,7 +7,6 @@ import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.AppenderBase;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -15,7 +14,6 @@ import org.slf4j.LoggerFactory;
 public final class RecentLog extends AppenderBase<ILoggingEvent> {
     private static final int MAX_CHARS = 256 << 10;
     private static final int MAX_LINE_CHARS = 8 << 10;
-    private static final Pattern LINE_BREAKS = Pattern.compile("[\\p{Cc}\\p{Zl}\\p{Zp}]+");
     private static final RecentLog OF_PROCESS = new RecentLog();
 
     /** Guarded by {@code this}, as is {@link #chars}. */
@@ -46,9 +44,10 @@ public final class RecentLog extends AppenderBase<ILoggingEvent> {
                 + (event.getThrowableProxy() == null
                         ? ""
                         : "\n" + ThrowableProxyUtil.asString(event.getThrowableProxy()));
-        String line = LINE_BREAKS
+        String line = TextLayout.LINE_BREAKS
                         .matcher(text.substring(0, Math.min(text.length(), MAX_LINE_CHARS)))
-                        .replaceAll(" | ") + "\n";
+                        .replaceAll(" | ")
+                + "\n";
         lines.addLast(line);
         chars += line.length();
         while (chars > MAX_CHARS) {

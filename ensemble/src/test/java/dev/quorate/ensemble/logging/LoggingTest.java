@@ -4,9 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.LoggerContext;
-import ch.qos.logback.classic.joran.JoranConfigurator;
 import ch.qos.logback.classic.util.LogbackMDCAdapter;
-import ch.qos.logback.core.joran.spi.JoranException;
 import ch.qos.logback.core.status.Status;
 import dev.quorate.ensemble.logging.Logging.Format;
 import dev.quorate.ensemble.logging.Logging.Level;
@@ -30,7 +28,7 @@ class LoggingTest {
     }
 
     @Test
-    void textEventIsOneLineWhateverItContains() throws JoranException {
+    void textEventIsOneLineWhateverItContains() {
         var before = Instant.now().truncatedTo(ChronoUnit.MILLIS);
         assertThat(capture(Level.INFO, Format.TEXT, LoggingTest::logForgedLine))
                 .singleElement()
@@ -45,7 +43,7 @@ class LoggingTest {
     }
 
     @Test
-    void textEventWithoutExceptionEndsWithItsMessage() throws JoranException {
+    void textEventWithoutExceptionEndsWithItsMessage() {
         assertThat(capture(
                         Level.INFO,
                         Format.TEXT,
@@ -56,7 +54,7 @@ class LoggingTest {
     }
 
     @Test
-    void jsonEventIsOneLineWhateverItContains() throws JoranException {
+    void jsonEventIsOneLineWhateverItContains() {
         assertThat(capture(Level.INFO, Format.JSON, LoggingTest::logForgedLine))
                 .singleElement()
                 .asString()
@@ -70,7 +68,7 @@ class LoggingTest {
 
     @ParameterizedTest
     @EnumSource
-    void levelSelectsEvents(Format format) throws JoranException {
+    void levelSelectsEvents(Format format) {
         Consumer<LoggerContext> events = loggers -> {
             loggers.getLogger("a.Part").debug("Debug");
             loggers.getLogger("io.netty.Part").warn("Warning");
@@ -83,7 +81,7 @@ class LoggingTest {
 
     @ParameterizedTest
     @EnumSource
-    void levelChangesWhileRunning(Format format) throws JoranException {
+    void levelChangesWhileRunning(Format format) {
         assertThat(capture(Level.INFO, format, loggers -> {
                     Logging.changeLevel(loggers, Level.DEBUG);
                     loggers.getLogger("a.Part").debug("Shown");
@@ -96,14 +94,10 @@ class LoggingTest {
                 .contains("Shown");
     }
 
-    private static List<String> capture(Level level, Format format, Consumer<LoggerContext> events)
-            throws JoranException {
+    private static List<String> capture(Level level, Format format, Consumer<LoggerContext> events) {
         var loggers = new LoggerContext();
         loggers.setMDCAdapter(new LogbackMDCAdapter());
-        loggers.putProperty(Logging.LEVEL_PROPERTY, level.name());
-        var configurator = new JoranConfigurator();
-        configurator.setContext(loggers);
-        configurator.doConfigure(Logging.class.getResource("/" + format.resource()));
+        LogbackSetup.apply(loggers, level, format);
         assertThat(loggers.getStatusManager().getCopyOfStatusList()).allMatch(s -> s.getLevel() == Status.INFO);
         var written = new ByteArrayOutputStream();
         var err = System.err;
