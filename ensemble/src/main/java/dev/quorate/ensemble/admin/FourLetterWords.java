@@ -105,7 +105,7 @@ public final class FourLetterWords {
         var proposals = member.metrics.replication().proposalBytes;
         return "Zookeeper version: " + member.version + "\n"
                 + (view.isReadOnly() ? "READ-ONLY mode; serving only read-only clients\n" : "") + clients
-                + "Latency min/avg/max: " + stats.minLatencyMs() + "/" + stats.avgLatencyMs() + "/"
+                + "Latency min/avg/max: " + stats.minLatencyMs() + "/" + stats.avgLatencyMsText() + "/"
                 + stats.maxLatencyMs() + "\n"
                 + "Received: " + stats.received() + "\n"
                 + "Sent: " + stats.sent() + "\n"

@@ -1,7 +1,6 @@
 package dev.quorate.ensemble.admin;
 
 import java.math.BigDecimal;
-import java.math.RoundingMode;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -24,7 +23,17 @@ final class ServerStats {
     }
 
     /** The values since the last reset. Parsers expect integers for the minimum and the maximum. */
-    record Values(long received, long sent, long minLatencyMs, BigDecimal avgLatencyMs, long maxLatencyMs) {}
+    record Values(long received, long sent, long minLatencyMs, long avgLatency100Ns, long maxLatencyMs) {
+        BigDecimal avgLatencyMs() {
+            return BigDecimal.valueOf(avgLatency100Ns, 4);
+        }
+
+        /** Has the same digits. Start scripts poll {@code srvr}, and {@code BigDecimal} is slow to initialize. */
+        String avgLatencyMsText() {
+            return avgLatency100Ns / 10_000 + "."
+                    + Long.toString(10_000 + avgLatency100Ns % 10_000).substring(1);
+        }
+    }
 
     ServerStats(ZooKeeperMetrics metrics) {
         this.metrics = metrics;
@@ -34,14 +43,14 @@ final class ServerStats {
         var start = baseline;
         var now = Totals.of(view.traffic());
         long replies = now.replies() - start.replies();
-        double meanMs = replies <= 0 ? 0 : (now.latencyNs() - start.latencyNs()) / 1e6 / replies;
+        long mean100Ns = replies <= 0 ? 0 : Math.round((now.latencyNs() - start.latencyNs()) / 100.0 / replies);
         var latencyNs = metrics.clients().latencyNs;
         // The view may be older than a concurrent reset.
         return new Values(
                 Math.max(0, now.received() - start.received()),
                 Math.max(0, now.sent() - start.sent()),
                 TimeUnit.NANOSECONDS.toMillis(latencyNs.min()),
-                BigDecimal.valueOf(meanMs).setScale(4, RoundingMode.HALF_UP),
+                Math.max(0, mean100Ns),
                 TimeUnit.NANOSECONDS.toMillis(latencyNs.max()));
     }
 
