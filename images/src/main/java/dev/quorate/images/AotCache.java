@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Callable;
 
 /**
@@ -16,6 +17,24 @@ final class AotCache {
     static final Duration STEP_LIMIT = Duration.ofMinutes(5);
 
     private static final int POLL_MS = 100;
+
+    /**
+     * This code is hot in a training run, because that has no cache. A JVM compiles at its start what the training run
+     * has compiled, so the run must not compile it.
+     */
+    private static final List<String> CLASS_LOADING = List.of(
+            "jdk.internal.classfile.*",
+            "java.lang.classfile.*",
+            "java.lang.constant.*",
+            "jdk.internal.constant.*",
+            "jdk.internal.loader.*",
+            "sun.invoke.util.*",
+            "java.lang.invoke.MethodType*",
+            "java.lang.invoke.MemberName*",
+            "java.lang.invoke.InvokerBytecodeGenerator*",
+            "java.util.jar.*",
+            "java.util.zip.Zip*",
+            "java.util.zip.Inflater*");
 
     /** Lets a program do its typical work. */
     interface Training {
@@ -40,7 +59,11 @@ final class AotCache {
                 "-XX:AOTConfiguration=" + recording,
                 "-Xlog:disable",
                 "-Xlog:all=error:stderr");
-        training.run(portable.with("-XX:AOTMode=record"), Files.createDirectory(work.resolve("training")));
+        var recorded = portable.with("-XX:AOTMode=record", "-XX:CompileCommand=quiet");
+        for (String classes : CLASS_LOADING) {
+            recorded = recorded.with("-XX:CompileCommand=exclude," + classes + "::*");
+        }
+        training.run(recorded, Files.createDirectory(work.resolve("training")));
         var create = portable.with("-XX:AOTMode=create", "-XX:AOTCache=" + cache);
         run(create.command(), work.resolve("create.log"));
         Files.delete(recording);

@@ -83,7 +83,9 @@ record Product(
                     "-XX:MaxGCPauseMillis=20",
                     // Raises the initial heap, which is 8 MB in a small container. Unlike -Xms, this cannot
                     // conflict with a -Xmx from the user.
-                    "-XX:NewSize=16m"),
+                    "-XX:NewSize=16m",
+                    // The C library keeps the memory that the compilers have freed, unless it is told to return it.
+                    "-XX:TrimNativeHeapInterval=30000"),
             List.of("bin/lib/compiler.options"),
             true);
 
