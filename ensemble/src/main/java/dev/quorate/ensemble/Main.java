@@ -25,8 +25,9 @@ public final class Main {
     /** The default argument of the image. */
     static final String CONTAINER = "--container";
 
+    static final String THROWAWAY = "--throwaway";
+
     private static final String DEV = "--dev";
-    private static final String THROWAWAY = "--throwaway";
     private static final String DROP_IN_TOOL = "/opt/quorate/bin/quorate";
     private static final String USAGE = """
             usage: quorate-server FILE, where FILE is a zoo.cfg (see docs/reference/configuration.md)
@@ -57,6 +58,7 @@ public final class Main {
             var running = new AtomicReference<@Nullable Server>();
             Runtime.getRuntime().addShutdownHook(new Thread(() -> shutDown(running), "shutdown"));
             var server = start(config, running);
+            StartCache.writeLater();
             if (args[0].equals(DEV)) {
                 log().info(
                                 "Development mode: connect clients to {}. The data stays in {} until you delete it",
@@ -164,6 +166,11 @@ public final class Main {
         Security.setProperty("networkaddress.cache.negative.ttl", "0");
         // Netty samples buffers with a stack trace each, unless told otherwise. The tests keep that check.
         System.getProperties().putIfAbsent("io.netty.leakDetection.level", "disabled");
+        // Netty would load the flight recorder for its own events, and search the interfaces for a MAC address. The
+        // latter only makes the ids of channels unique across machines.
+        System.getProperties().putIfAbsent("io.netty.jfr.enabled", "false");
+        System.getProperties().putIfAbsent("io.netty.machineId", "02:00:00:00:00:00");
+        System.getProperties().putIfAbsent("io.netty.processId", "1");
         Thread.setDefaultUncaughtExceptionHandler((thread, failure) ->
                 fatal(ExitCode.forUncaught(failure), "Uncaught exception in thread " + thread.getName(), failure));
     }
@@ -201,6 +208,7 @@ public final class Main {
 
     private static void halt(ExitCode code) {
         try {
+            StartCache.stop();
             Logging.finish();
         } finally {
             Runtime.getRuntime().halt(code.code());

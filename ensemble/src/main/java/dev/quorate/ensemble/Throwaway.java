@@ -18,7 +18,7 @@ import java.util.function.BooleanSupplier;
  */
 final class Throwaway {
     /** Set by bin/quorate-server, because the parent can exit before this JVM has started. */
-    private static final String PARENT_PROPERTY = "quorate.parentPid";
+    static final String PARENT_PROPERTY = "quorate.parentPid";
 
     private static final Duration SERVING_POLL = Duration.ofMillis(10);
     private static final Duration PARENT_POLL = Duration.ofMillis(200);
@@ -35,6 +35,7 @@ final class Throwaway {
         var server = Server.start(config, unusedFsyncListener -> new ThrowawayDisk(temporaryDir), fatal);
         await(SERVING_POLL, () -> isServing(server) || parentPid() != parentPid);
         System.out.println(server.clientAddress(config));
+        StartCache.writeLater();
         // An orphan gets a new parent at once, whereas the old one seems alive until it is reaped.
         await(PARENT_POLL, () -> parentPid() != parentPid);
     }

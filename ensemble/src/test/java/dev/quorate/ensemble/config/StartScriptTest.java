@@ -1,6 +1,7 @@
 package dev.quorate.ensemble.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quorate.testkit.NeedsLinux;
 import java.nio.charset.StandardCharsets;
@@ -20,6 +21,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("integration")
 @NeedsLinux
 class StartScriptTest {
+    private static final String WRITES_CACHE = "-Dquorate.writeCache=";
+
     @TempDir
     Path folder;
 
@@ -28,16 +31,19 @@ class StartScriptTest {
     /** Lays out a tarball, so that the script builds nothing. */
     @BeforeEach
     void install() throws Exception {
-        for (var directory : List.of("bin/lib", "lib/ensemble", "jdk/bin", "my conf")) {
+        for (var directory : List.of("bin/lib", "lib/ensemble", "jdk/bin", "jdk/lib", "my conf")) {
             Files.createDirectories(folder.resolve(directory));
         }
-        for (var script : List.of("quorate-server", "lib/find-java", "lib/class-path", "lib/zookeeper-env")) {
+        for (var script :
+                List.of("quorate-server", "lib/find-java", "lib/class-path", "lib/zookeeper-env", "lib/start-cache")) {
             Files.copy(Path.of("..", "bin", script), folder.resolve("bin").resolve(script));
         }
         Files.writeString(folder.resolve("jdk/release"), "JAVA_VERSION=\"25\"\n");
         var java = Files.writeString(folder.resolve("jdk/bin/java"), "#!/bin/sh\nprintf '%s\\n' \"$@\"\nenv\n");
         Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwx------"));
         Files.writeString(folder.resolve("my conf/zoo.cfg"), "");
+        Files.writeString(folder.resolve("jdk/lib/modules"), "");
+        Files.writeString(folder.resolve("lib/ensemble/ensemble.jar"), "");
     }
 
     @Test
@@ -95,6 +101,63 @@ class StartScriptTest {
         var result = run(Map.of(), arguments.isEmpty() ? new String[0] : arguments.split(" ", -1));
         assertThat(result.exitCode()).isEqualTo(2);
         assertThat(result.lines()).anyMatch(line -> line.contains("quorate-server --dev"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"jdk/lib/modules", "lib/ensemble/ensemble.jar"})
+    void cacheIsUsedUntilTheJdkOrAJarChanges(String file) throws Exception {
+        var environment = Map.of("HOME", folder.resolve("my conf").toString(), "QUORATE_JVM_FLAGS", "-Xmx1g -Da=b");
+        Path cache = writeRequestedCache(environment);
+        assertThat(cache).hasParentRaw(folder.resolve("my conf/.cache/quorate"));
+        assertThat(cacheFlags(environment)).containsExactly("-XX:AOTCache=" + cache);
+
+        Files.writeString(folder.resolve(file), "the next version");
+        assertThat(writeRequestedCache(environment)).isNotEqualTo(cache);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"QUORATE_JVM_FLAGS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"})
+    void flagThatMayConflictTurnsTheCacheOff(String variable) throws Exception {
+        writeRequestedCache(Map.of("XDG_CACHE_HOME", folder.toString()));
+        for (var flags : List.of("-Xmx1g -Xshare:off", "@flags")) {
+            assertThat(cacheFlags(Map.of("XDG_CACHE_HOME", folder.toString(), variable, flags)))
+                    .isEmpty();
+        }
+    }
+
+    @Test
+    void memberStartsWithoutAFolderForTheCache() throws Exception {
+        assertThat(cacheFlags(Map.of())).isEmpty();
+        for (var home : List.of("/nonexistent/home", "relative", folder + "/jdk/release")) {
+            assertThat(cacheFlags(Map.of("HOME", home))).as(home).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void cacheOfAnotherUserIsNotUsed(int levelsUp) throws Exception {
+        assumeTrue(System.getProperty("user.name").equals("root"), "skipped: only root can give a file away");
+        var environment = Map.of("HOME", folder.toString());
+        Path file =
+                writeRequestedCache(environment).resolve("../".repeat(levelsUp)).normalize();
+        Files.setAttribute(file, "unix:uid", 65534);
+        assertThat(cacheFlags(environment)).isEmpty();
+    }
+
+    private Path writeRequestedCache(Map<String, String> environment) throws Exception {
+        var flags = cacheFlags(environment);
+        assertThat(flags).singleElement().asString().startsWith(WRITES_CACHE);
+        Path cache = Path.of(flags.getFirst().substring(WRITES_CACHE.length()));
+        Files.createDirectories(cache.resolveSibling(""));
+        return Files.createFile(cache);
+    }
+
+    private List<String> cacheFlags(Map<String, String> environment) throws Exception {
+        var result = run(environment);
+        assertThat(result.lines()).contains("dev.quorate.ensemble.Main");
+        return result.lines().stream()
+                .filter(line -> line.startsWith(WRITES_CACHE) || line.startsWith("-XX:AOTCache="))
+                .toList();
     }
 
     private Result run(Map<String, String> environment) throws Exception {
