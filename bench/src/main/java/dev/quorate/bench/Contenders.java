@@ -8,6 +8,7 @@ import dev.quorate.bench.server.ClassArchives;
 import dev.quorate.bench.server.Pod;
 import dev.quorate.bench.server.ProcessSettings;
 import dev.quorate.bench.server.Side;
+import dev.quorate.bench.server.Tarball;
 import java.io.IOException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +48,8 @@ final class Contenders {
                 warm(side, settings.withLauncher(Build.compile("slow-fsync")).withPeerDelay(ZONE_DELAY));
             case TLS -> warm(side, settings.withTls());
             case LEADER_CHANGES -> new LoadContender(side, settings.withoutRecordings(), plan, plan.warmUp());
+            case NEW_TARBALL -> new StartContender(side, Tarball.unpacked(side, settings.withoutRecordings()));
+            case USED_TARBALL -> new StartContender(side, Tarball.used(side, settings.withoutRecordings()));
             case START -> new StartContender(side, inPod(side, requireNonNull(pod)));
             case COLD -> new PodContender(side, inPod(side, requireNonNull(pod)), plan);
             case CAPACITY ->

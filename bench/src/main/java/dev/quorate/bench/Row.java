@@ -136,6 +136,18 @@ record Row(String name, String title, Stage stage, Workload workload, Figure fig
                 gap("hand-over", "leader hands over by command", LeaderChange.COMMAND),
                 gap("leader-kill", "leader killed", LeaderChange.KILL),
                 gap("leader-end", "leader gets SIGTERM", LeaderChange.TERMINATE),
+                new Row(
+                        "tarball-first",
+                        "tarball: first start to first read",
+                        Stage.NEW_TARBALL,
+                        OnMember.START,
+                        Figure.TIME),
+                new Row(
+                        "tarball-start",
+                        "tarball: later start to first read",
+                        Stage.USED_TARBALL,
+                        OnMember.START,
+                        Figure.TIME),
                 new Row("start", "Pod: process start to first read", Stage.START, OnMember.START, Figure.TIME),
                 cold("cold-writes", "writes after a start", writes, Figure.RATE),
                 cold("cold-one-write", "one write in flight after a start, p50", oneWrite, Figure.P50),

@@ -14,6 +14,10 @@ enum Stage {
     TLS,
     /** Leader changes restart members, after which the JVMs are no longer warm. */
     LEADER_CHANGES,
+    /** A new standalone member for each measurement, from a tarball that has just been unpacked. */
+    NEW_TARBALL,
+    /** The same, from a tarball that has been used before. */
+    USED_TARBALL,
     /** A new standalone member for each measurement. */
     START,
     /** A new ensemble for each measurement. */
