@@ -12,10 +12,12 @@ import java.net.http.HttpResponse.BodySubscribers;
 import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An asynchronous, thread-safe client for the admin API. One instance can call any number of members, each identified
@@ -52,21 +54,31 @@ public final class AdminClient implements AutoCloseable {
 
     /** @param statusTimeout also limits the time to connect */
     public AdminClient(Duration statusTimeout, Duration commandTimeout) {
-        this(statusTimeout, commandTimeout, HttpClient.newBuilder());
+        this(statusTimeout, commandTimeout, null, Thread::startVirtualThread);
     }
 
     /** @param tls verifies the members at {@code https} URIs; see {@link dev.quorate.admin.tls.AdminTls} */
     public AdminClient(Duration statusTimeout, Duration commandTimeout, SSLContext tls) {
-        this(statusTimeout, commandTimeout, HttpClient.newBuilder().sslContext(tls));
+        this(statusTimeout, commandTimeout, tls, Thread::startVirtualThread);
     }
 
-    private AdminClient(Duration statusTimeout, Duration commandTimeout, HttpClient.Builder builder) {
+    private AdminClient(Duration statusTimeout, Duration commandTimeout, @Nullable SSLContext tls, Executor executor) {
         this.statusTimeout = statusTimeout;
         this.commandTimeout = commandTimeout;
-        this.http = builder.version(HttpClient.Version.HTTP_1_1)
+        var builder = HttpClient.newBuilder()
+                .version(HttpClient.Version.HTTP_1_1)
                 .connectTimeout(statusTimeout)
-                .executor(Thread::startVirtualThread) // An operator has one client for each ensemble with TLS.
-                .build();
+                .executor(executor);
+        this.http = (tls == null ? builder : builder.sslContext(tls)).build();
+    }
+
+    /**
+     * Creates a client that needs less CPU time for each request, because it sends on the caller's thread and receives on
+     * its selector's. A host name would block the caller while it is resolved.
+     */
+    public static AdminClient forIpAddresses(
+            Duration statusTimeout, Duration commandTimeout, @Nullable SSLContext tls) {
+        return new AdminClient(statusTimeout, commandTimeout, tls, Runnable::run);
     }
 
     /** Returns the base URI of an admin port. The host is a name, an IPv4 address or an IPv6 address. */

@@ -28,7 +28,7 @@ class BadRepliesTest {
     private static final Duration LONG = Duration.ofMinutes(5);
     private static final HistoryRequest HISTORY = new HistoryRequest(null, null, null);
 
-    private final AdminClient hasty = new AdminClient(SHORT, SHORT);
+    private final AdminClient hasty = AdminClient.forIpAddresses(SHORT, SHORT, null);
     private final AdminClient patient = new AdminClient(LONG, LONG);
 
     @AfterEach

@@ -18,6 +18,7 @@ import dev.quorate.operator.reconcile.tenant.TenantRevoker;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.javaoperatorsdk.operator.RegisteredController;
+import io.javaoperatorsdk.operator.api.config.Cloner;
 import io.javaoperatorsdk.operator.api.config.ConfigurationServiceOverrider;
 import io.javaoperatorsdk.operator.api.config.ControllerConfigurationOverrider;
 import io.javaoperatorsdk.operator.processing.Controller;
@@ -33,6 +34,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.Consumer;
 import org.slf4j.event.Level;
 
@@ -134,6 +136,7 @@ public final class Operator implements AutoCloseable {
         try {
             http = settings.http().map(address -> serve(address, registry, framework));
             framework.start();
+            keepSchedulerThread(framework);
             return new Operator(framework, http, monitor.start(), election);
         } catch (RuntimeException e) {
             monitor.close();
@@ -142,6 +145,14 @@ public final class Operator implements AutoCloseable {
             cleanUpFailedStart(framework, controllers);
             reconciler.close();
             throw e;
+        }
+    }
+
+    /** The framework's scheduler has no core thread. The JDK wakes such a pool every 10 ms while it has a task. */
+    private static void keepSchedulerThread(io.javaoperatorsdk.operator.Operator framework) {
+        var executors = framework.getConfigurationService().getExecutorServiceManager();
+        if (executors.scheduledExecutorService() instanceof ThreadPoolExecutor pool) {
+            pool.setCorePoolSize(1);
         }
     }
 
@@ -190,10 +201,26 @@ public final class Operator implements AutoCloseable {
         overrider
                 .withKubernetesClient(client)
                 .withCloseClientOnStop(false)
+                .withResourceCloner(clonerExceptForRollouts(client))
                 .withCacheSyncTimeout(SYNC_TIMEOUT)
                 .withExecutorService(EnsembleReconciler.threads(MAX_CONCURRENT_RECONCILIATIONS))
                 .withReconciliationTerminationTimeout(Duration.ZERO);
         election.ifPresent(each -> overrider.withLeaderElectionConfiguration(each.configuration()));
+    }
+
+    /**
+     * The framework copies a resource through JSON twice for each reconciliation. A rollout has an entry for each of its
+     * Ensembles, is reconciled every second, and is never modified in place.
+     */
+    private static Cloner clonerExceptForRollouts(KubernetesClient client) {
+        return new Cloner() {
+            @Override
+            public <R extends HasMetadata> R clone(R resource) {
+                return resource instanceof EnsembleRollout
+                        ? resource
+                        : client.getKubernetesSerialization().clone(resource);
+            }
+        };
     }
 
     private static <T extends HasMetadata> ControllerConfigurationOverrider<T> configure(

@@ -36,15 +36,10 @@ public final class AdminClients implements AutoCloseable {
 
     private record Https(List<X509Certificate> authorities, AdminClient client) {}
 
-    private final AdminClient plain;
+    private final AdminClient plain = AdminClient.forIpAddresses(STATUS_TIMEOUT, COMMAND_TIMEOUT, null);
     private final Map<ResourceNames, Https> byEnsemble = new ConcurrentHashMap<>();
     private final Map<String, Https> byPodUid = new ConcurrentHashMap<>();
     private final Map<ResourceNames, List<String>> podUidsByEnsemble = new ConcurrentHashMap<>();
-
-    /** @param plain the client for members without HTTPS; this object closes it */
-    public AdminClients(AdminClient plain) {
-        this.plain = plain;
-    }
 
     /** Returns how to reach a Pod of the last {@link #update}. */
     public Endpoint of(String podUid, String ip) {
@@ -91,7 +86,7 @@ public final class AdminClients implements AutoCloseable {
     private static Https https(ResourceNames names, List<X509Certificate> authorities) {
         try {
             var context = AdminTls.context(authorities, names.anyHost(), null);
-            return new Https(authorities, new AdminClient(STATUS_TIMEOUT, COMMAND_TIMEOUT, context));
+            return new Https(authorities, AdminClient.forIpAddresses(STATUS_TIMEOUT, COMMAND_TIMEOUT, context));
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("Cannot create a TLS context", e);
         }

@@ -1,6 +1,5 @@
 package dev.quorate.operator.reconcile;
 
-import dev.quorate.admin.AdminClient;
 import dev.quorate.crds.Condition.Status;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleStatus;
@@ -92,7 +91,7 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
     private final MemberStateTimers timers = new MemberStateTimers();
     private final SecretCache secrets;
     private final OptionalObjectReader optionalObjects;
-    private final AdminClients admin = new AdminClients(new AdminClient());
+    private final AdminClients admin = new AdminClients();
     private final KubernetesClient client;
     private final String serverImage;
     private final AccessCheck access;
@@ -266,6 +265,9 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
             if (hasAgingReport(observed)) {
                 poller.pollSoon(id);
                 next = min(next, POLL_DELAY);
+            } else if (next.compareTo(WATCHED_DELAY) > 0) {
+                // Otherwise the next reconciliation would often find aging reports, and have to be repeated.
+                poller.pollAfter(id, next.minus(POLL_DELAY));
             }
             return UpdateControl.<Ensemble>noUpdate().rescheduleAfter(written ? next : min(next, CACHE_DELAY));
         } finally {

@@ -175,6 +175,14 @@ final class MemberPoller extends AbstractEventSource<MemberReport, Ensemble> imp
         }
     }
 
+    /** Polls all members of an ensemble after this delay, in addition to the polls that are due until then. */
+    void pollAfter(ResourceID ensemble, Duration delay) {
+        PolledEnsemble polled = ensembles.get(ensemble);
+        if (polled != null) {
+            polled.requestedAtMs = clockMs.getAsLong() + delay.toMillis();
+        }
+    }
+
     private void pollDue() {
         try {
             long nowMs = clockMs.getAsLong();
@@ -186,7 +194,8 @@ final class MemberPoller extends AbstractEventSource<MemberReport, Ensemble> imp
             ensembles.forEach((id, polled) -> {
                 boolean leaderDue = nowMs - polled.leaderPolledAtMs >= leaderPeriodMs;
                 long periodMs = polled.settled ? periods.settled().toMillis() : busyPeriodMs;
-                if (nowMs - polled.polledAtMs >= periodMs || (leaderDue && polled.isLeaderUncertain())) {
+                boolean requested = polled.polledAtMs < polled.requestedAtMs && polled.requestedAtMs <= nowMs;
+                if (requested || nowMs - polled.polledAtMs >= periodMs || (leaderDue && polled.isLeaderUncertain())) {
                     polled.polledAtMs = nowMs;
                     polled.leaderPolledAtMs = nowMs;
                     polled.pods.forEach(pod -> poll(id, polled, pod));
@@ -255,6 +264,7 @@ final class MemberPoller extends AbstractEventSource<MemberReport, Ensemble> imp
         private volatile boolean settled;
         private volatile long polledAtMs = LONG_AGO_MS;
         private volatile long leaderPolledAtMs = LONG_AGO_MS;
+        private volatile long requestedAtMs = LONG_AGO_MS;
         private final long sinceMs;
         private volatile boolean reconciled;
 

@@ -39,7 +39,7 @@ class AdminClientsTest {
     private static final Owner OWNER = new Owner("zk", "cr");
     private static final String IP = InetAddress.getLoopbackAddress().getHostAddress();
 
-    private final AdminClients clients = new AdminClients(new AdminClient());
+    private final AdminClients clients = new AdminClients();
     private final TestCa ca = new TestCa("ca");
 
     @AfterEach

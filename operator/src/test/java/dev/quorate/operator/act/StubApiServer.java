@@ -2,7 +2,6 @@ package dev.quorate.operator.act;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import dev.quorate.admin.AdminClient;
 import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.desired.meta.ResourceNames;
 import dev.quorate.operator.plan.step.Step;
@@ -68,7 +67,7 @@ public final class StubApiServer implements AutoCloseable {
     }
 
     void perform(Step step) {
-        new Actuator(client, new AdminClients(new AdminClient()))
+        new Actuator(client, new AdminClients())
                 .perform(step, new ResourceNames("ns", "zk"), new Owner("zk", "cr"));
     }
 

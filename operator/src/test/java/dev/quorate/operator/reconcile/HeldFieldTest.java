@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import dev.quorate.admin.AdminClient;
 import dev.quorate.crds.EnsembleSpec;
 import dev.quorate.crds.StorageSpec;
 import dev.quorate.operator.act.Actuator;
@@ -105,7 +104,7 @@ class HeldFieldTest {
                 .build();
         try (var client = new KubernetesClientBuilder().withConfig(config).build()) {
             return new StepRunner(
-                            new Actuator(client, new AdminClients(new AdminClient())),
+                            new Actuator(client, new AdminClients()),
                             new OperatorMetrics(new CollectorRegistry()))
                     .runNext(observed(budget));
         } finally {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
-import dev.quorate.admin.AdminClient;
 import dev.quorate.operator.act.AdminClients;
 import dev.quorate.operator.act.MemberStatuses;
 import dev.quorate.operator.plan.state.MemberReport;
@@ -39,7 +38,7 @@ class MemberPollerTest {
 
     private final AtomicInteger events = new AtomicInteger();
     private final MemberPoller poller = new MemberPoller(
-            new AdminClients(new AdminClient()),
+            new AdminClients(),
             () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()),
             new MemberPoller.Periods(Duration.ofMillis(20), Duration.ofHours(1)),
             ensemble -> {});
@@ -137,12 +136,33 @@ class MemberPollerTest {
         });
     }
 
+    @Test
+    void requestedPollOfAllMembersHappensOnceAndNotEarly() {
+        poller.pollAfter(ENSEMBLE, Duration.ofMinutes(30));
+        awaitNoPollOfMember2();
+        int before = member(2).polls.get();
+
+        poller.pollAfter(ENSEMBLE, Duration.ofMillis(50));
+
+        await().atMost(LIMIT).until(() -> member(2).polls.get() > before);
+        awaitNoPollOfMember2();
+    }
+
+    private void awaitNoPollOfMember2() {
+        await().atMost(LIMIT).until(() -> {
+            int before = member(2).polls.get();
+            int leader = member(1).polls.get();
+            await().atMost(LIMIT).until(() -> member(1).polls.get() >= leader + 2);
+            return member(2).polls.get() == before;
+        });
+    }
+
     /** An overloaded operator takes every ensemble for changing, and must not add to its own load. */
     @Test
     void manyChangingEnsemblesArePolledLessOften() {
         var nowMs = new AtomicLong();
         var crowded = new MemberPoller(
-                new AdminClients(new AdminClient()),
+                new AdminClients(),
                 nowMs::get,
                 new MemberPoller.Periods(Duration.ofMillis(20), Duration.ofHours(1)),
                 ensemble -> {});
@@ -152,12 +172,7 @@ class MemberPollerTest {
         }
         crowded.start();
         try {
-            await("no poll while its clock stands still").atMost(LIMIT).until(() -> {
-                int before = member(2).polls.get();
-                int leader = member(1).polls.get();
-                await().atMost(LIMIT).until(() -> member(1).polls.get() >= leader + 2);
-                return member(2).polls.get() == before;
-            });
+            awaitNoPollOfMember2(); // its clock stands still
             int quiet = member(2).polls.get();
 
             nowMs.addAndGet(2_000);
