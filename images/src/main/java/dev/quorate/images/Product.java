@@ -117,7 +117,7 @@ record Product(
                     "-XX:+UseSerialGC",
                     // The tool cleans up after a full heap, and names the memory that would do.
                     "-XX:-ExitOnOutOfMemoryError"),
-            List.of(),
+            List.of("bin/lib/compiler.options"),
             false);
 
     static final List<Product> ALL = List.of(SERVER, OPERATOR, TOOLS);

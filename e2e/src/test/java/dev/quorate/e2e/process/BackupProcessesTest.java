@@ -58,7 +58,7 @@ class BackupProcessesTest {
     @TempDir
     Path folder;
 
-    private record Finished(int exitCode, String output, double seconds) {}
+    private record Finished(int exitCode, String output, double seconds, double cpuSeconds) {}
 
     /** Keeps setting {@code /counter}, and remembers the version that each zxid gave it. */
     private static final class Counter {
@@ -125,8 +125,10 @@ class BackupProcessesTest {
 
     /** @param shellPrefix runs before the tool, in the same shell */
     private Finished run(String shellPrefix, Object... arguments) throws IOException, InterruptedException {
-        var command = new ArrayList<>(List.of("bash", "-c", shellPrefix + "exec \"$@\"", "quorate", Jvm.JAVA));
+        String script = shellPrefix + "TIMEFORMAT='%U %S'; time \"$@\"";
+        var command = new ArrayList<>(List.of("bash", "-c", script, "quorate", Jvm.JAVA));
         command.addAll(List.of("-XX:+UseSerialGC", "-XX:-UsePerfData", "-XX:+UseCompactObjectHeaders", "-Xmx1g"));
+        command.addAll(List.of("-XX:NewRatio=5", "@../bin/lib/compiler.options")); // as in bin/quorate
         command.addAll(List.of(JIT, "-cp", System.getProperty("java.class.path"), "dev.quorate.cli.Main"));
         Stream.of(arguments).map(String::valueOf).forEach(command::add);
         var builder = new ProcessBuilder(command).redirectErrorStream(true);
@@ -134,7 +136,11 @@ class BackupProcessesTest {
         long startNs = System.nanoTime();
         Process process = builder.start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        return new Finished(process.waitFor(), output, secondsSince(startNs));
+        int exitCode = process.waitFor();
+        double cpuSeconds = Stream.of(output.lines().toList().getLast().split(" ", -1))
+                .mapToDouble(time -> Double.parseDouble(time.replace(',', '.')))
+                .sum();
+        return new Finished(exitCode, output, secondsSince(startNs), cpuSeconds);
     }
 
     private Map<String, String> environment() {
@@ -148,7 +154,7 @@ class BackupProcessesTest {
         long startNs = System.nanoTime();
         int exitCode = Main.run(
                 terminal, false, Stream.of(arguments).map(String::valueOf).toArray(String[]::new));
-        return new Finished(exitCode, output.toString(StandardCharsets.UTF_8), secondsSince(startNs));
+        return new Finished(exitCode, output.toString(StandardCharsets.UTF_8), secondsSince(startNs), Double.NaN);
     }
 
     private Finished succeed(Object... arguments) throws IOException, InterruptedException {
@@ -225,8 +231,8 @@ class BackupProcessesTest {
         Path file = folder.resolve(name + ".qbk");
         Finished restore = succeed("restore", file, "--data-dir", folder.resolve(name));
         System.out.printf(
-                "%,d znodes: backup %.1f s, restore %.1f s, %,d bytes%n",
-                znodes, backup.seconds(), restore.seconds(), Files.size(file));
+                "%,d znodes: backup %.1f s (CPU %.1f s), restore %.1f s (CPU %.1f s), %,d bytes%n",
+                znodes, backup.seconds(), backup.cpuSeconds(), restore.seconds(), restore.cpuSeconds(), Files.size(file));
     }
 
     /** Returns the zxid of the backup. */

@@ -27,6 +27,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -89,8 +90,12 @@ public final class OfflineTree {
 
     static BlockSource blocksOf(InputStream content) {
         return () -> {
-            byte[] block = content.readNBytes(BLOCK_BYTES / 4);
-            return block.length == 0 ? null : block;
+            byte[] block = new byte[BLOCK_BYTES / 4];
+            int count = content.readNBytes(block, 0, block.length);
+            if (count == block.length) {
+                return block;
+            }
+            return count == 0 ? null : Arrays.copyOf(block, count);
         };
     }
 

@@ -94,7 +94,7 @@ public final class SnapshotCodec {
         /** The start of a record that later chunks complete. It grows only with the bytes that arrive. */
         private ByteArrayOutputStream partialRecord = new ByteArrayOutputStream();
 
-        /** The size that {@link #partialRecord} must reach; 0 if its length field is incomplete. */
+        /** The size that {@link #partialRecord} must reach: that of the length field, and then that of the record. */
         private int awaitedBytes;
 
         /** @param sink refuses a record with an {@link IllegalArgumentException} */
@@ -104,17 +104,26 @@ public final class SnapshotCodec {
 
         /** @throws MalformedPacketException if the bytes are not a valid part of a snapshot */
         public void accept(byte[] chunk) throws MalformedPacketException {
-            byte[] bytes = chunk;
-            if (partialRecord.size() > 0) {
-                partialRecord.writeBytes(chunk);
-                if (partialRecord.size() < awaitedBytes) {
-                    return;
-                }
-                bytes = partialRecord.toByteArray();
-                partialRecord = new ByteArrayOutputStream();
-            }
-            awaitedBytes = 0;
             int at = 0;
+            while (partialRecord.size() > 0 && at < chunk.length) {
+                int count = Math.min(awaitedBytes - partialRecord.size(), chunk.length - at);
+                partialRecord.write(chunk, at, count);
+                at += count;
+                if (partialRecord.size() == awaitedBytes) {
+                    byte[] bytes = partialRecord.toByteArray();
+                    partialRecord = new ByteArrayOutputStream();
+                    loadRecords(bytes, 0);
+                }
+            }
+            if (at < chunk.length) {
+                loadRecords(chunk, at);
+            }
+        }
+
+        /** Loads the whole records, and keeps the remaining bytes as the partial record. */
+        private void loadRecords(byte[] bytes, int from) throws MalformedPacketException {
+            awaitedBytes = 4;
+            int at = from;
             while (bytes.length - at >= 4) {
                 int length = new ByteReader(bytes, at, bytes.length).readInt();
                 if (length < 1 || length > MAX_RECORD_BYTES) {
