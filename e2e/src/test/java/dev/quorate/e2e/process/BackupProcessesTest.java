@@ -35,6 +35,7 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -163,12 +164,12 @@ class BackupProcessesTest {
         return finished;
     }
 
-    private EnsembleProcesses.Options options(String name) throws IOException {
+    private EnsembleProcesses.Options options(String name, int members) throws IOException {
         Path token = Files.writeString(folder.resolve("token"), "token-of-the-backup-test");
         return new EnsembleProcesses.Options(
                 ServerKind.QUORATE,
                 folder.resolve(name),
-                3,
+                members,
                 Map.of("quorate.adminTokenFile", token.toString(), "quorate.peerTimeoutMs", "15000"),
                 List.of("-XX:+UseSerialGC", "-Xmx1g", JIT),
                 EnsembleProcesses.ownClassPath());
@@ -179,7 +180,7 @@ class BackupProcessesTest {
         Path backup = folder.resolve("backup.qbk");
         var counter = new Counter();
         long zxid;
-        try (var ensemble = EnsembleProcesses.start(options("original"));
+        try (var ensemble = EnsembleProcesses.start(options("original", 3));
                 var client = connect(ensemble.awaitLeader(LIMIT))) {
             client.create("/counter", data(0), ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             if (FULL) {
@@ -194,7 +195,7 @@ class BackupProcessesTest {
             counter.stopped = true;
             assertFullDiskLeavesNothing(ensemble, backup);
         }
-        try (var restored = EnsembleProcesses.prepare(options("restored"))) {
+        try (var restored = EnsembleProcesses.prepare(options("restored", 3))) {
             for (MemberProcess member : restored.members()) {
                 succeed("restore", backup, "--config", member.folder().resolve("zoo.cfg"), "--cluster-id=restored");
                 member.start();
@@ -213,9 +214,7 @@ class BackupProcessesTest {
         String endpoints = ensemble.members().stream()
                 .map(member -> member.adminAddress().toString())
                 .collect(Collectors.joining(","));
-        fill(client, 0, ZNODES / 10);
-        printTimes(ZNODES / 10, succeed("backup", folder.resolve("small.qbk"), "-e", endpoints), "small");
-        fill(client, ZNODES / 10, ZNODES);
+        fill(client, 0, ZNODES);
         counter.start(client);
         counter.measureRate(ZNODES / 50); // warms the members up
         double rate = counter.measureRate(ZNODES / 50);
@@ -224,12 +223,25 @@ class BackupProcessesTest {
         double rateMeanwhile = (counter.writes.get() - before) / backup.seconds();
         System.out.printf("Writes a second: %.0f before the backup, %.0f during it%n", rate, rateMeanwhile);
         assertThat(rateMeanwhile).isPositive();
-        printTimes(ZNODES, backup, "large");
     }
 
-    private void printTimes(int znodes, Finished backup, String name) throws Exception {
-        Path file = folder.resolve(name + ".qbk");
-        Finished restore = succeed("restore", file, "--data-dir", folder.resolve(name));
+    @Test
+    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    void cost() throws Exception {
+        try (var ensemble = EnsembleProcesses.start(options("idle", 1));
+                var client = connect(ensemble.awaitLeader(LIMIT))) {
+            fill(client, 0, ZNODES / 10);
+            printCost(ZNODES / 10, ensemble.member(1));
+            fill(client, ZNODES / 10, ZNODES);
+            printCost(ZNODES, ensemble.member(1));
+        }
+    }
+
+    private void printCost(int znodes, MemberProcess member) throws Exception {
+        Path file = folder.resolve(znodes + ".qbk");
+        Finished backup = succeed("backup", file, "-e", member.adminAddress());
+        Finished restore = succeed("restore", file, "--data-dir", folder.resolve("restored-" + znodes));
+        assertThat(Files.size(file)).isGreaterThan((long) znodes * DATA_BYTES);
         System.out.printf(
                 "%,d znodes: backup %.1f s (CPU %.1f s), restore %.1f s (CPU %.1f s), %,d bytes%n",
                 znodes, backup.seconds(), backup.cpuSeconds(), restore.seconds(), restore.cpuSeconds(), Files.size(file));
