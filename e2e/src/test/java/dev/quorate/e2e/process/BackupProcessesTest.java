@@ -244,7 +244,12 @@ class BackupProcessesTest {
         assertThat(Files.size(file)).isGreaterThan((long) znodes * DATA_BYTES);
         System.out.printf(
                 "%,d znodes: backup %.1f s (CPU %.1f s), restore %.1f s (CPU %.1f s), %,d bytes%n",
-                znodes, backup.seconds(), backup.cpuSeconds(), restore.seconds(), restore.cpuSeconds(), Files.size(file));
+                znodes,
+                backup.seconds(),
+                backup.cpuSeconds(),
+                restore.seconds(),
+                restore.cpuSeconds(),
+                Files.size(file));
     }
 
     /** Returns the zxid of the backup. */

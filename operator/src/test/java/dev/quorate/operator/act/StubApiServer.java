@@ -67,8 +67,7 @@ public final class StubApiServer implements AutoCloseable {
     }
 
     void perform(Step step) {
-        new Actuator(client, new AdminClients())
-                .perform(step, new ResourceNames("ns", "zk"), new Owner("zk", "cr"));
+        new Actuator(client, new AdminClients()).perform(step, new ResourceNames("ns", "zk"), new Owner("zk", "cr"));
     }
 
     @Override

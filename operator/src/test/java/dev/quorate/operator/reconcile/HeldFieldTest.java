@@ -104,8 +104,7 @@ class HeldFieldTest {
                 .build();
         try (var client = new KubernetesClientBuilder().withConfig(config).build()) {
             return new StepRunner(
-                            new Actuator(client, new AdminClients()),
-                            new OperatorMetrics(new CollectorRegistry()))
+                            new Actuator(client, new AdminClients()), new OperatorMetrics(new CollectorRegistry()))
                     .runNext(observed(budget));
         } finally {
             api.stop(0);

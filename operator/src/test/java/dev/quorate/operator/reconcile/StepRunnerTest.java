@@ -67,8 +67,7 @@ class StepRunnerTest {
                 .build();
         try (var client = new KubernetesClientBuilder().withConfig(config).build()) {
             return new StepRunner(
-                            new Actuator(client, new AdminClients()),
-                            new OperatorMetrics(new CollectorRegistry()))
+                            new Actuator(client, new AdminClients()), new OperatorMetrics(new CollectorRegistry()))
                     .runNext(observed());
         } finally {
             api.stop(0);
