@@ -34,6 +34,7 @@ import dev.quorate.ensemble.logging.Logging;
 import dev.quorate.ensemble.logging.RecentLog;
 import dev.quorate.ensemble.member.Loop;
 import dev.quorate.ensemble.member.Member;
+import dev.quorate.ensemble.member.WatermarkTicks;
 import dev.quorate.ensemble.member.port.DataLoss;
 import dev.quorate.ensemble.member.port.MemberContext;
 import dev.quorate.ensemble.member.refusal.LimitReport;
@@ -147,7 +148,7 @@ public final class Server implements AutoCloseable {
                 rollbackDetector,
                 loopExecutor,
                 () -> storage.queuedBytes() > maxQueuedBytes);
-        watermarkThread = new WatermarkThread(rollbackDetector, transport, loopExecutor);
+        watermarkThread = new WatermarkThread(rollbackDetector);
         security = new SecurityServices(config, transport, loopExecutor);
         live = new LiveSettings(config.live(), this::onSettingsChanged);
         var context = new MemberContext(
@@ -165,7 +166,8 @@ public final class Server implements AutoCloseable {
                 context, ComponentSettings.protocol(config, storage.identity().incarnation()));
         handOver = new HandOverCommand(member::handOver, member::handOverTo);
         loop = new Loop(
-                member,
+                new WatermarkTicks(member, context.clock(), rollbackDetector, transport, watermarkThread::requestWrite),
+                context.clock(),
                 network.loop(),
                 failure -> fatal.exit(ExitCode.forUncaught(failure), "The loop failed", failure));
         loopExecutor.bind(loop::post);

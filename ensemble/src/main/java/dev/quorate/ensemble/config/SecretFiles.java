@@ -81,6 +81,11 @@ public final class SecretFiles {
         return contents.superPassword();
     }
 
+    /** Whether {@link #reload} has anything to read. */
+    public boolean hasFiles() {
+        return peerKeyFile != null || adminTokenFile != null || superPasswordFile != null;
+    }
+
     /**
      * Reads the files again. May block.
      *

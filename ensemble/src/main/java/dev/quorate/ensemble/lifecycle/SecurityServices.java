@@ -58,8 +58,10 @@ public final class SecurityServices implements AutoCloseable {
         if (audit != null) {
             audit.start();
         }
-        var unused = reloader.scheduleWithFixedDelay(
-                this::reload, RELOAD_INTERVAL_MS, RELOAD_INTERVAL_MS, TimeUnit.MILLISECONDS);
+        if (secrets.hasFiles()) {
+            var unused = reloader.scheduleWithFixedDelay(
+                    this::reload, RELOAD_INTERVAL_MS, RELOAD_INTERVAL_MS, TimeUnit.MILLISECONDS);
+        }
     }
 
     /** Records a command of the admin port in the audit log, if there is one. */

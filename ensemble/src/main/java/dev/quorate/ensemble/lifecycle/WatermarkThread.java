@@ -1,48 +1,43 @@
 package dev.quorate.ensemble.lifecycle;
 
 import dev.quorate.ensemble.member.rollback.DiskRollbackDetector;
-import dev.quorate.ensemble.member.rollback.WatermarkSender;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Semaphore;
 
-/**
- * Runs the periodic work of the {@link DiskRollbackDetector}. It has its own thread so that neither the loop nor the log
- * waits for the watermark file.
- */
+/** Writes the watermark file of the {@link DiskRollbackDetector}, so that neither the loop nor the log waits for it. */
 public final class WatermarkThread {
     private final DiskRollbackDetector detector;
-    private final WatermarkSender sender;
-    private final Executor loop;
     private final Thread thread =
             Thread.ofPlatform().name("watermarks").daemon().unstarted(this::run);
-    private final CountDownLatch closing = new CountDownLatch(1);
+    private final Semaphore requests = new Semaphore(0);
+    private volatile boolean closing;
 
-    public WatermarkThread(DiskRollbackDetector detector, WatermarkSender sender, Executor loop) {
+    public WatermarkThread(DiskRollbackDetector detector) {
         this.detector = detector;
-        this.sender = sender;
-        this.loop = loop;
     }
 
     public void start() {
         thread.start();
     }
 
+    /** Never blocks. One write serves all requests that wait. */
+    public void requestWrite() {
+        requests.release();
+    }
+
     /** Stops the thread after a final write of the watermarks. */
     public void close() throws InterruptedException {
-        closing.countDown();
+        closing = true;
+        requestWrite();
         thread.join();
     }
 
     private void run() {
-        try {
-            while (!closing.await(DiskRollbackDetector.INTERVAL_MS, TimeUnit.MILLISECONDS)) {
-                loop.execute(() -> detector.announce(sender));
-                detector.persist();
-            }
+        boolean last = false;
+        while (!last) {
+            requests.acquireUninterruptibly();
+            requests.drainPermits();
+            last = closing;
             detector.persist();
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
         }
     }
 }

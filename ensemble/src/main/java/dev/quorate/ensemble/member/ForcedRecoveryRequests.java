@@ -11,6 +11,7 @@ import dev.quorate.ensemble.tree.model.Txn;
 import dev.quorate.ensemble.wire.TxnCodec;
 import dev.quorate.ensemble.zab.ConfigMember;
 import dev.quorate.ensemble.zab.Configuration;
+import dev.quorate.ensemble.zab.Deadline;
 import dev.quorate.ensemble.zab.Event;
 import dev.quorate.ensemble.zab.ForcedRecoveryResult;
 import dev.quorate.ensemble.zab.MemberIds;
@@ -64,6 +65,10 @@ final class ForcedRecoveryRequests {
                 case ForcedRecoveryResult.Refused refused -> request.answer().complete(refused);
             }
         }
+    }
+
+    long nextTickMs() {
+        return Deadline.nowIf(!requests.isEmpty());
     }
 
     /** A member without data may have quarantined data. That is used only if no other member can be recovered. */

@@ -113,6 +113,12 @@ final class LeaderDuties implements RoleDuties {
     }
 
     @Override
+    public long nextTickMs() {
+        Peer peer = driver.peer();
+        return leadership.nextTickMs(peer.view(), peer.quorumHeardMs());
+    }
+
+    @Override
     public void onForward(int peer, MemberMessage.Forward forward) {
         leadership.order(peer, forward.payloads());
     }

@@ -1,5 +1,7 @@
 package dev.quorate.ensemble.member;
 
+import dev.quorate.ensemble.member.port.Clock;
+import dev.quorate.ensemble.zab.Deadline;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
@@ -24,19 +26,25 @@ public final class Loop {
     private final Handler member;
     private final ScheduledExecutorService thread;
     private final Consumer<Throwable> onError;
-    private volatile @Nullable ScheduledFuture<?> ticks;
-    private long nextTickNs = System.nanoTime();
+    private final Clock clock;
+    private final TickSchedule ticks;
+    /** Runs a batch at {@link #timerMs}. Only the loop's thread uses the two. */
+    private @Nullable ScheduledFuture<?> timer;
+
+    private long timerMs;
     private volatile boolean stopped;
     /** The thread that is running a batch, or null. {@link #stop} reads it to detect a call from the loop itself. */
     private volatile @Nullable Thread batchThread;
 
     /**
-     * @param member called only on the loop; it receives a tick every 10 ms
+     * @param member called only on the loop; it receives ticks by a {@link TickSchedule}
      * @param thread a single-threaded executor
      * @param onError receives any exception that escapes a batch; the loop has stopped by then
      */
-    public Loop(Handler member, ScheduledExecutorService thread, Consumer<Throwable> onError) {
+    public Loop(Handler member, Clock clock, ScheduledExecutorService thread, Consumer<Throwable> onError) {
         this.member = member;
+        this.clock = clock;
+        this.ticks = new TickSchedule(member, clock, TICK_MS);
         this.thread = thread;
         this.onError = onError;
     }
@@ -44,6 +52,9 @@ public final class Loop {
     /** Receives the ticks and batch ends of the loop. */
     public interface Handler {
         void tick();
+
+        /** Returns the {@link Deadline} for the next tick. Only a tick or an input may bring it forward. */
+        long nextTickMs();
 
         /** Called after all inputs of a batch, to submit pending writes and flush output. */
         void endBatch();
@@ -54,8 +65,9 @@ public final class Loop {
         }
     }
 
+    /** Runs the first batch, which starts the ticks. */
     public void start() {
-        ticks = thread.scheduleWithFixedDelay(this::tick, 0, TICK_MS, TimeUnit.MILLISECONDS);
+        post(() -> {});
     }
 
     /** Queues an input. Any thread may call this, and it never blocks. Inputs are dropped after {@link #stop}. */
@@ -69,10 +81,6 @@ public final class Loop {
     /** Stops the loop and waits for the current batch to finish. A call from the loop itself does not wait. */
     public void stop() throws InterruptedException {
         stopped = true;
-        var ticking = ticks;
-        if (ticking != null) {
-            ticking.cancel(false);
-        }
         if (Thread.currentThread().equals(batchThread)) {
             return;
         }
@@ -81,16 +89,14 @@ public final class Loop {
         stoppedLatch.await();
     }
 
-    private void tick() {
-        batch(this::tickWhenDue);
+    private void onTimer() {
+        timer = null;
+        batch(() -> {});
         scheduleRemainingWork();
     }
 
     private void step() {
-        batch(() -> {
-            tickWhenDue();
-            drain();
-        });
+        batch(this::drain);
         scheduled.set(false);
         scheduleRemainingWork();
     }
@@ -109,8 +115,9 @@ public final class Loop {
         }
         batchThread = Thread.currentThread();
         try {
+            ticks.tickIfDue();
             work.run();
-            member.endBatch();
+            wakeAt(ticks.endBatch());
         } catch (Throwable error) {
             stopped = true;
             onError.accept(error);
@@ -119,13 +126,15 @@ public final class Loop {
         }
     }
 
-    /** Runs before the inputs, so that the member notices a process pause before it handles what arrived during it. */
-    private void tickWhenDue() {
-        long nowNs = System.nanoTime();
-        if (nowNs - nextTickNs >= 0) {
-            nextTickNs = nowNs + TimeUnit.MILLISECONDS.toNanos(TICK_MS);
-            member.tick();
+    private void wakeAt(long atMs) {
+        if (timer != null) {
+            if (atMs == timerMs) {
+                return;
+            }
+            timer.cancel(false);
         }
+        timerMs = atMs;
+        timer = stopped ? null : thread.schedule(this::onTimer, atMs - clock.monotonicMs(), TimeUnit.MILLISECONDS);
     }
 
     private void drain() {
@@ -137,7 +146,7 @@ public final class Loop {
             }
             input.run();
             // Slow inputs can follow each other without a gap, as the pieces of a load do. The sockets must not wait.
-            if (!tickIsDue && System.nanoTime() - nextTickNs >= 0) {
+            if (!tickIsDue && ticks.isTickDue()) {
                 tickIsDue = true;
                 left = Math.min(left, inputs.size() + 1);
             }

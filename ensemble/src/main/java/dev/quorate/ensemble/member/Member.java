@@ -30,6 +30,7 @@ import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.Origin;
 import dev.quorate.ensemble.tree.model.WatchEvent;
 import dev.quorate.ensemble.zab.Configuration;
+import dev.quorate.ensemble.zab.Deadline;
 import dev.quorate.ensemble.zab.Effect;
 import dev.quorate.ensemble.zab.Event;
 import dev.quorate.ensemble.zab.ForcedRecoveryResult;
@@ -158,6 +159,23 @@ public final class Member implements Loop.Handler {
     }
 
     @Override
+    public long nextTickMs() {
+        long protocolMs = driver.isRunning() ? driver.peer().nextTickMs() : Deadline.NOW;
+        if (protocolMs == Deadline.NOW || !roles.view().inSync()) {
+            return Deadline.NOW;
+        }
+        return Deadline.earliest(
+                protocolMs,
+                history.nextTickMs(),
+                health.nextTickMs(),
+                digests.nextTickMs(),
+                roles.nextTickMs(),
+                capacity.nextTickMs(),
+                forcedRecovery.nextTickMs(),
+                clients.nextTickMs());
+    }
+
+    @Override
     public void endBatch() {
         if (!driver.isRunning()) {
             return;
@@ -226,6 +244,11 @@ public final class Member implements Loop.Handler {
         forcedRecovery.add(lost, answer);
     }
 
+    /** Returns the protocol's part of the {@link #status}. */
+    public PeerView view() {
+        return driver.view();
+    }
+
     /** Returns the current state of this member. */
     public Status status() {
         DataTree tree = replica.tree();
@@ -290,7 +313,7 @@ public final class Member implements Loop.Handler {
     private void startProtocol() {
         meter.onLoaded();
         driver.attach(new Peer(
-                peerSettings,
+                peerSettings.withIdleHeartbeatMs(context.settings().idleHeartbeatMs()),
                 context.settings().initialMembers(),
                 context.storage().identity().recovered(),
                 replica.loadedConfigurations(),

@@ -1,6 +1,7 @@
 package dev.quorate.ensemble.member;
 
 import dev.quorate.ensemble.tree.model.Outcome;
+import dev.quorate.ensemble.zab.Deadline;
 import dev.quorate.ensemble.zab.Effect;
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.MemberMessage;
@@ -19,6 +20,10 @@ sealed interface RoleDuties permits LeaderDuties, LearnerDuties {
     void reportSessions(long nowMs);
 
     default void tick(long nowMs) {}
+
+    default long nextTickMs() {
+        return Deadline.NEVER;
+    }
 
     default void onForward(int peer, MemberMessage.Forward forward) {}
 

@@ -7,8 +7,10 @@ import dev.quorate.ensemble.member.leader.Leadership;
 import dev.quorate.ensemble.member.leader.SessionExpiryLog;
 import dev.quorate.ensemble.member.membership.LocalMembership;
 import dev.quorate.ensemble.member.port.MemberContext;
+import dev.quorate.ensemble.member.port.MemberSettings;
 import dev.quorate.ensemble.member.replica.PeerDriver;
 import dev.quorate.ensemble.member.replica.Replica;
+import dev.quorate.ensemble.zab.Deadline;
 import dev.quorate.ensemble.zab.Effect;
 import dev.quorate.ensemble.zab.MemberMessage;
 import dev.quorate.ensemble.zab.PeerView;
@@ -77,13 +79,25 @@ final class RoleManager {
         return proposals.count();
     }
 
-    /** Reports the active sessions once per heartbeat, and logs those that have expired. */
+    /**
+     * Reports the active sessions once per heartbeat, and logs those that have expired. A report may leave a little
+     * early, so that the tick of a heartbeat sends it even if that heartbeat is early.
+     */
     void tickSessions(long nowMs) {
-        if (nowMs >= nextReportMs || clients.isReportUrgent()) {
+        if (nowMs + context.settings().heartbeatMs() / 10 >= nextReportMs || clients.isReportUrgent()) {
             nextReportMs = nowMs + context.settings().heartbeatMs();
             duties.reportSessions(nowMs);
         }
         expiryLog.tick(nowMs);
+    }
+
+    long nextTickMs() {
+        MemberSettings settings = context.settings();
+        // A report without sessions waits until the heartbeat of an idle leader is overdue.
+        boolean waits = settings.savesWakeUps() && !clients.hasActivityToReport();
+        long reportMs = nextReportMs + (waits ? settings.heartbeatMs() * 5L / 4 : 0);
+        return Deadline.earliest(
+                reportMs, Deadline.nowIf(clients.isReportUrgent()), duties.nextTickMs(), expiryLog.nextTickMs());
     }
 
     void onTouch(int peer, long link, MemberMessage.Touch touch) {

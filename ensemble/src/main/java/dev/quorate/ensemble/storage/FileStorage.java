@@ -262,6 +262,11 @@ public final class FileStorage implements Storage {
     }
 
     @Override
+    public boolean needsTicks() {
+        return !markRequested;
+    }
+
+    @Override
     public void saveEpochs(long generation, long acceptedEpoch, long currentEpoch) {
         submit("save the epochs", () -> {
             store().saveEpochs(acceptedEpoch, currentEpoch);

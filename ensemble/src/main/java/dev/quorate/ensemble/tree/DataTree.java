@@ -165,9 +165,9 @@ public final class DataTree {
         watches.removeSession(sessionId);
     }
 
-    /** Frees up to {@code atMost} data watches and as many child watches of removed sessions. */
-    public void purgeRemovedWatches(int atMost) {
-        watches.purgeRemoved(atMost);
+    /** Frees up to {@code atMost} data watches and as many child watches of removed sessions. Returns whether more are left. */
+    public boolean purgeRemovedWatches(int atMost) {
+        return watches.purgeRemoved(atMost);
     }
 
     /** Returns the form in which this member submits a request. */

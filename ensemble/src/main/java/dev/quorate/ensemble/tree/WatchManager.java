@@ -258,10 +258,11 @@ final class WatchManager {
         uncheckedSinceZxid.remove(session);
     }
 
-    /** Frees some of the inactive watches of removed sessions. */
-    void purgeRemoved(int atMost) {
+    /** Frees some of the inactive watches of removed sessions. Returns whether more are left. */
+    boolean purgeRemoved(int atMost) {
         data.purgeRemoved(atMost);
         child.purgeRemoved(atMost);
+        return data.hasRemoved() || child.hasRemoved();
     }
 
     /** Updates a session's identities. They are tracked only for sessions that have set a watch. */

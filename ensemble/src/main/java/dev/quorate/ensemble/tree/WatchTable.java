@@ -196,6 +196,10 @@ final class WatchTable {
         }
     }
 
+    boolean hasRemoved() {
+        return !removed.isEmpty();
+    }
+
     /**
      * Returns the sessions to notify of an event at {@code path}, in registration order, and removes their one-shot
      * watches.

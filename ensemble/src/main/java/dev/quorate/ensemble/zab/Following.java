@@ -109,6 +109,12 @@ final class Following implements Role {
         return Next.STAY;
     }
 
+    @Override
+    public long nextTickMs() {
+        long timeoutMs = context.settings().peerTimeoutMs();
+        return isInSync() ? Math.min(leader.heardMs() + timeoutMs, lastAnswerMs + timeoutMs / 4) + 1 : Deadline.NOW;
+    }
+
     private void sendHeartbeatAck(long round) {
         lastAnswerMs = context.nowMs();
         context.send(leader, new Message.HeartbeatAck(phase == Phase.JOINING ? 0 : epoch, round));

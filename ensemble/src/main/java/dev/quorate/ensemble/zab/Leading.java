@@ -13,7 +13,10 @@ final class Leading implements Role {
     private final QuorumRounds rounds;
     private final LeaderProgressTimeout progressTimeout;
     private LeaderPhase phase;
-    private long nextRoundMs;
+    private long roundBegunMs;
+    /** The end of the log when the last round began. */
+    private long roundZxid;
+
     private boolean successorAnnounced;
     /** It is activated without a usable tree. It then proposes nothing, serves no client and hands over at once. */
     private boolean interim;
@@ -112,11 +115,35 @@ final class Leading implements Role {
         if (phase instanceof LeaderPhase.Established established) {
             established.sync().beginAccepted(learners);
         }
-        if (context.nowMs() >= nextRoundMs) {
+        if (context.nowMs() >= nextRoundMs()) {
             announceToAll();
             beginRound();
         }
         return Next.STAY;
+    }
+
+    @Override
+    public long nextTickMs() {
+        if (!isIdle()) {
+            return Deadline.NOW;
+        }
+        // The lease and the learners' timeouts have the same length.
+        long oldestMs = rounds.freshFromMs();
+        for (Learner learner : learners.all()) {
+            if (!learner.isSynced()) {
+                return Deadline.NOW;
+            }
+            oldestMs = Math.min(oldestMs, learner.link().heardMs());
+        }
+        return Math.min(nextRoundMs(), oldestMs + context.settings().peerTimeoutMs() + 1);
+    }
+
+    private boolean isIdle() {
+        return isInSync()
+                && phase instanceof Broadcast broadcast
+                && broadcast.handOver() == null
+                && context.history().committedZxid() == context.history().lastZxid()
+                && !context.membership().isRetired();
     }
 
     private boolean hasFailed() {
@@ -504,8 +531,18 @@ final class Leading implements Role {
         return Next.STAY;
     }
 
+    private long nextRoundMs() {
+        boolean quiet = isIdle() && context.history().lastZxid() == roundZxid;
+        for (Learner learner : learners.all()) {
+            quiet &= learner.isSynced() && learner.answeredRound() == rounds.current();
+        }
+        PeerSettings settings = context.settings();
+        return roundBegunMs + (quiet ? settings.idleHeartbeatMs() : settings.heartbeatMs());
+    }
+
     private void beginRound() {
-        nextRoundMs = context.nowMs() + context.settings().heartbeatMs();
+        roundBegunMs = context.nowMs();
+        roundZxid = context.history().lastZxid();
         learners.send(learner -> true, new Message.Heartbeat(establishedEpoch(), rounds.begin()));
         countAnswers();
     }

@@ -106,6 +106,11 @@ public final class Peer {
         return context.effects().take();
     }
 
+    /** Returns the {@link Deadline} for the next {@link Event.Tick}. Any step may change it. */
+    public long nextTickMs() {
+        return role.nextTickMs();
+    }
+
     /** Returns the configuration that currently defines quorums. */
     public Configuration configuration() {
         return context.configuration();

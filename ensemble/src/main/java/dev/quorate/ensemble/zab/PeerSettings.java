@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
  * @param id this member's id
  * @param incarnation the random id of this member's disk
  * @param heartbeatMs the interval between heartbeats, and between repeated ballots
+ * @param idleHeartbeatMs the interval between heartbeats while nothing is written and every learner answers
  * @param peerTimeoutMs how long a peer may be silent before it is considered failed
  * @param electionWaitMs how long a candidate with a quorum waits for the votes of the other voters that it hears
  * @param maxBackoffMs the longest backoff of a candidate that failed to lead
@@ -21,6 +22,7 @@ public record PeerSettings(
         int id,
         long incarnation,
         long heartbeatMs,
+        long idleHeartbeatMs,
         long peerTimeoutMs,
         long electionWaitMs,
         long maxBackoffMs,
@@ -43,6 +45,7 @@ public record PeerSettings(
                 id,
                 incarnation,
                 100,
+                100,
                 1000,
                 50,
                 1000,
@@ -59,7 +62,24 @@ public record PeerSettings(
                 id,
                 incarnation,
                 Math.max(1, timeoutMs / 10),
+                Math.max(1, timeoutMs / 10),
                 timeoutMs,
+                electionWaitMs,
+                maxBackoffMs,
+                tailEntries,
+                tailBytes,
+                batchBytes,
+                maxCounter,
+                configurations);
+    }
+
+    public PeerSettings withIdleHeartbeatMs(long intervalMs) {
+        return new PeerSettings(
+                id,
+                incarnation,
+                heartbeatMs,
+                intervalMs,
+                peerTimeoutMs,
                 electionWaitMs,
                 maxBackoffMs,
                 tailEntries,
@@ -74,6 +94,7 @@ public record PeerSettings(
                 id,
                 incarnation,
                 heartbeatMs,
+                idleHeartbeatMs,
                 peerTimeoutMs,
                 electionWaitMs,
                 maxBackoffMs,
@@ -89,6 +110,7 @@ public record PeerSettings(
                 id,
                 incarnation,
                 heartbeatMs,
+                idleHeartbeatMs,
                 peerTimeoutMs,
                 electionWaitMs,
                 maxBackoffMs,
@@ -104,6 +126,7 @@ public record PeerSettings(
                 id,
                 incarnation,
                 heartbeatMs,
+                idleHeartbeatMs,
                 peerTimeoutMs,
                 electionWaitMs,
                 maxBackoffMs,

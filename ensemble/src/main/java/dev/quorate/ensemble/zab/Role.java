@@ -71,6 +71,11 @@ interface Role {
         return Next.STAY;
     }
 
+    /** Returns when {@link #onTick} next has work. Only a role that is in sync and has nothing in progress skips ticks. */
+    default long nextTickMs() {
+        return Deadline.NOW;
+    }
+
     /** This member has just learned that a forced recovery continued the ensemble without its data. */
     default Next onSuperseded() {
         return Next.STAY;

@@ -2,6 +2,8 @@ package dev.quorate.ensemble.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.ensemble.system.SystemClock;
+import dev.quorate.ensemble.zab.Deadline;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -24,6 +26,7 @@ class LoopTest {
     private final CountDownLatch ticked = new CountDownLatch(3);
     private int batches;
     private int backlog;
+    private long nextTickMs = Deadline.NOW;
     private final CountDownLatch backlogDone = new CountDownLatch(1);
     private int handledAtFirstTick = -1;
 
@@ -33,6 +36,11 @@ class LoopTest {
                 public void tick() {
                     handledAtFirstTick = handledAtFirstTick < 0 ? handled.size() : handledAtFirstTick;
                     ticked.countDown();
+                }
+
+                @Override
+                public long nextTickMs() {
+                    return nextTickMs;
                 }
 
                 @Override
@@ -48,6 +56,7 @@ class LoopTest {
                     return backlog > 0;
                 }
             },
+            new SystemClock(),
             thread,
             error::complete);
 
@@ -70,6 +79,15 @@ class LoopTest {
     void ticksWithoutInputs() throws Exception {
         loop.start();
         assertThat(ticked.await(10, TimeUnit.SECONDS)).isTrue();
+    }
+
+    @Test
+    void inputBringsTheNextTickForward() throws Exception {
+        nextTickMs = new SystemClock().monotonicMs() + TimeUnit.DAYS.toMillis(1);
+        loop.start();
+        assertThat(onThread(ticked::getCount)).isEqualTo(2);
+        loop.post(() -> nextTickMs = Deadline.NOW);
+        assertThat(ticked.await(60, TimeUnit.SECONDS)).isTrue();
     }
 
     @Test

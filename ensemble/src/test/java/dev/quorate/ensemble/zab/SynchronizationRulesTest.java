@@ -171,6 +171,7 @@ class SynchronizationRulesTest {
                 usual.id(),
                 usual.incarnation(),
                 usual.heartbeatMs(),
+                usual.idleHeartbeatMs(),
                 usual.peerTimeoutMs(),
                 usual.electionWaitMs(),
                 usual.maxBackoffMs(),

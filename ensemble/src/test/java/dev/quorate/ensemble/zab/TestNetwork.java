@@ -120,6 +120,7 @@ final class TestNetwork {
                 id,
                 incarnation,
                 template.heartbeatMs(),
+                template.idleHeartbeatMs(),
                 template.peerTimeoutMs(),
                 template.electionWaitMs(),
                 template.maxBackoffMs(),

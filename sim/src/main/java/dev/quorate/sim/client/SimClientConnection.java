@@ -246,6 +246,7 @@ final class SimClientConnection implements ClientConnection, SimSocket.Link {
 
     @Override
     public void reply(int xid, long zxid, Response response) {
+        process.onEffect(response);
         context.invariants().leaderReads().onReply(process.id(), this, xid, zxid, response, process::status);
         context.invariants().migration().onAnswer(zxid);
         Long floor = syncFloors.remove(xid);
@@ -299,6 +300,7 @@ final class SimClientConnection implements ClientConnection, SimSocket.Link {
 
     @Override
     public void close() {
+        process.onEffect("a client is disconnected");
         if (!closing) {
             closing = true;
             socket().queue(0, false, () -> {

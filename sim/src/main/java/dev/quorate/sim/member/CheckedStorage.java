@@ -176,6 +176,11 @@ final class CheckedStorage implements Storage {
     }
 
     @Override
+    public boolean needsTicks() {
+        return storage.needsTicks();
+    }
+
+    @Override
     public void close() {
         storage.close();
     }

@@ -49,6 +49,10 @@ final class CheckedTransport implements Transport {
     @Override
     public void send(int peer, long link, Message message) {
         ledger.checkOutgoing(message);
+        // These two leave with any tick that comes shortly before their deadline.
+        if (!(message instanceof MemberMessage.Touch || message instanceof MemberMessage.TouchAck)) {
+            process.onEffect(message);
+        }
         if (message instanceof Message.LeaderAck) {
             PeerView view = process.status().peer();
             // A removed leader is not in sync even under its lease.

@@ -11,7 +11,7 @@ import java.util.List;
  *
  * @param clusterId the configured id; empty if it is derived from the initial members
  * @param peerTimeoutMs silence after which a peer is considered lost
- * @param tickMs interval between ticks of a loop
+ * @param tickMs the shortest interval between two ticks of a loop
  * @param loopMaxNs upper bound of the random delay before a loop handles an input
  * @param snapCount transactions between two snapshots
  * @param maxCounter the highest zxid counter of an epoch

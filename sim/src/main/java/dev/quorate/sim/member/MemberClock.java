@@ -44,4 +44,9 @@ final class MemberClock implements Clock {
     long realNs(long ms) {
         return Math.round(ms * 1e6 / rate);
     }
+
+    /** Returns the scheduler's time at which the monotonic clock shows {@code atMs}, or the present if that is later. */
+    long reachesNs(long atMs) {
+        return Math.max(scheduler.nowNs(), realNs(atMs - offsetMs) + 2); // never early through rounding
+    }
 }

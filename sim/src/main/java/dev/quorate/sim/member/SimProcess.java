@@ -1,7 +1,10 @@
 package dev.quorate.sim.member;
 
+import dev.quorate.ensemble.member.Loop;
 import dev.quorate.ensemble.member.Member;
 import dev.quorate.ensemble.member.Status;
+import dev.quorate.ensemble.member.TickSchedule;
+import dev.quorate.ensemble.member.WatermarkTicks;
 import dev.quorate.ensemble.member.client.admission.AdmissionControl;
 import dev.quorate.ensemble.member.client.order.Wait;
 import dev.quorate.ensemble.member.port.ClientListener;
@@ -14,7 +17,6 @@ import dev.quorate.ensemble.member.port.Storage;
 import dev.quorate.ensemble.member.rollback.DiskRollbackDetector;
 import dev.quorate.ensemble.member.rollback.DiskWatermark;
 import dev.quorate.ensemble.member.rollback.ReplicationState;
-import dev.quorate.ensemble.member.rollback.WatermarkSender;
 import dev.quorate.ensemble.metrics.Latencies;
 import dev.quorate.ensemble.settings.SettingValues;
 import dev.quorate.ensemble.settings.Settings;
@@ -29,10 +31,13 @@ import dev.quorate.ensemble.wire.TxnCodec;
 import dev.quorate.ensemble.zab.Configuration;
 import dev.quorate.ensemble.zab.ForcedRecoveryResult;
 import dev.quorate.ensemble.zab.PeerSettings;
+import dev.quorate.ensemble.zab.PeerView;
 import dev.quorate.sim.check.FlowCheck;
+import dev.quorate.sim.check.InvariantViolation;
 import dev.quorate.sim.check.SingleTreeCheck;
 import dev.quorate.sim.disk.SimDisk;
 import dev.quorate.sim.disk.SimLogThread;
+import dev.quorate.sim.kernel.Scheduler;
 import dev.quorate.sim.kernel.SimRandom;
 import dev.quorate.sim.network.NetworkHost;
 import dev.quorate.sim.network.SimTransport;
@@ -40,6 +45,7 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -60,6 +66,9 @@ public final class SimProcess implements NetworkHost {
     /** Counting the trees is slow. It also happens after each step of a catch-up. */
     private static final int BATCHES_PER_TREE_CHECK = 2_000;
 
+    /** One of this many sleeps is probed. */
+    private static final int PROBED_SLEEPS = 3;
+
     private final SimContext context;
     private final SimMember owner;
     private final SimRandom random;
@@ -72,7 +81,13 @@ public final class SimProcess implements NetworkHost {
     private @Nullable Member member;
     private boolean stopped;
     private boolean scheduled;
-    private boolean tickPending;
+    private @Nullable TickSchedule ticks;
+    private Scheduler.@Nullable Task timer;
+    private long timerMs;
+    private boolean timerProbes;
+    /** Set only during {@link #checkNothingIsDue}. */
+    private boolean probing;
+
     private int batchesUntilTreeCheck = BATCHES_PER_TREE_CHECK;
 
     private record Input(String what, long number, @Nullable Object detail, Runnable action) {}
@@ -127,7 +142,7 @@ public final class SimProcess implements NetworkHost {
         DiskRollbackDetector rollbackDetector = new DiskRollbackDetector(
                 DiskWatermark.atStart(id(), identity, context.watermarkRandom().nextLong()),
                 new PeerWatermarkFile(disk, DATA_DIR),
-                ReplicationState.of(() -> status().peer()),
+                ReplicationState.of(() -> started().view()),
                 reason -> owner.onRollbackDetected(this, reason));
         SimTransport transport = context.network().attach(this, rollbackDetector);
         var outside = new MemberContext(
@@ -148,23 +163,21 @@ public final class SimProcess implements NetworkHost {
                         () -> post("load", 0, null, () -> {
                             context.invariants().ledger(id()).opened(identity.recovered());
                             started.start();
-                            scheduleWatermarks(rollbackDetector, transport);
                         }));
-        tickLater();
+        Loop.Handler handler = new WatermarkTicks(
+                started,
+                clock,
+                rollbackDetector,
+                transport,
+                () -> context.scheduler().after(0, () -> persistWatermarks(rollbackDetector)));
+        ticks = new TickSchedule(handler, clock, context.settings().tickMs());
     }
 
     /** Does the work of the server's watermark thread. */
-    private void scheduleWatermarks(DiskRollbackDetector detector, WatermarkSender sender) {
-        context.scheduler().after(clock.realNs(DiskRollbackDetector.INTERVAL_MS), () -> {
-            if (stopped) {
-                return;
-            }
-            if (!owner.isPaused()) {
-                detector.announce(sender);
-                disk.runInBackground(context.watermarkRandom(), detector::persist);
-            }
-            scheduleWatermarks(detector, sender);
-        });
+    private void persistWatermarks(DiskRollbackDetector detector) {
+        if (!stopped) {
+            disk.runInBackground(context.watermarkRandom(), detector::persist);
+        }
     }
 
     private StorageSettings storageSettings() {
@@ -197,7 +210,7 @@ public final class SimProcess implements NetworkHost {
     private MemberSettings memberSettings() {
         EnsembleSettings settings = context.settings();
         SettingValues values = SettingValues.DEFAULTS
-                .with(Settings.MIN_SESSION_TIMEOUT_MS, 1_000)
+                .with(Settings.MIN_SESSION_TIMEOUT_MS, 2_000)
                 .with(Settings.MAX_SESSION_TIMEOUT_MS, 60_000)
                 .with(Settings.PEER_TIMEOUT_MS, settings.peerTimeoutMs())
                 .with(Settings.NO_QUORUM_LIMIT_MS, 10_000)
@@ -216,7 +229,6 @@ public final class SimProcess implements NetworkHost {
         return MemberSettings.builder(id(), EnsembleSettings.clientAddress(id()), () -> values)
                 .servers(owner.serverLines())
                 .clusterId(settings.clusterId())
-                .heartbeatMs(200)
                 .security(new ClientSecurity(tenants -> SimProcess::acceptSaslUser, () -> "", null))
                 .maxUnappliedBytes(1 << 30)
                 .turns(flowOptions().turns())
@@ -360,14 +372,52 @@ public final class SimProcess implements NetworkHost {
         }
     }
 
-    private void tickLater() {
-        context.scheduler().after(clock.realNs(context.settings().tickMs()), () -> {
-            if (!stopped) {
-                tickPending = true;
-                runSoon();
-                tickLater();
+    /** Sets the loop's timer. A sleep of more than two tick intervals is sometimes probed just before its end. */
+    private void wakeAt(long atMs) {
+        boolean probes = atMs - clock.monotonicMs() > 2L * context.settings().tickMs() && atMs % PROBED_SLEEPS == 0;
+        if (timer != null) {
+            if (atMs == timerMs && probes == timerProbes) {
+                return;
+            }
+            timer.cancel();
+        }
+        timerMs = atMs;
+        timerProbes = probes;
+        timer = context.scheduler().at(clock.reachesNs(probes ? atMs - 1 : atMs), () -> {
+            if (probes) {
+                checkNothingIsDue();
+                timer = context.scheduler().at(clock.reachesNs(atMs), this::onTimer);
+            } else {
+                onTimer();
             }
         });
+    }
+
+    private void onTimer() {
+        timer = null;
+        runSoon();
+    }
+
+    /** Finds a forgotten deadline: a tick before the one that the member has asked for must have no visible effect. */
+    private void checkNothingIsDue() {
+        if (stopped || scheduled || owner.isPaused()) {
+            return;
+        }
+        Member running = started();
+        PeerView before = running.view();
+        probing = true;
+        running.tick();
+        running.endBatch();
+        if (!running.view().equals(before)) {
+            onEffect(running.view());
+        }
+        probing = false;
+    }
+
+    /** The member does something that a peer or a client may be waiting for. */
+    public void onEffect(Object effect) {
+        InvariantViolation.unless(
+                !probing, () -> "Member %d slept through a deadline. A tick caused: %s".formatted(id(), effect));
     }
 
     /** Runs one batch of the loop. */
@@ -389,9 +439,8 @@ public final class SimProcess implements NetworkHost {
     }
 
     private void runBatch(long nowNs, Member running) {
-        if (tickPending) {
-            tickPending = false;
-            running.tick();
+        TickSchedule schedule = Objects.requireNonNull(ticks);
+        if (schedule.tickIfDue()) {
             context.invariants().leaderReads().afterInput(id(), running::status);
         }
         for (Input input = inputs.poll(); input != null; input = inputs.poll()) {
@@ -399,7 +448,7 @@ public final class SimProcess implements NetworkHost {
             input.action.run();
             context.invariants().leaderReads().afterInput(id(), running::status);
         }
-        running.endBatch();
+        wakeAt(schedule.endBatch());
         if (running.hasBacklog()) {
             runSoon();
         }

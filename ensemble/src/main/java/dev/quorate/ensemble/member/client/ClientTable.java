@@ -31,6 +31,7 @@ import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.ensemble.tree.model.Session;
 import dev.quorate.ensemble.tree.model.Txn;
 import dev.quorate.ensemble.tree.model.WatchEvent;
+import dev.quorate.ensemble.zab.Deadline;
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.MemberMessage;
 import java.util.HashMap;
@@ -85,6 +86,7 @@ public final class ClientTable implements ClientListener {
     private final SessionHandshake handshake;
     private final RequestExecutor executor;
     private long lastExportRoundMs;
+    private boolean hasWatchesToPurge;
 
     public ClientTable(
             MemberSettings settings,
@@ -311,7 +313,7 @@ public final class ClientTable implements ClientListener {
     public void flush() {
         output.flush();
         stages.reads().endBatch();
-        replica.tree().purgeRemovedWatches(WATCHES_PURGED_PER_BATCH);
+        hasWatchesToPurge = replica.tree().purgeRemovedWatches(WATCHES_PURGED_PER_BATCH);
         slow.endBatch();
     }
 
@@ -327,6 +329,11 @@ public final class ClientTable implements ClientListener {
     /** Whether the next report should not wait for the heartbeat. */
     public boolean isReportUrgent() {
         return liveness.isReportUrgent();
+    }
+
+    /** Whether the next report will name a session. */
+    public boolean hasActivityToReport() {
+        return liveness.hasActivityToReport();
     }
 
     /** Returns the message that reports to a remote leader the sessions active since the last report. */
@@ -408,6 +415,22 @@ public final class ClientTable implements ClientListener {
             lastExportRoundMs = nowMs;
             disconnectForExport();
         }
+    }
+
+    /** Returns when {@link #tick} or the end of a batch next has work. */
+    public long nextTickMs() {
+        boolean inProgress = !serving.isServing()
+                || forwarder.size() > 0
+                || stages.syncs().hasUnsent()
+                || stages.rates().hasWaiters()
+                || stages.freshReads().hasWaiters()
+                || liveness.hasDeferredPings()
+                || hasWatchesToPurge
+                || replica.tree().migration().phase() == Migration.Phase.EXPORTING;
+        if (inProgress) {
+            return Deadline.NOW;
+        }
+        return bySession.isEmpty() ? Deadline.NEVER : lease().lateFromMs(settings.minSessionTimeoutMs());
     }
 
     private void closeOverdueHandshakes(long nowMs) {

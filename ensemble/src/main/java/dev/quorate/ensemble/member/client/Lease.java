@@ -78,7 +78,11 @@ public final class Lease {
 
     /** Whether acknowledgments are so late that a session with this timeout may have to be disconnected. */
     boolean isLate(int timeoutMs, long nowMs) {
-        return nowMs - renewedMs > timeoutMs / 6;
+        return nowMs >= lateFromMs(timeoutMs);
+    }
+
+    long lateFromMs(int timeoutMs) {
+        return renewedMs + timeoutMs / 6 + 1;
     }
 
     /**

@@ -61,6 +61,14 @@ final class SessionLiveness {
         return reportUrgent;
     }
 
+    boolean hasActivityToReport() {
+        return !touched.isEmpty();
+    }
+
+    boolean hasDeferredPings() {
+        return !deferredPings.isEmpty();
+    }
+
     void retryDeferredPings() {
         List<Client> pings = deferredPings;
         deferredPings = new ArrayList<>();

@@ -6,6 +6,7 @@ import dev.quorate.ensemble.member.replica.Replica;
 import dev.quorate.ensemble.settings.OnDivergence;
 import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.zab.Configuration;
+import dev.quorate.ensemble.zab.Deadline;
 import dev.quorate.ensemble.zab.Effect;
 import dev.quorate.ensemble.zab.Event;
 import dev.quorate.ensemble.zab.MemberIds;
@@ -116,6 +117,10 @@ public final class DigestMonitor {
             leaderWorkDue = true;
             enforce();
         }
+    }
+
+    public long nextTickMs() {
+        return Deadline.nowIf(!verdict.differing().isEmpty());
     }
 
     /** Call this before the batch's messages are flushed. */

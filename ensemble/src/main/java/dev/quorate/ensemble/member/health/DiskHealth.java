@@ -3,6 +3,7 @@ package dev.quorate.ensemble.member.health;
 import dev.quorate.ensemble.member.port.MemberContext;
 import dev.quorate.ensemble.member.replica.PeerDriver;
 import dev.quorate.ensemble.zab.ConfigMember;
+import dev.quorate.ensemble.zab.Deadline;
 import dev.quorate.ensemble.zab.Event;
 import dev.quorate.ensemble.zab.PeerView;
 import dev.quorate.ensemble.zab.Zxid;
@@ -44,6 +45,11 @@ public final class DiskHealth {
         if (pressure.isCheckDue(nowMs)) {
             context.storage().checkFreeSpace();
         }
+    }
+
+    /** A slow disk needs no deadline, because an append in progress gets every tick. */
+    public long nextTickMs() {
+        return pressure.isLow() && driver.isLeader() ? Deadline.NOW : pressure.latestCheckMs();
     }
 
     public void onRoleChanged(PeerView previous, PeerView next) {

@@ -51,6 +51,11 @@ public final class DiskPressure {
         return true;
     }
 
+    /** A check that is due may wait a little for a tick that has another cause. */
+    long latestCheckMs() {
+        return nextCheckMs + CHECK_INTERVAL_MS / 4;
+    }
+
     public void onLocalFreeSpace(long nowUsableBytes, boolean nowLow) {
         if (nowLow != isLow) {
             if (nowLow) {

@@ -10,6 +10,7 @@ import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.FeatureLevel;
 import dev.quorate.ensemble.zab.Configuration;
+import dev.quorate.ensemble.zab.Deadline;
 import dev.quorate.ensemble.zab.MemberMessage;
 import dev.quorate.ensemble.zab.PeerInfo;
 import java.util.Map;
@@ -54,17 +55,22 @@ public final class TreeCapacity {
 
     /** Announces this member's size if the tree has another. The whole tree must be committed. */
     public void announceIfChanged(long nowMs) {
-        DataTree tree = replica.tree();
-        Configuration configuration = tree.configuration();
-        if (configuration == null
-                || configuration.member(id) == null
-                || !tree.hasLevel(FeatureLevel.TWO)
-                || tree.sizeLimit().announcedBy(id) == localBytes()
-                || nowMs < nextAnnouncementMs) {
+        if (nowMs < nextTickMs()) {
             return;
         }
         nextAnnouncementMs = nowMs + REPEAT_MS;
         forwarder.submit(Caller.ENSEMBLE, new Command.AnnounceCapacity(localBytes()), (zxid, outcome) -> {});
+    }
+
+    /** Returns when {@link #announceIfChanged} next announces the size. */
+    public long nextTickMs() {
+        DataTree tree = replica.tree();
+        Configuration configuration = tree.configuration();
+        boolean changed = configuration != null
+                && configuration.member(id) != null
+                && tree.hasLevel(FeatureLevel.TWO)
+                && tree.sizeLimit().announcedBy(id) != localBytes();
+        return changed ? nextAnnouncementMs : Deadline.NEVER;
     }
 
     public void onLinkUp(int peer, long link, PeerInfo info) {

@@ -10,6 +10,7 @@ import dev.quorate.ensemble.member.port.Storage;
 import dev.quorate.ensemble.member.replica.PeerDriver;
 import dev.quorate.ensemble.member.replica.Replica;
 import dev.quorate.ensemble.metrics.ReplicationMetrics;
+import dev.quorate.ensemble.zab.Deadline;
 import dev.quorate.ensemble.zab.Effect;
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.Event;
@@ -77,6 +78,10 @@ public final class LocalHistory implements Storage.Listener {
     public void tick() {
         context.storage().tick();
         loader.tick();
+    }
+
+    public long nextTickMs() {
+        return Deadline.nowIf(context.storage().needsTicks() || replica.isLoading() || snapshots.isWalking());
     }
 
     public SnapshotTaker snapshots() {

@@ -25,7 +25,7 @@ import org.slf4j.Logger;
  */
 public final class SnapshotTaker {
     private static final int SLICE_ZNODES = 256;
-    /** The longest time that one slice may occupy the loop. A batch ends at least every 10 ms. */
+    /** The longest time that one slice may occupy the loop. During the walk, a batch ends at least every 10 ms. */
     private static final long SLICE_NS = 2_000_000;
 
     /** The walk pauses while this much waits for the disk. */
@@ -102,6 +102,11 @@ public final class SnapshotTaker {
         if (walked == null && !finishing) {
             schedule.request();
         }
+    }
+
+    /** Whether a snapshot is in progress that needs more calls of {@link #step}. */
+    boolean isWalking() {
+        return walked != null;
     }
 
     /**

@@ -41,4 +41,8 @@ final class ContainerReaper {
         nextCheckMs = nowMs + (paths.size() == batchSize ? pauseMs : Math.max(pauseMs, intervalMs));
         return paths;
     }
+
+    long nextCheckMs() {
+        return nextCheckMs;
+    }
 }

@@ -14,6 +14,7 @@ import dev.quorate.ensemble.tree.model.Session;
 import dev.quorate.ensemble.tree.model.Txn;
 import dev.quorate.ensemble.wire.TxnCodec;
 import dev.quorate.ensemble.zab.ConfigMember;
+import dev.quorate.ensemble.zab.Deadline;
 import dev.quorate.ensemble.zab.MemberMessage;
 import dev.quorate.ensemble.zab.Payload;
 import dev.quorate.ensemble.zab.PeerView;
@@ -288,6 +289,33 @@ public final class Leadership {
         for (String path : containers.poll(replica.tree(), nowMs, wallMs)) {
             order(new Command.DeleteContainer(path));
         }
+    }
+
+    /** Returns when {@link #tick}, {@link #acknowledge} or {@link #reconfigure} next has work, given a fresh quorum. */
+    public long nextTickMs(PeerView view, long quorumHeardMs) {
+        Membership membership = replica.tree().membership();
+        if (membership == null
+                || membership.isChanging()
+                || !submissions.isEmpty()
+                || importedEpoch() >= view.epoch()) {
+            return Deadline.NOW;
+        }
+        return Deadline.earliest(
+                lastTickMs + pauseMs / 2, // sleep must not look like a pause
+                closed ? Deadline.NEVER : Math.min(sessions.nextCheckMs(), containers.nextCheckMs()),
+                nextAcknowledgmentMs(quorumHeardMs),
+                reconfig.hasLearnerToAdmit(membership, view) ? nextMembershipCheckMs : Deadline.NEVER);
+    }
+
+    /** The acknowledgment of a report without sessions may leave with the next heartbeat, and then wakes no learner. */
+    private long nextAcknowledgmentMs(long quorumHeardMs) {
+        for (Report report : reports) {
+            if (report.arrivedMs() <= quorumHeardMs
+                    && (report.touch().sessions().length > 0 || !settings.savesWakeUps())) {
+                return Deadline.NOW;
+            }
+        }
+        return Deadline.NEVER;
     }
 
     private void closeExpiredSessions() {

@@ -95,6 +95,11 @@ final class ReconfigDriver {
         return false;
     }
 
+    /** Whether a learner needs a step although no reconfig is in progress. */
+    boolean hasLearnerToAdmit(Membership membership, PeerView view) {
+        return needsNewEpoch(membership, view) || readmit(membership.configuration(), view) != null;
+    }
+
     private static boolean isCurrentOrFutureVoter(LearnerView learner, Membership membership) {
         ConfigMember current = membership.configuration().member(learner.id());
         PendingChange change = membership.pending();

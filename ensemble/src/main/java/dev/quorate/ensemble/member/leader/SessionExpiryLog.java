@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.member.leader;
 
+import dev.quorate.ensemble.zab.Deadline;
 import org.slf4j.Logger;
 
 /** Logs the sessions that the leader expires. When many expire at once, it names the first few and counts the rest. */
@@ -39,5 +40,9 @@ public final class SessionExpiryLog {
                     nowMs - windowStartedMs);
         }
         expired = 0;
+    }
+
+    public long nextTickMs() {
+        return expired == 0 ? Deadline.NEVER : windowStartedMs + WINDOW_MS;
     }
 }

@@ -80,6 +80,12 @@ final class SessionExpiryTracker {
         return expired;
     }
 
+    /** Returns when {@link #pollExpired} may next find a session. */
+    long nextCheckMs() {
+        Check next = checks.peek();
+        return next == null ? Long.MAX_VALUE : next.atMs();
+    }
+
     /** Whether the session has timed out and has not been touched since. */
     boolean isOverdue(long sessionId) {
         Deadline deadline = deadlines.get(sessionId);

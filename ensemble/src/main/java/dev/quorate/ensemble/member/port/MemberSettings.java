@@ -20,6 +20,7 @@ public final class MemberSettings {
     /** For tests and the simulator, which must not depend on the heap of their process. */
     private static final MemoryBudget DEFAULT_BUDGET = MemoryBudget.ofHeap(4L << 30);
 
+    private static final int MIN_HEARTBEATS_PER_SESSION = 40;
     private static final int HEARTBEATS_PER_PEER_TIMEOUT = 10;
     /** Connected clients can have twice the outstanding limit in flight. Any more is from closed connections. */
     private static final int UNAPPLIED_PER_OUTSTANDING = 3;
@@ -132,6 +133,19 @@ public final class MemberSettings {
     }
 
     /**
+     * Whether an idle ensemble saves wake-ups: it sends half as many heartbeats, and reports without sessions and their
+     * acknowledgments wait for those. A learner's lease then gets over six heartbeats old, and must not count as late,
+     * which it does after a sixth of a session timeout.
+     */
+    public boolean savesWakeUps() {
+        return heartbeatMs <= minSessionTimeoutMs() / MIN_HEARTBEATS_PER_SESSION;
+    }
+
+    public int idleHeartbeatMs() {
+        return savesWakeUps() ? 2 * heartbeatMs : heartbeatMs;
+    }
+
+    /**
      * Returns the limit on the size of this member's writes that wait for the quorum. Above it, new sessions are
      * refused and clients that write are disconnected.
      */
@@ -241,7 +255,7 @@ public final class MemberSettings {
         private final Supplier<SettingValues> values;
         private List<ServerLine> servers = List.of();
         private String clusterId = "";
-        private int heartbeatMs;
+        private final int heartbeatMs;
         private long maxUnappliedBytes;
         private long snapshotBufferBytes;
         private long logQueueBytes;
@@ -269,11 +283,6 @@ public final class MemberSettings {
 
         public Builder clusterId(String clusterId) {
             this.clusterId = clusterId;
-            return this;
-        }
-
-        public Builder heartbeatMs(int heartbeatMs) {
-            this.heartbeatMs = heartbeatMs;
             return this;
         }
 

@@ -126,6 +126,9 @@ public interface Storage {
      */
     void tick();
 
+    /** Whether something was appended whose position {@link #tick} has yet to record. */
+    boolean needsTicks();
+
     /** Waits for all queued operations, then releases the disk. Called once, by the thread that shuts down. */
     void close();
 

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * <li>A member that {@linkplain #onEvidence receives evidence} quarantines its data and restarts without a vote.
  * </ol>
  *
- * <p>The owner calls {@link #announce} and {@link #persist} every {@link #INTERVAL_MS}.
+ * <p>The owner calls {@link #announce} and {@link #persist} within {@link #INTERVAL_MS} whenever it {@link #hasWork}.
  */
 public final class DiskRollbackDetector {
     public static final int INTERVAL_MS = 500;
@@ -39,6 +39,9 @@ public final class DiskRollbackDetector {
     /** Owned by the thread that calls {@link #persist}. */
     private boolean storeFailing;
 
+    /** The last value of {@link PeerWatermarks#all} that the store has taken. */
+    private volatile List<DiskWatermark> persisted;
+
     /**
      * Loads the stored watermarks.
      *
@@ -53,6 +56,7 @@ public final class DiskRollbackDetector {
         this.replication = replication;
         this.onRollback = onRollback;
         this.peers = new PeerWatermarks(load(store));
+        this.persisted = peers.all();
     }
 
     private static List<DiskWatermark> load(WatermarkStore store) {
@@ -82,6 +86,12 @@ public final class DiskRollbackDetector {
         }
     }
 
+    /** Whether there is a watermark to announce or to persist. Called on the loop. */
+    public boolean hasWork() {
+        return replication.durableCommittedZxid() > announcedZxid
+                || !peers.all().equals(persisted);
+    }
+
     /** Broadcasts this member's watermark if it has advanced. Called on the loop. */
     public void announce(WatermarkSender sender) {
         long zxid = replication.durableCommittedZxid();
@@ -107,7 +117,9 @@ public final class DiskRollbackDetector {
      */
     public void persist() {
         try {
-            store.write(peers.all());
+            List<DiskWatermark> watermarks = peers.all();
+            store.write(watermarks);
+            persisted = watermarks;
             storeFailing = false;
         } catch (IOException e) {
             if (!storeFailing) {

@@ -12,12 +12,10 @@ import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
-import io.netty.handler.timeout.IdleStateHandler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
@@ -219,8 +217,7 @@ public final class PeerTransport implements Transport, WatermarkSender, AutoClos
                     channel, frames, dialedId, timeoutMs, settings.maxUnprocessedBytes(), admission, tls, loop, links);
             // In front of TLS, so that a part of a record counts as activity.
             channel.pipeline()
-                    .addLast(
-                            new IdleStateHandler(2L * timeoutMs, Math.max(1, timeoutMs / 3), 0, TimeUnit.MILLISECONDS));
+                    .addLast(new IdleLinkHandler(channel.pipeline(), 2L * timeoutMs, Math.max(1, timeoutMs / 3)));
             setup.addTo(channel, connection::onTlsFailure);
             channel.pipeline().addLast(frames, connection);
         }

@@ -47,7 +47,6 @@ class LeadershipTest {
                 .with(Settings.NO_QUORUM_LIMIT_MS, 10_000)
                 .with(Settings.CONTAINER_CHECK_MS, 600_000);
         return MemberSettings.builder(1, "127.0.0.1:2181", () -> values)
-                .heartbeatMs(100)
                 .maxUnappliedBytes(1 << 30)
                 .build();
     }

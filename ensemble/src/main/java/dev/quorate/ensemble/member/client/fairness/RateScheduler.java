@@ -26,6 +26,10 @@ public final class RateScheduler {
         }
     }
 
+    public boolean hasWaiters() {
+        return !exceeded.isEmpty();
+    }
+
     public void leave(RateLimit.Ticket client) {
         client.limit().leave(client);
     }

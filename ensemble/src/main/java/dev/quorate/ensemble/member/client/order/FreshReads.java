@@ -96,6 +96,10 @@ public final class FreshReads {
         release(waiter -> waiter.deadlineMs() <= nowMs);
     }
 
+    public boolean hasWaiters() {
+        return !waiters.isEmpty();
+    }
+
     /** The awaited transactions may never commit. */
     public void onStoppedServing() {
         term++;

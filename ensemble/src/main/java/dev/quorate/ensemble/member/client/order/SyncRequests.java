@@ -36,6 +36,10 @@ public final class SyncRequests {
         unsent.add(token);
     }
 
+    public boolean hasUnsent() {
+        return !unsent.isEmpty();
+    }
+
     /** Returns the tokens that have not been sent on the current link to the leader. */
     public List<Long> takeUnsent() {
         if (unsent.isEmpty()) {
