@@ -1,10 +1,15 @@
 package dev.quorate.images;
 
 import java.io.IOException;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.constantpool.MethodRefEntry;
+import java.net.URI;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 
@@ -22,6 +27,7 @@ final class ClassArchive {
     /** Returns the JDK's default class list, followed by the classes in the jars if the product archives those. */
     private static List<String> classList(Staged staged, Product product) throws IOException {
         var classes = new ArrayList<>(Files.readAllLines(staged.javaHome().resolve("lib/classlist")));
+        classes.add(collisionHandling(staged));
         if (product.archiveJars()) {
             for (var jar : staged.jars()) {
                 if (SKIPPED_JARS.stream().anyMatch(String.valueOf(jar.getFileName())::startsWith)) {
@@ -38,6 +44,24 @@ final class ClassArchive {
             }
         }
         return classes;
+    }
+
+    /**
+     * Returns a line that makes the JVM resolve the call with which a {@code HashMap} handles many collisions. The archive
+     * records each resolved call, and whether the dump itself makes this one differs between staging directories.
+     */
+    private static String collisionHandling(Staged staged) throws IOException {
+        var home = Map.of("java.home", staged.javaHome().toString());
+        try (var runtime = FileSystems.newFileSystem(URI.create("jrt:/"), home)) {
+            byte[] hashMap = Files.readAllBytes(runtime.getPath("/modules/java.base/java/util/HashMap.class"));
+            var line = new StringBuilder("@cp java/util/HashMap");
+            for (var entry : ClassFile.of().parse(hashMap).constantPool()) {
+                if (entry instanceof MethodRefEntry method && method.name().equalsString("treeifyBin")) {
+                    line.append(' ').append(entry.index());
+                }
+            }
+            return line.toString();
+        }
     }
 
     /** Writes the archive into the staged image. The same JDK and jars produce the same bytes. */
