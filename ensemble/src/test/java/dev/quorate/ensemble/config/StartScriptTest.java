@@ -119,7 +119,7 @@ class StartScriptTest {
     @ValueSource(strings = {"QUORATE_JVM_FLAGS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"})
     void flagThatMayConflictTurnsTheCacheOff(String variable) throws Exception {
         writeRequestedCache(Map.of("XDG_CACHE_HOME", folder.toString()));
-        for (var flags : List.of("-Xmx1g -Xshare:off", "@flags")) {
+        for (var flags : List.of("-Xmx1g -Xshare:off", "@flags", "-Dcom.sun.management.jmxremote.port=9010")) {
             assertThat(cacheFlags(Map.of("XDG_CACHE_HOME", folder.toString(), variable, flags)))
                     .isEmpty();
         }
