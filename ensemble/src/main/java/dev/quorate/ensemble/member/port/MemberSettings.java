@@ -21,6 +21,7 @@ public final class MemberSettings {
     private static final MemoryBudget DEFAULT_BUDGET = MemoryBudget.ofHeap(4L << 30);
 
     private static final int MIN_HEARTBEATS_PER_SESSION = 40;
+    private static final int MAX_DOUBLED_HEARTBEAT_MS = 100;
     private static final int HEARTBEATS_PER_PEER_TIMEOUT = 10;
     /** Connected clients can have twice the outstanding limit in flight. Any more is from closed connections. */
     private static final int UNAPPLIED_PER_OUTSTANDING = 3;
@@ -135,10 +136,12 @@ public final class MemberSettings {
     /**
      * Whether an idle ensemble saves wake-ups: it sends half as many heartbeats, and reports without sessions and their
      * acknowledgments wait for those. A learner's lease then gets over six heartbeats old, and must not count as late,
-     * which it does after a sixth of a session timeout.
+     * which it does after a sixth of a session timeout. Long intervals stay as they are: they cost little, and a peer may
+     * have a shorter timeout during a rolling restart.
      */
     public boolean savesWakeUps() {
-        return heartbeatMs <= minSessionTimeoutMs() / MIN_HEARTBEATS_PER_SESSION;
+        return heartbeatMs <= MAX_DOUBLED_HEARTBEAT_MS
+                && heartbeatMs <= minSessionTimeoutMs() / MIN_HEARTBEATS_PER_SESSION;
     }
 
     public int idleHeartbeatMs() {
