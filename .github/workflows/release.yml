@@ -1,4 +1,4 @@
-# Publishes the tag vVERSION. See docs/get-started/build-a-release.md for the variables and secrets.
+# Publishes the tag vVERSION. See "Workflows" in CONTRIBUTING.md for the variables and secrets.
 name: Release
 on:
   push:
