@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceDefinition;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceDefinitionVersion;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.JSONSchemaProps;
+import io.fabric8.kubernetes.api.model.apiextensions.v1.ValidationRule;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -30,6 +32,9 @@ class ReferencePageTest {
     /** Fields from the Pod API. The page leaves their subfields to the Kubernetes documentation. */
     private static final Set<String> POD_API_FIELDS =
             Set.of("affinity", "tolerations", "topologySpreadConstraints", "imagePullSecrets", "securityContext");
+
+    /** For each set of subfields that the page has listed, the name of the field that has them. */
+    private final Map<Map<String, JSONSchemaProps>, String> listed = new HashMap<>();
 
     @Test
     void pageMatchesTheCrd() throws IOException {
@@ -53,7 +58,7 @@ class ReferencePageTest {
                 .isEqualTo(page);
     }
 
-    private static String ensemble() {
+    private String ensemble() {
         CustomResourceDefinitionVersion version =
                 DefinitionGenerator.generate().getSpec().getVersions().getFirst();
         JSONSchemaProps root = version.getSchema().getOpenAPIV3Schema();
@@ -67,23 +72,25 @@ class ReferencePageTest {
                                 .map(column -> column.getName().toUpperCase(Locale.ROOT))
                                 .toList()))
                 .append("\n    kubectl scale ens/zk --replicas=5\n");
-        section("spec", root, text);
-        section("status", root, text);
+        section("Ensemble", "spec", root, text);
+        section("Ensemble", "status", root, text);
         text.append("\n### Validation\n\nThe API server rejects an Ensemble with these messages:\n\n");
         Stream.concat(Stream.of(root), fields("", root).stream().map(Field::schema))
                 .flatMap(schema -> Stream.ofNullable(schema.getXKubernetesValidations()))
                 .flatMap(List::stream)
-                .forEach(rule -> text.append("- ").append(rule.getMessage()).append('\n'));
+                .map(ValidationRule::getMessage)
+                .distinct()
+                .forEach(message -> text.append("- ").append(message).append('\n'));
         return text.toString();
     }
 
-    private static String other(CustomResourceDefinition crd) {
+    private String other(CustomResourceDefinition crd) {
         JSONSchemaProps root =
                 crd.getSpec().getVersions().getFirst().getSchema().getOpenAPIV3Schema();
-        var text =
-                new StringBuilder("\n## " + crd.getSpec().getNames().getKind() + "\n\n" + root.getDescription() + "\n");
-        section("spec", root, text);
-        section("status", root, text);
+        String kind = crd.getSpec().getNames().getKind();
+        var text = new StringBuilder("\n## " + kind + "\n\n" + root.getDescription() + "\n");
+        section(kind, "spec", root, text);
+        section(kind, "status", root, text);
         return text.toString();
     }
 
@@ -103,7 +110,7 @@ class ReferencePageTest {
         }
     }
 
-    private static void section(String name, JSONSchemaProps root, StringBuilder text) {
+    private void section(String kind, String name, JSONSchemaProps root, StringBuilder text) {
         JSONSchemaProps schema = Objects.requireNonNull(root.getProperties().get(name));
         text.append("\n### `")
                 .append(name)
@@ -111,12 +118,23 @@ class ReferencePageTest {
                 .append(schema.getDescription())
                 .append("\n\n| field | type | default | meaning |\n|---|---|---|---|\n");
         var details = new StringBuilder();
+        var repeated = new ArrayList<String>();
         for (Field field : fields("", schema)) {
+            if (repeated.stream().anyMatch(path -> field.path().startsWith(path + "."))) {
+                continue;
+            }
+            String original = hasProperties(field.schema())
+                    ? listed.putIfAbsent(
+                            field.schema().getProperties(), "`" + kind + "." + name + "." + field.path() + "`")
+                    : null;
+            if (original != null) {
+                repeated.add(field.path());
+            }
             List<String> description = field.summaryAndDetails();
             text.append("| `")
                     .append(field.path())
                     .append("` | ")
-                    .append(type(field.name(), field.schema()))
+                    .append(original == null ? type(field.name(), field.schema()) : "as " + original)
                     .append(" | ")
                     .append(field.defaultValue())
                     .append(" | ")
