@@ -8,6 +8,7 @@ import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Terminal;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedSet;
@@ -66,6 +67,12 @@ public final class CliReference {
         }
         text.append("\nThe plugin has these instead of `--server`, `--endpoints` and `--token-file`:\n");
         text.append(table(clusterOptions()));
+        text.append("\n## S3 options\n");
+        text.append(table(commands(standalone).stream()
+                .map(command ->
+                        own(command).stream().filter(CliReference::isForS3).toList())
+                .max(Comparator.comparingInt(List::size))
+                .orElseThrow()));
         text.append("\n## Commands\n");
         commands(standalone).forEach(command -> text.append(section(command)));
         text.append(
@@ -87,6 +94,7 @@ public final class CliReference {
     private String section(CommandSpec command) {
         var arguments = new ArrayList<ArgSpec>(command.positionalParameters());
         arguments.addAll(own(command));
+        boolean usesS3 = arguments.removeIf(CliReference::isForS3);
         String examples = Arrays.stream(command.usageMessage().footer())
                 .map(line -> line.strip().replace("%%", "%") + "\n")
                 .collect(Collectors.joining());
@@ -97,7 +105,12 @@ public final class CliReference {
         return "\n### " + command.qualifiedName() + "\n\n"
                 + text.replace("%n", "\n") + "\n"
                 + (examples.isEmpty() ? "" : "\n```sh\n" + examples + "```\n")
-                + (arguments.isEmpty() ? "" : table(arguments));
+                + (arguments.isEmpty() ? "" : table(arguments))
+                + (usesS3 ? "| `--s3-*` | The [S3 options](#s3-options). |\n" : "");
+    }
+
+    private static boolean isForS3(ArgSpec argument) {
+        return argument instanceof OptionSpec option && option.longestName().startsWith("--s3-");
     }
 
     private static String table(List<? extends ArgSpec> arguments) {
