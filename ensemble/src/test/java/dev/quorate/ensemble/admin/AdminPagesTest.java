@@ -270,6 +270,10 @@ class AdminPagesTest {
                 "peer_messages_unwritable",
                 "Messages to other members that could not be encoded. Each one closed its connection.",
                 () -> 3);
+        metrics.addCounter(
+                "audit_events_dropped",
+                "Audit events that were not written, because the output was too slow or failed.",
+                () -> 0);
         TlsMetrics.addTo(metrics, List.of());
         var response = new CompletableFuture<String>();
         new AdminPages(
