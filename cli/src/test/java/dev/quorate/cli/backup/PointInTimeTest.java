@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("integration")
 class PointInTimeTest {
-    private static final Path GUIDE = Path.of("../docs/operate/backup-restore.md");
+    private static final Path GUIDE = Path.of("../docs/operate/undo-a-delete.md");
 
     private InProcessEnsemble ensemble;
     private ZooKeeper client;
@@ -82,10 +82,7 @@ class PointInTimeTest {
         ZKUtil.deleteRecursive(client, "/app");
         createZnode(client, "/written-afterward", "");
 
-        String section = Files.readString(GUIDE)
-                .split("## Undo an accidental delete", -1)[1]
-                .split("\n## ", -1)[0];
-        var commands = section.lines()
+        var commands = Files.readAllLines(GUIDE).stream()
                 .map(String::strip)
                 .filter(each -> each.startsWith("quorate "))
                 .toList();

@@ -95,6 +95,6 @@ class MemoryBudgetTest {
     }
 
     private static String sizingPage() throws IOException {
-        return Files.readString(Path.of("../docs/operate/production-checklist.md"));
+        return Files.readString(Path.of("../docs/operate/sizing.md"));
     }
 }
