@@ -82,9 +82,10 @@ public final class ConnectionStats {
         lastReceivedNs = nowNs;
     }
 
-    public synchronized void onReply(String operation, int xid, long zxid, long latencyNs, long nowNs) {
-        sent++;
-        outstanding = Math.max(0, outstanding - 1);
+    /** Records replies with the same operation and latency. The xid and the zxid are those of the last one. */
+    public synchronized void onReplies(int count, String operation, int xid, long zxid, long latencyNs, long nowNs) {
+        sent += count;
+        outstanding = Math.max(0, outstanding - count);
         lastOperation = operation;
         if (xid >= 0) { // negative xids are reserved for pings and the like
             lastXid = xid;
@@ -94,8 +95,8 @@ public final class ConnectionStats {
         lastLatencyNs = latencyNs;
         minLatencyNs = replies == 0 ? latencyNs : Math.min(minLatencyNs, latencyNs);
         maxLatencyNs = Math.max(maxLatencyNs, latencyNs);
-        totalLatencyNs += latencyNs;
-        replies++;
+        totalLatencyNs += latencyNs * count;
+        replies += count;
     }
 
     public synchronized void onWatchEvent() {

@@ -323,7 +323,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
     }
 
     private void writeChunk() {
-        ByteBuf out = channel.alloc().ioBuffer(Math.min(CHUNK_BYTES, outgoing.size() * 128));
+        ByteBuf out = channel.alloc().ioBuffer(estimateChunkBytes());
         long bytes;
         try {
             bytes = encodeChunk(out);
@@ -341,6 +341,18 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
         if (last) {
             written.addListener(ChannelFutureListener.CLOSE);
         }
+    }
+
+    /** A buffer that is too small would be replaced and copied. */
+    private int estimateChunkBytes() {
+        long bytes = 0;
+        for (Outgoing item : outgoing) {
+            bytes += Math.max(item.bytes(), REPLY_HEADER_BYTES);
+            if (bytes >= CHUNK_BYTES) {
+                return CHUNK_BYTES;
+            }
+        }
+        return (int) bytes;
     }
 
     private void onWritten(long bytes) {
@@ -364,6 +376,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
             }
             encode(next, out, nowNs);
         }
+        meter.recordReplies(nowNs);
         return bytes;
     }
 

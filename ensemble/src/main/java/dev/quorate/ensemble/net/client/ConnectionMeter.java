@@ -25,6 +25,15 @@ final class ConnectionMeter {
 
     private boolean closed;
 
+    /** The latest replies, if they are not recorded yet. They have the same operation and arrival time. */
+    private int runReplies;
+
+    private long runBytes;
+    private long runArrivedNs;
+    private Operation runOperation = Operation.NA;
+    private int runXid = -1;
+    private long runZxid;
+
     ConnectionMeter(ClientPortCounters port, ConnectionStats stats) {
         this.port = port;
         this.metrics = port.metrics();
@@ -83,20 +92,41 @@ final class ConnectionMeter {
         stats.onRequests(requests, nowNs);
     }
 
+    /** Call {@link #recordReplies} after the last reply of a chunk. */
     void onReply(Outgoing.Reply reply, int bytes, long nowNs) {
         var operation = takeOperation(reply.xid());
-        long latencyNs = Math.max(0, nowNs - startTimes.takeOldest(nowNs));
-        port.packetsSent.increment();
-        port.latencyNs().record(latencyNs);
-        (operation.isUpdate ? metrics.updateLatencyNs : metrics.readLatencyNs).record(latencyNs);
-        metrics.latencyNs.record(latencyNs);
+        long arrivedNs = startTimes.takeOldest(nowNs);
+        if (operation != runOperation || arrivedNs != runArrivedNs) {
+            recordReplies(nowNs);
+            runOperation = operation;
+            runArrivedNs = arrivedNs;
+        }
+        runReplies++;
+        runBytes += bytes;
+        runXid = reply.xid() >= 0 ? reply.xid() : runXid; // negative xids are reserved for pings and the like
+        runZxid = reply.zxid();
         metrics.replyBytes.record(bytes);
-        metrics.totalReplyBytes.add(bytes);
         ErrorCode error = reply.response().error();
         if (error == ErrorCode.AUTH_FAILED || error == ErrorCode.SESSION_CLOSED_REQUIRE_SASL_AUTH) {
             metrics.authFailures.increment();
         }
-        stats.onReply(operation.name(), reply.xid(), reply.zxid(), latencyNs, nowNs);
+    }
+
+    /** The shared counters are atomic, so they are updated once for a run of pipelined replies. */
+    void recordReplies(long nowNs) {
+        if (runReplies == 0) {
+            return;
+        }
+        long latencyNs = Math.max(0, nowNs - runArrivedNs);
+        port.packetsSent.add(runReplies);
+        port.latencyNs().record(latencyNs, runReplies);
+        (runOperation.isUpdate ? metrics.updateLatencyNs : metrics.readLatencyNs).record(latencyNs, runReplies);
+        metrics.latencyNs.record(latencyNs);
+        metrics.totalReplyBytes.add(runBytes);
+        stats.onReplies(runReplies, runOperation.name(), runXid, runZxid, latencyNs, nowNs);
+        runReplies = 0;
+        runBytes = 0;
+        runXid = -1;
     }
 
     void onWatchEvent(int bytes) {
