@@ -127,7 +127,10 @@ final class ComparisonOptions {
         return releases.resolve(build);
     }
 
-    /** A release's directory has its jars in {@code ensemble/}, and may have its image in {@code ensemble.tar}. */
+    /**
+     * A release's directory has its jars in {@code ensemble/} and its flags in {@code compiler.options}, and may have its
+     * image in {@code ensemble.tar}.
+     */
     private static Side side(String title, Path directory, boolean inPods, Function<String, RuntimeException> usage)
             throws IOException, InterruptedException {
         Path nested = directory.resolve("ensemble");
@@ -141,7 +144,12 @@ final class ComparisonOptions {
             throw usage.apply("The rows in Pods need the image " + tar + ". For a release, run '.ci/build-releases"
                     + " -Pkubernetes', and pass FOLDER/VERSION with the folder that it prints.");
         }
+        Path options = directory.resolve("compiler.options").toAbsolutePath();
         return new Side(
-                title, Product.QUORATE, String.join(File.pathSeparator, jars), inPods ? Image.unpack(tar) : null);
+                title,
+                Product.QUORATE,
+                String.join(File.pathSeparator, jars),
+                inPods ? Image.unpack(tar) : null,
+                Files.isRegularFile(options) ? options : null);
     }
 }

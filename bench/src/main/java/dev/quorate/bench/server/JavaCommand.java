@@ -1,6 +1,7 @@
 package dev.quorate.bench.server;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import dev.quorate.testkit.Credential;
 import dev.quorate.testkit.Jvm;
@@ -64,7 +65,8 @@ final class JavaCommand {
         command.addAll(JVM_FLAGS);
         boolean ours = side.product() == Product.QUORATE;
         if (ours) {
-            command.add("@" + Build.SOURCES.resolve("bin/lib/compiler.options"));
+            command.add("@"
+                    + requireNonNullElse(side.compilerOptions(), Build.SOURCES.resolve("bin/lib/compiler.options")));
         }
         command.addAll(flags); // the later flag wins
         command.addAll(List.of("-cp", requireNonNull(side.code())));

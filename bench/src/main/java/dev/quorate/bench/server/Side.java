@@ -1,5 +1,6 @@
 package dev.quorate.bench.server;
 
+import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -8,12 +9,18 @@ import org.jspecify.annotations.Nullable;
  * @param title the heading of the column
  * @param code the class path of a Java server, or the executable of another product; null if there is only an image
  * @param image what Quorate runs in a {@link Pod}, or null
+ * @param compilerOptions a JVM argument file that replaces {@code bin/lib/compiler.options} outside Pods, or null
  */
 public record Side(
         String title,
         Product product,
         @Nullable String code,
-        @Nullable Image image) {
+        @Nullable Image image,
+        @Nullable Path compilerOptions) {
+    public Side(String title, Product product, @Nullable String code, @Nullable Image image) {
+        this(title, product, code, image, null);
+    }
+
     public Side(String title, Product product, String code) {
         this(title, product, code, null);
     }
