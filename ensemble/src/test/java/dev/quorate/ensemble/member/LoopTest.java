@@ -26,7 +26,9 @@ class LoopTest {
     private final CountDownLatch ticked = new CountDownLatch(3);
     private int batches;
     private int backlog;
-    private long nextTickMs = Deadline.NOW;
+    /** Far away, so that only the tests of ticks get batches from the timer. */
+    private long nextTickMs = new SystemClock().monotonicMs() + TimeUnit.DAYS.toMillis(1);
+
     private final CountDownLatch backlogDone = new CountDownLatch(1);
     private int handledAtFirstTick = -1;
 
@@ -77,13 +79,13 @@ class LoopTest {
 
     @Test
     void ticksWithoutInputs() throws Exception {
+        nextTickMs = Deadline.NOW;
         loop.start();
         assertThat(ticked.await(10, TimeUnit.SECONDS)).isTrue();
     }
 
     @Test
     void inputBringsTheNextTickForward() throws Exception {
-        nextTickMs = new SystemClock().monotonicMs() + TimeUnit.DAYS.toMillis(1);
         loop.start();
         assertThat(onThread(ticked::getCount)).isEqualTo(2);
         loop.post(() -> nextTickMs = Deadline.NOW);
@@ -165,6 +167,7 @@ class LoopTest {
 
     @Test
     void nothingRunsAfterStop() throws Exception {
+        nextTickMs = Deadline.NOW;
         loop.start();
         loop.stop();
         loop.post(() -> handled.add(1));
