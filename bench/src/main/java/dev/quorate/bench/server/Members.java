@@ -200,10 +200,13 @@ public final class Members implements AutoCloseable {
         processes.forEach(MemberProcess::terminate);
         processes.forEach(MemberProcess::awaitExit);
         killAndDelete();
-        LIVE.remove(this);
     }
 
-    private void killAndDelete() {
+    /** The main thread and the shutdown hook may both call this. The second waits for the first, and does nothing. */
+    private synchronized void killAndDelete() {
+        if (!LIVE.contains(this)) {
+            return;
+        }
         processes.forEach(MemberProcess::kill);
         processes.forEach(MemberProcess::awaitExit);
         try {
@@ -217,5 +220,6 @@ public final class Members implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException("Cannot remove " + root + " or its control groups.", e);
         }
+        LIVE.remove(this);
     }
 }
