@@ -105,7 +105,7 @@ final class EvictionRules {
 
     /** Evicts the largest holders of the tenant that holds the most. */
     private void evictUntilBuffersFit(int timesTheLimit) {
-        while (shared.bufferBytes() > timesTheLimit * limits.maxTotalUnreadBytes()) {
+        while (buffersExceed(timesTheLimit * limits.maxTotalUnreadBytes())) {
             ConnectionFlow largest = shared.connections().stream()
                     .filter(this::holdsBuffers)
                     .max(Comparator.comparingLong(EvictionRules::bufferBytesOfGroup)
@@ -120,6 +120,17 @@ final class EvictionRules {
                             + " bytes in the buffers of all clients, which exceed twice the limit of "
                             + limits.maxTotalUnreadBytes());
         }
+    }
+
+    /** Output counts only once its socket has refused it. Until then, others would be evicted in its place. */
+    private boolean buffersExceed(long limitBytes) {
+        long excessBytes = shared.bufferBytes() - limitBytes;
+        return excessBytes > 0
+                && excessBytes
+                        > shared.connections().stream()
+                                .filter(each -> !each.output.isSocketFull())
+                                .mapToLong(each -> each.output.queuedBytes())
+                                .sum();
     }
 
     /**

@@ -339,6 +339,16 @@ class AdmissionControlTest {
         assertThat(waiting.evicted).isFalse();
     }
 
+    @Test
+    void fullSocketIsNotEvictedForABurstOfOutputToOthers() {
+        Socket greedy = open();
+        greedy.flow.onQueued(3 * UNREAD_BYTES);
+        Socket modest = open().stallWith(100);
+        greedy.stallWith(0);
+        assertThat(modest.evicted).isFalse();
+        assertThat(greedy.evicted).isTrue();
+    }
+
     private Socket open() {
         return new Socket("address", null);
     }
