@@ -239,14 +239,19 @@ public final class ClientTable implements ClientListener {
     /** Disconnects a session that was closed or has moved, unless it still awaits the reply to its own CloseSession. */
     public void onSessionLeft(long sessionId) {
         Client client = bySession.get(sessionId);
-        if (client != null && !client.pipeline().awaitsOwnClose()) {
-            if (replica.tree().session(sessionId) == null) {
-                refusals.onSessionEnded(client);
-            } else {
-                refusals.onSessionMoved(client);
-            }
-            close(client);
+        if (client == null) {
+            return;
         }
+        if (client.pipeline().awaitsOwnClose()) {
+            replica.tree().removeWatches(sessionId);
+            return;
+        }
+        if (replica.tree().session(sessionId) == null) {
+            refusals.onSessionEnded(client);
+        } else {
+            refusals.onSessionMoved(client);
+        }
+        close(client);
     }
 
     /** Disconnects all clients without an answer, also those in the handshake, if the ensemble is now closed. */

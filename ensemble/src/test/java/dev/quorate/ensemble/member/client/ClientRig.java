@@ -119,11 +119,14 @@ abstract class ClientRig {
                 if (outcome instanceof Outcome.TenantChanged) {
                     clients.onTenantsChanged();
                 }
-                if (txn.origin().equals(forwarder.origin())) {
+                boolean local = txn.origin().equals(forwarder.origin());
+                if (local) {
                     forwarder.onApplied(txn.seq(), applied.zxid(), outcome);
                 }
                 if (outcome instanceof Outcome.SessionClosed closed) {
                     clients.onSessionLeft(closed.sessionId());
+                } else if (!local && outcome instanceof Outcome.SessionAttached attached) {
+                    clients.onSessionLeft(attached.sessionId());
                 }
                 clients.releaseReads(applied.zxid());
             }

@@ -392,15 +392,41 @@ class ClientTableTest extends ClientRig {
     void closingAMovedSessionFails() {
         RecordedConnection connection = connect();
         send(connection, new Request.CloseSession());
+        moveAway(connection);
+        commitNext();
+        assertThat(connection.replies()).singleElement().asString().contains("SESSION_MOVED");
+        assertThat(connection.closed).isTrue();
+        assertThat(replica.tree().sessions()).hasSize(1);
+    }
+
+    @Test
+    void movedSessionGetsNoEventWhileItsCloseIsUnanswered() {
+        RecordedConnection connection = connect();
+        RecordedConnection other = connect();
+        send(connection, new Request.Exists("/a", true));
+        send(other, create("/a"));
+        send(connection, new Request.CloseSession());
+        moveAway(connection);
+        commitNext();
+        assertThat(other.replies()).hasSize(1);
+        assertThat(connection.sent).noneMatch(WatchEvent.class::isInstance);
+    }
+
+    @Test
+    void movedSessionIsDisconnectedIfOtherRequestsPrecedeItsClose() {
+        RecordedConnection connection = connect();
+        send(connection, create("/a"), new Request.Exists("/a", false), new Request.CloseSession());
+        moveAway(connection);
+        assertThat(connection.closed).isTrue();
+        assertThat(connection.replies()).isEmpty();
+    }
+
+    private void moveAway(RecordedConnection connection) {
         commit(TxnCodec.encode(new Txn(
                 new Origin(2, 2, 1),
                 1,
                 Caller.ENSEMBLE,
                 new Command.AttachSession(connection.sessionId, new Bytes(connection.password)))));
-        commitNext();
-        assertThat(connection.replies()).singleElement().asString().contains("SESSION_MOVED");
-        assertThat(connection.closed).isTrue();
-        assertThat(replica.tree().sessions()).hasSize(1);
     }
 
     @Test

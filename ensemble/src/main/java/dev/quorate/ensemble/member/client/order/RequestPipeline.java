@@ -323,9 +323,9 @@ public final class RequestPipeline {
         return last != null && last.request() instanceof Request.CloseSession;
     }
 
-    /** Whether a CloseSession is unanswered, and no read waits ahead of it that would outlive the session. */
+    /** Whether a CloseSession is the only unanswered request. Any other would be answered after the session has left. */
     public boolean awaitsOwnClose() {
-        return isClosingSession() && !(queue.element().request() instanceof Request.Read);
+        return isClosingSession() && queue.size() == 1;
     }
 
     /** Returns the number of unanswered requests. */
