@@ -38,6 +38,7 @@ final class GrpcChannel implements Closeable {
     private static final int WINDOW_UPDATE = 8;
     private static final int END_STREAM = 1;
     private static final int ACK = 1;
+    private static final int NO_ERROR = 0;
     private static final int END_HEADERS = 4;
     private static final short INITIAL_WINDOW_SIZE = 4;
     private static final int WINDOW_BYTES = 1 << 30;
@@ -157,7 +158,14 @@ final class GrpcChannel implements Closeable {
                     frame(echoedBytes, type, ACK, 0).put(in.slice(in.position(), echoedBytes));
                 }
             }
-            case RST_STREAM, GOAWAY -> throw new IOException("etcd aborted a call with a frame of type " + type + ".");
+            case RST_STREAM -> {
+                // A server that answers before it has seen the end of the request resets the stream without an error.
+                int code = in.getInt(in.position());
+                if (code != NO_ERROR) {
+                    throw new IOException("etcd aborted a call with the HTTP/2 error " + code + ".");
+                }
+            }
+            case GOAWAY -> throw new IOException("etcd is closing a connection.");
             default -> {
                 // Window updates are not needed.
             }
