@@ -84,6 +84,11 @@ record Product(
                     // Raises the initial heap, which is 8 MB in a small container. Unlike -Xms, this cannot
                     // conflict with a -Xmx from the user.
                     "-XX:NewSize=16m",
+                    // G1's refinement thread would wake an idle member 18 times a second. It shortens no pause here,
+                    // because nearly every write points to a young object, whose card the pause must scan anyway.
+                    "-XX:-G1UseConcRefinement",
+                    // The default wakes a thread four times a second, and a member has few monitors to free.
+                    "-XX:AsyncDeflationInterval=10000",
                     // The C library keeps the memory that the compilers have freed, unless it is told to return it.
                     "-XX:TrimNativeHeapInterval=30000"),
             List.of("bin/lib/compiler.options"),
