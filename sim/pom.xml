@@ -9,7 +9,7 @@
     <version>0.4.0</version>
   </parent>
   <artifactId>sim</artifactId>
-  <description>The simulator and the history checker.</description>
+  <description>The simulator, the exhaustive search and the history checker.</description>
 
   <properties>
     <!-- The simulations run long enough to gain from the optimizing compiler. -->
@@ -29,7 +29,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- bin/simulate starts from this class path -->
+        <!-- bin/simulate and bin/explore start from this class path -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>

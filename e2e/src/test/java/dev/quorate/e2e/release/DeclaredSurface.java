@@ -218,7 +218,8 @@ final class DeclaredSurface {
         String option = "@Option\\(\\s*names = \"([^\"]+)\"";
         addMatches("benchmark-flag", option, "bench/src/main/java");
         addMatches("quickstart-flag", option, "localcluster/src/main/java");
-        addMatches("simulate-flag", option, "sim/src/main/java");
+        addMatches("simulate-flag", option, "sim/src/main/java/dev/quorate/sim/Simulate.java");
+        addMatches("explore-flag", option, "sim/src/main/java/dev/quorate/sim/search");
     }
 
     /** Adds every property of a JSON schema, with its type and its allowed values. */

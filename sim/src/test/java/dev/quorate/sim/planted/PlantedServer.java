@@ -3,6 +3,7 @@ package dev.quorate.sim.planted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.sim.Simulate;
+import dev.quorate.sim.search.Explore;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -24,7 +25,7 @@ import javax.tools.ToolProvider;
 
 /**
  * A build of the server with one planted bug. The patched source files are compiled into a temporary directory, and the
- * simulator runs in a child JVM with those classes first on its class path.
+ * simulator or the search runs in a child JVM with those classes first on its class path.
  */
 final class PlantedServer {
     private static final Path SOURCES = Path.of("..", "ensemble", "src", "main", "java");
@@ -109,8 +110,16 @@ final class PlantedServer {
         return simulate("--seeds", from + ".." + to, "--seconds", Integer.toString(seconds), "--no-shrink");
     }
 
-    /** Runs the simulator and returns its output. The runs are too short to benefit from the C2 compiler. */
     String simulate(String... arguments) throws IOException {
+        return run(Simulate.class, arguments);
+    }
+
+    String explore(String... arguments) throws IOException {
+        return run(Explore.class, arguments);
+    }
+
+    /** Runs a command and returns its output. The runs are too short to benefit from the C2 compiler. */
+    private String run(Class<?> main, String... arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
@@ -122,7 +131,7 @@ final class PlantedServer {
                 "-Dlogback.configurationFile=dev/quorate/sim/silent-logback.xml",
                 "-cp",
                 classPath,
-                Simulate.class.getName()));
+                main.getName()));
         command.addAll(List.of(arguments));
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         try (InputStream printed = process.getInputStream()) {

@@ -1,0 +1,3 @@
+/** Tests of the exhaustive search. */
+@org.jspecify.annotations.NullMarked
+package dev.quorate.sim.search;
