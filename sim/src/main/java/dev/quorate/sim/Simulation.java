@@ -25,6 +25,7 @@ import dev.quorate.sim.inject.DiskFaults;
 import dev.quorate.sim.inject.DivergenceScenario;
 import dev.quorate.sim.inject.FaultInjector;
 import dev.quorate.sim.inject.MigrationDriver;
+import dev.quorate.sim.inject.RecoveryScenario;
 import dev.quorate.sim.inject.RollbackFaults;
 import dev.quorate.sim.kernel.Scheduler;
 import dev.quorate.sim.kernel.SimRandom;
@@ -98,6 +99,7 @@ public final class Simulation {
     private final CutOffScenario cutOff;
     private final DivergenceScenario divergence;
     private final ClientFaults clientFaults;
+    private final RecoveryScenario recovery;
 
     /** Null if the run has no migration. */
     private final @Nullable MigrationDriver migration;
@@ -188,6 +190,7 @@ public final class Simulation {
         divergence = new DivergenceScenario(context, members, clients, root.split());
         clientFaults = new ClientFaults(context, members, clients, root.split());
         clientFaults.start(options.faults(), faults::isFaultPhase);
+        recovery = new RecoveryScenario(context, members, clients, faults, this::checkHistory, root.split());
     }
 
     /** A migration needs feature level 2 from the start and an empty tree, so it replaces the upgrade and tenants. */
@@ -294,6 +297,10 @@ public final class Simulation {
         }
         if (!options.faults().has(Fault.RUIN) || forceRecovery()) {
             verify();
+            if (recoversDuringFaults()) {
+                recoverDuringFaults();
+                return;
+            }
             if (options.faults().has(Fault.DIVERGENCE)) {
                 awaitCalm();
                 divergence.run();
@@ -301,7 +308,28 @@ public final class Simulation {
         } else {
             clients.forEach(SimClient::stop);
         }
+        checkHistory();
+    }
+
+    private void checkHistory() {
         history.check(invariants.migration().effective(invariants.committed()));
+    }
+
+    /** A ruin has a recovery of its own, and the check of a migration cannot go back in the history. */
+    private boolean recoversDuringFaults() {
+        return options.faults().has(Fault.FORCED_RECOVERY)
+                && !options.faults().has(Fault.RUIN)
+                && migration == null
+                && recovery.isPossible();
+    }
+
+    /** Checks the history first too, so that an earlier fault is not blamed on the recovery. */
+    private void recoverDuringFaults() {
+        checkHistory();
+        if (recovery.run()) {
+            verify();
+            checkHistory();
+        }
     }
 
     private void committed(Entry entry) {

@@ -231,6 +231,30 @@ class SimulationTest {
         assertThat(missing).isEmpty();
     }
 
+    /** Each recovery fails its run unless it keeps its promises. */
+    @Test
+    @Tag("full")
+    void recoveryIsForcedDuringFaultsWithEveryOutcome() {
+        var missing = new TreeSet<>(List.of(
+                "in a fault phase",
+                "without a loss",
+                "with a loss",
+                "beside running members",
+                "with an incomplete list first",
+                "repeated after a crash"));
+        for (long seed = 1; seed <= 2_000 && !missing.isEmpty(); seed++) {
+            if (SimulationOptions.draw(new SimRandom(seed).split(), Restriction.NONE)
+                    .faults()
+                    .has(Fault.FORCED_RECOVERY)) {
+                Simulation.Result result = Simulation.run(Schedule.of(seed, 1), null);
+                assertThat(result.failure()).as("seed " + seed).isNull();
+                missing.removeIf(
+                        outcome -> result.faults().byName().containsKey(Fault.FORCED_RECOVERY.flag() + " " + outcome));
+            }
+        }
+        assertThat(missing).isEmpty();
+    }
+
     /** Each rollback fails its run unless the member is detected, quarantines its data and is readmitted. */
     @Test
     void quietClientIsServedBesideFloodsUnderTinyLimits() {

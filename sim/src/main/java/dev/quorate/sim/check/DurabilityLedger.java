@@ -51,6 +51,11 @@ public final class DurabilityLedger {
         return durableEnd;
     }
 
+    /** The current epoch that is certainly on this disk. */
+    long currentEpoch() {
+        return currentEpoch;
+    }
+
     /** Sets whether the disk is corrupt, in which case recovery may report missing data. */
     public void setDamaged(boolean now) {
         damaged = now;

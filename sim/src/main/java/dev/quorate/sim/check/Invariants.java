@@ -43,6 +43,7 @@ public final class Invariants {
 
     private final LogMatchingCheck proposals = new LogMatchingCheck();
     private final LeaderReadCheck leaderReads = new LeaderReadCheck(committed);
+    private final RecoveryCheck recovery;
     private long starts;
     private int followerCommits;
 
@@ -65,6 +66,7 @@ public final class Invariants {
         this.ledgers = new DurabilityLedger[members + 1];
         this.processes = new ProcessState[members + 1];
         this.watermarks = new DiskWatermark[members + 1];
+        this.recovery = new RecoveryCheck(ledgers, proposals, committed);
 
         for (int id = 1; id <= members; id++) {
             ledgers[id] = new DurabilityLedger(id, proposals);
@@ -82,6 +84,10 @@ public final class Invariants {
 
     public MigrationCheck migration() {
         return migration;
+    }
+
+    public RecoveryCheck recovery() {
+        return recovery;
     }
 
     public LeaderReadCheck leaderReads() {
@@ -139,6 +145,11 @@ public final class Invariants {
     public void afterBatch(int member, Status status) {
         PeerView view = status.peer();
         ProcessState process = processes[member];
+        if (recovery.isGivenUp(member)) {
+            answered.clear();
+            return;
+        }
+        giveUpCommitsFrom(recovery.afterBatch(member, view));
         checkLeader(member, process, view);
         divergence.afterBatch(member, status);
         if (process.reachable) {
@@ -153,6 +164,7 @@ public final class Invariants {
                     checkFollowerCommit(member, entry.zxid());
                 }
                 checkOnQuorum(member, entry.zxid());
+                recovery.onCommit(entry.zxid(), view.epoch());
             }
         }
         if (status.tree().appliedZxid() != process.appliedZxid) {
@@ -178,6 +190,13 @@ public final class Invariants {
         migration.afterBatch(member);
     }
 
+    /** Shortens the ensemble's history to what a forced recovery has kept. */
+    private void giveUpCommitsFrom(int index) {
+        while (committed.size() > index) {
+            committedAt.remove(committed.removeLast().zxid());
+        }
+    }
+
     /** Requires a sync to cover every earlier commit, also one that no client has seen, which a history cannot show. */
     public void onSyncReply(int member, long zxid, long committedAtArrival) {
         InvariantViolation.unless(
@@ -201,7 +220,7 @@ public final class Invariants {
     private void checkReadOnly(int member, Status status) {
         long zxid = status.tree().appliedZxid();
         InvariantViolation.unless(
-                committedAt.containsKey(zxid),
+                committedAt.containsKey(zxid) || recovery.wasCommitted(zxid),
                 () -> "Member %d serves the uncommitted %s in read-only mode".formatted(member, Zxid.text(zxid)));
         InvariantViolation.unless(
                 status.peer().exclusion() == null && !status.peer().inSync(),

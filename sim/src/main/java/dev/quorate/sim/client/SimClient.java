@@ -56,6 +56,7 @@ public final class SimClient implements SimClientConnection.Inbound {
     private @Nullable SimClientConnection connection;
     private boolean established;
     private boolean paused;
+    private boolean hasQuit;
     private boolean silent;
     /** Whether it pings and reconnects as an idle Java client does. */
     private boolean idleJava;
@@ -278,6 +279,12 @@ public final class SimClient implements SimClientConnection.Inbound {
         }
     }
 
+    /** Hangs up in the middle of a run, and never connects again. */
+    public void quit() {
+        hasQuit = true;
+        cut();
+    }
+
     /**
      * How often a running member closed the connection unasked. Members outside the configuration are not counted,
      * because the simulation does not wait for them to be in sync.
@@ -325,7 +332,7 @@ public final class SimClient implements SimClientConnection.Inbound {
     }
 
     private void connectTo(@Nullable SimProcess process) {
-        if (connection != null) {
+        if (connection != null || hasQuit) {
             return;
         }
         if (process == null || !process.isRunning()) {

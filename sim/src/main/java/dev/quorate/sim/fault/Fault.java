@@ -104,7 +104,9 @@ public enum Fault {
     /** All clients gather on one member, and all but one are greedy. That one must be served and stay connected. */
     FLOOD(Timing.AFTER_FAULTS),
     /** In a fault phase, all clients move to one member, where most of them stall or send large requests at once. */
-    STAMPEDE(Timing.OWN_SCHEDULE);
+    STAMPEDE(Timing.OWN_SCHEDULE),
+    /** A last fault phase loses the quorum for good, and a recovery is forced while the faults continue. */
+    FORCED_RECOVERY(Timing.OWN_SCHEDULE);
 
     /** When a kind of fault applies. */
     public enum Timing {

@@ -44,7 +44,7 @@ public record FaultOptions(Map<Fault, Long> meanMs) {
             case DISK_ROLLBACK -> 0.3;
             case MIGRATION, TENANTS -> 5;
             case RECONFIG, UPGRADE -> 0.6;
-            case TURNOVER, COUNTER_END -> 0.5;
+            case TURNOVER, COUNTER_END, FORCED_RECOVERY -> 0.5;
             default -> 1;
         };
     }

@@ -20,6 +20,8 @@ import java.util.Set;
 /** Injects each enabled kind of fault at its own random times during a fault phase. */
 public final class FaultInjector {
     private static final long MS = 1_000_000;
+    private static final Set<Fault> MEMBERSHIP_FAULTS =
+            Set.of(Fault.RECONFIG, Fault.TURNOVER, Fault.EMPTIED_DISK, Fault.UPGRADE);
 
     private final SimContext context;
     private final Scheduler scheduler;
@@ -35,6 +37,7 @@ public final class FaultInjector {
     private final UpgradeFaults upgrades;
     private final RollbackFaults rollbacks;
     private boolean on;
+    private boolean isMembershipFrozen;
     private boolean isMinimalQuorum;
 
     /**
@@ -97,6 +100,11 @@ public final class FaultInjector {
 
     public boolean isFaultPhase() {
         return on;
+    }
+
+    /** From now on, injects no fault that leads to another configuration. */
+    void freezeMembership() {
+        isMembershipFrozen = true;
     }
 
     public void beginFaultPhase() {
@@ -182,7 +190,7 @@ public final class FaultInjector {
     }
 
     /** Crashes a member and schedules its restart. Returns false if it was not running. */
-    private boolean crash(SimMember member, boolean power, SimRandom random) {
+    boolean crash(SimMember member, boolean power, SimRandom random) {
         SimProcess process = member.process();
         member.crash(power);
         if (process != null) {
@@ -205,7 +213,7 @@ public final class FaultInjector {
 
     private void schedulePeriodic(Fault fault, SimRandom random) {
         scheduler.after(random.exponential(options.intervalMs(fault) * MS), () -> {
-            if (on && inject(fault, random)) {
+            if (on && !(isMembershipFrozen && MEMBERSHIP_FAULTS.contains(fault)) && inject(fault, random)) {
                 context.faultCounts().count(fault);
             }
             schedulePeriodic(fault, random);

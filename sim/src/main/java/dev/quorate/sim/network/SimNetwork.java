@@ -25,6 +25,7 @@ public final class SimNetwork {
     private final List<MemberConnection> connections = new ArrayList<>();
     private final boolean[] dialing;
     private final CodecRoundTrip wire = new CodecRoundTrip();
+    private List<Integer> separated = List.of();
 
     public SimNetwork(Scheduler scheduler, SimRandom random, NetworkOptions options, int members) {
         this.scheduler = scheduler;
@@ -73,6 +74,12 @@ public final class SimNetwork {
         }
     }
 
+    /** Ends all partitions, and begins one between these members and the others that only the next call ends. */
+    public void separate(List<Integer> ids) {
+        separated = ids;
+        heal();
+    }
+
     /** Delays packets in one direction until the given time. */
     public void clog(int from, int to, long untilNs) {
         cloggedUntilNs[index(from, to)] = untilNs;
@@ -115,7 +122,7 @@ public final class SimNetwork {
     }
 
     boolean isBlocked(int from, int to) {
-        return blocked[index(from, to)];
+        return blocked[index(from, to)] || separated.contains(from) != separated.contains(to);
     }
 
     /** Returns the earliest arrival time of a packet that is sent now. */
