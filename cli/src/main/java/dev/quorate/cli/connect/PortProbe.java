@@ -37,10 +37,10 @@ record PortProbe(Kind kind, String finding) {
     static Map<String, PortProbe> ofAll(String connectString, @Nullable Tls tls) {
         var pending = new LinkedHashMap<String, CompletableFuture<PortProbe>>();
         for (InetSocketAddress server : new ConnectStringParser(connectString).getServerAddresses()) {
+            String host = server.getHostString();
             pending.put(
-                    server.getHostString() + ":" + server.getPort(),
-                    CompletableFuture.supplyAsync(
-                            () -> of(server.getHostString(), server.getPort(), tls), Thread::startVirtualThread));
+                    (host.contains(":") ? "[" + host + "]" : host) + ":" + server.getPort(),
+                    CompletableFuture.supplyAsync(() -> of(host, server.getPort(), tls), Thread::startVirtualThread));
         }
         var probes = new LinkedHashMap<String, PortProbe>();
         pending.forEach((address, probe) -> probes.put(address, probe.join()));
