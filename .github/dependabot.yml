@@ -22,6 +22,10 @@ updates:
     ignore:
       - dependency-name: vue
       - dependency-name: uplot
+  - package-ecosystem: gomod
+    directory: /e2e/src/test/porcupine
+    schedule:
+      interval: weekly
   - package-ecosystem: github-actions
     directory: /
     schedule:

@@ -8,10 +8,9 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Predicate;
+import java.util.function.IntPredicate;
 
 /**
  * A TCP proxy that imitates a network between zones. It listens on {@link #HOST}, forwards to the same port of
@@ -30,7 +29,7 @@ public final class DelayingRelay implements AutoCloseable {
     private final ServerSocket listener = new ServerSocket();
     private final int port;
     private final long delayNs;
-    private volatile Predicate<byte[]> blocked = greeting -> false;
+    private volatile IntPredicate blocked = clientPort -> false;
 
     /** Data in flight. No bytes mean that the sender has closed the connection. */
     private record Chunk(byte[] bytes, long dueNs) {}
@@ -47,10 +46,14 @@ public final class DelayingRelay implements AutoCloseable {
     /**
      * Holds back all data of some connections until the next call, as a partition does.
      *
-     * @param byGreeting selects a connection by the first data that its client sent, which is empty until then
+     * @param byClientPort selects a connection by the port from which its client has connected
      */
-    public void block(Predicate<byte[]> byGreeting) {
-        blocked = byGreeting;
+    public void block(IntPredicate byClientPort) {
+        blocked = byClientPort;
+    }
+
+    public int port() {
+        return port;
     }
 
     /** Platform threads wake up more punctually than virtual ones. */
@@ -74,27 +77,24 @@ public final class DelayingRelay implements AutoCloseable {
                 var server = new Socket(InetAddress.getLoopbackAddress(), port, listener.getInetAddress(), 0)) {
             client.setTcpNoDelay(true);
             server.setTcpNoDelay(true);
-            var greeting = new CompletableFuture<byte[]>();
             var requests = new LinkedBlockingQueue<Chunk>(MAX_QUEUED_CHUNKS);
             var replies = new LinkedBlockingQueue<Chunk>(MAX_QUEUED_CHUNKS);
-            start(() -> receive(client, requests, greeting));
-            start(() -> receive(server, replies, new CompletableFuture<>()));
-            start(() -> deliver(requests, server, greeting));
-            deliver(replies, client, greeting);
+            start(() -> receive(client, requests));
+            start(() -> receive(server, replies));
+            start(() -> deliver(requests, server, client.getPort()));
+            deliver(replies, client, client.getPort());
         } catch (IOException refused) {
             // The client sees a closed connection.
         }
     }
 
-    private void receive(Socket from, BlockingQueue<Chunk> inFlight, CompletableFuture<byte[]> first) {
+    private void receive(Socket from, BlockingQueue<Chunk> inFlight) {
         byte[] buffer = new byte[CHUNK_BYTES];
         try {
             int count;
             do {
                 count = read(from, buffer);
-                byte[] bytes = Arrays.copyOf(buffer, count);
-                first.complete(bytes);
-                inFlight.put(new Chunk(bytes, System.nanoTime() + delayNs));
+                inFlight.put(new Chunk(Arrays.copyOf(buffer, count), System.nanoTime() + delayNs));
             } while (count > 0);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
@@ -110,7 +110,7 @@ public final class DelayingRelay implements AutoCloseable {
         }
     }
 
-    private void deliver(BlockingQueue<Chunk> inFlight, Socket to, CompletableFuture<byte[]> greeting) {
+    private void deliver(BlockingQueue<Chunk> inFlight, Socket to, int clientPort) {
         try (to) {
             Chunk chunk;
             do {
@@ -118,7 +118,7 @@ public final class DelayingRelay implements AutoCloseable {
                 while (chunk.dueNs() - System.nanoTime() > 0) {
                     LockSupport.parkNanos(chunk.dueNs() - System.nanoTime());
                 }
-                while (!listener.isClosed() && blocked.test(greeting.getNow(new byte[0]))) {
+                while (!listener.isClosed() && blocked.test(clientPort)) {
                     LockSupport.parkNanos(BLOCKED_POLL_NS);
                 }
                 to.getOutputStream().write(chunk.bytes());

@@ -81,7 +81,8 @@ public final class EnsembleProcesses implements AutoCloseable {
         return prepare(options, null);
     }
 
-    private static EnsembleProcesses prepare(Options options, @Nullable PeerNetwork network) throws IOException {
+    /** @param network carries the traffic between the members, or null for direct links; the caller closes it */
+    public static EnsembleProcesses prepare(Options options, @Nullable PeerNetwork network) throws IOException {
         var ports = Stream.generate(MemberPorts::allocate).limit(options.size()).toList();
         var servers = new ArrayList<String>();
         for (int id = 1; id <= options.size(); id++) {

@@ -141,6 +141,11 @@ public final class MemberProcess implements AutoCloseable {
         return stopping.exitCode();
     }
 
+    /** The exit code of the process, which must have exited. */
+    public int exitCode() {
+        return running().exitCode();
+    }
+
     /** SIGSTOP: the process keeps its sockets and does nothing. */
     public void pause() throws IOException {
         running().signal("STOP");
@@ -192,7 +197,8 @@ public final class MemberProcess implements AutoCloseable {
         return RawClient.ask(clientSocket(), word, REQUEST_TIMEOUT_MS);
     }
 
-    private InetSocketAddress clientSocket() {
+    /** The same as {@link #clientAddress}. */
+    public InetSocketAddress clientSocket() {
         return new InetSocketAddress(InetAddress.getLoopbackAddress(), clientPort());
     }
 

@@ -4,16 +4,18 @@ import dev.quorate.testkit.DelayingRelay;
 import dev.quorate.testkit.MemberPorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** A network between Quorate's member processes, with a delay and partitions. Clients connect directly. */
 public final class PeerNetwork implements AutoCloseable {
-    /** In the first frame of a peer connection, the dialer's id follows the length, checksum, kind, magic and version. */
-    private static final int DIALER_ID_OFFSET = 4 + 4 + 1 + 4 + 2;
-
     private final Duration delay;
     private final Map<Integer, DelayingRelay> relays = new ConcurrentHashMap<>();
 
@@ -29,17 +31,46 @@ public final class PeerNetwork implements AutoCloseable {
     }
 
     /** Holds back all traffic between this member and the others, whichever side has dialed, until {@link #heal}. */
-    public void isolate(int member) {
-        relays.forEach((id, relay) -> relay.block(hello -> id == member || isFrom(member, hello)));
+    public void isolate(MemberProcess member) {
+        long pid = member.pid();
+        relays.forEach((id, relay) -> {
+            Map<Integer, Boolean> dialedByMember = new ConcurrentHashMap<>();
+            relay.block(port -> id == member.id()
+                    || dialedByMember.computeIfAbsent(port, unused -> hasConnection(pid, port, relay.port())));
+        });
     }
 
-    private static boolean isFrom(int member, byte[] hello) {
-        return hello.length >= DIALER_ID_OFFSET + Integer.BYTES
-                && ByteBuffer.wrap(hello).getInt(DIALER_ID_OFFSET) == member;
+    /** Asks the kernel, because TLS hides the dialer's id. */
+    private static boolean hasConnection(long pid, int localPort, int remotePort) {
+        // A row has the local and the remote address, six other fields, and the socket's inode.
+        var row = Pattern.compile(
+                "(?m)^ *\\d+: \\w+:%04X \\w+:%04X(?: +\\S+){6} +(\\d+)".formatted(localPort, remotePort));
+        try (var descriptors = Files.list(Path.of("/proc/" + pid + "/fd"))) {
+            Set<String> open = descriptors.map(PeerNetwork::target).collect(Collectors.toSet());
+            for (String table : List.of("/proc/net/tcp", "/proc/net/tcp6")) {
+                if (Files.exists(Path.of(table))
+                        && row.matcher(Files.readString(Path.of(table)))
+                                .results()
+                                .anyMatch(socket -> open.contains("socket:[" + socket.group(1) + "]"))) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (IOException exited) {
+            return false;
+        }
+    }
+
+    private static String target(Path descriptor) {
+        try {
+            return Files.readSymbolicLink(descriptor).toString();
+        } catch (IOException closed) {
+            return "";
+        }
     }
 
     public void heal() {
-        relays.values().forEach(relay -> relay.block(hello -> false));
+        relays.values().forEach(relay -> relay.block(port -> false));
     }
 
     @Override

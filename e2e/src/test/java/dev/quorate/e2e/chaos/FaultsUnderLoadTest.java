@@ -8,6 +8,8 @@ import dev.quorate.admin.MemberStatus;
 import dev.quorate.admin.MemberStatus.Role;
 import dev.quorate.admin.ReconfigRequest;
 import dev.quorate.e2e.load.HistoryClient;
+import dev.quorate.e2e.load.Porcupine;
+import dev.quorate.e2e.process.DiskDamage;
 import dev.quorate.e2e.process.EnsembleProcesses;
 import dev.quorate.e2e.process.MemberProcess;
 import dev.quorate.e2e.process.PeerNetwork;
@@ -19,7 +21,6 @@ import dev.quorate.sim.history.FiredWatch;
 import dev.quorate.sim.history.HistoryChecker;
 import dev.quorate.sim.history.Op;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,8 +45,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Injects one fault after another into real processes while clients read and write: kills, pauses, partitions, wiped
- * or damaged disks, and reconfigs. Afterward it checks the client history by zxid and compares the members. {@code
- * -Dquorate.chaos.minutes=20} runs longer; {@code -Dquorate.chaos.seed} repeats the choices.
+ * or damaged disks, and reconfigs. Afterward it checks the client history by zxid and with Porcupine, and compares
+ * the members. {@code -Dquorate.chaos.minutes=20} runs longer; {@code -Dquorate.chaos.seed} repeats the choices.
  */
 class FaultsUnderLoadTest {
     private static final double MINUTES = Double.parseDouble(
@@ -161,10 +162,13 @@ class FaultsUnderLoadTest {
         Files.write(
                 folder.resolve("history.txt"), ops.stream().map(Op::toString).toList());
         HistoryChecker.check(ops, fired, List.of(), UnknownWriteResolver.resolve(ops, committed()), Map.of());
+        int linearized = new Porcupine(Porcupine.SOURCES, folder).check(ops, folder);
+        assertThat(linearized).isGreaterThan(ops.size() / 4);
         System.out.printf(
-                "seed %d: %d operations, %d of unknown outcome, %d sessions lost, faults %s%n",
+                "seed %d: %d operations, %d checked by Porcupine, %d of unknown outcome, %d sessions lost, faults %s%n",
                 seed,
                 ops.size(),
+                linearized,
                 ops.stream().filter(op -> op.done() == null).count(),
                 clients.stream().mapToInt(HistoryClient::expired).sum(),
                 injected);
@@ -249,7 +253,7 @@ class FaultsUnderLoadTest {
     /** The member keeps its clients. The partition lasts until the others have a leader without it. */
     private String isolated(MemberProcess member) {
         String what = "member " + member.id() + " was isolated";
-        network.isolate(member.id());
+        network.isolate(member);
         await(what + ", seed " + seed).atMost(HEALED_WITHIN).untilAsserted(() -> {
             assertThat(member.assertStatus().inSync()).isFalse();
             assertThat(statuses()).anyMatch(status -> status.role() == Role.LEADER && status.inSync());
@@ -288,9 +292,7 @@ class FaultsUnderLoadTest {
     }
 
     private List<InetSocketAddress> addresses() {
-        return members.stream()
-                .map(member -> new InetSocketAddress(InetAddress.getLoopbackAddress(), member.clientPort()))
-                .toList();
+        return members.stream().map(MemberProcess::clientSocket).toList();
     }
 
     /** Waits until all members vote, are in sync in the same epoch, and have one leader. */

@@ -39,8 +39,8 @@ final class DataWatches {
     }
 
     /** Builds the request that restores the watches. Changes after {@code seenZxid} fire at once. */
-    SetWatches restoreRequest(long seenZxid) {
-        return new SetWatches(seenZxid, List.copyOf(paths), List.of(), List.of());
+    SetWatches restoreRequest(long seenZxid, String chroot) {
+        return new SetWatches(seenZxid, paths.stream().map(chroot::concat).toList(), List.of(), List.of());
     }
 
     /** Drops all watches after the session expired. */

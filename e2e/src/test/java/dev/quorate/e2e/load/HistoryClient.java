@@ -1,5 +1,7 @@
 package dev.quorate.e2e.load;
 
+import static org.awaitility.Awaitility.await;
+
 import dev.quorate.sim.history.Call;
 import dev.quorate.sim.history.FiredWatch;
 import dev.quorate.sim.history.Op;
@@ -49,6 +51,8 @@ public final class HistoryClient implements AutoCloseable {
     private final int number;
     private final Supplier<List<InetSocketAddress>> members;
     private final Random random;
+    private final String chroot;
+    private final Duration think;
     private final List<Op> ops = new ArrayList<>();
     private final Thread thread;
     /** Index of the next member to try. As in ZooKeeper's clients, a member that failed is tried again last. */
@@ -71,6 +75,17 @@ public final class HistoryClient implements AutoCloseable {
     private volatile @Nullable Throwable failure;
 
     public HistoryClient(int number, Supplier<List<InetSocketAddress>> members, long seed) {
+        this(number, members, seed, "", THINK);
+    }
+
+    /**
+     * @param chroot an empty znode, which is {@code /} in the history; or "" for the whole tree
+     * @param think the pause between requests
+     */
+    public HistoryClient(
+            int number, Supplier<List<InetSocketAddress>> members, long seed, String chroot, Duration think) {
+        this.chroot = chroot;
+        this.think = think;
         this.number = number;
         this.members = members;
         this.random = new Random(seed * 1_000 + number);
@@ -130,14 +145,18 @@ public final class HistoryClient implements AutoCloseable {
     private void run() {
         try {
             for (int root = 0; root < ROOTS.size() && !stopped; ) {
-                root += perform(new Call.Create(ROOTS.get(root), "", false, false)) ? 1 : 0;
+                boolean sent = perform(new Call.Create(ROOTS.get(root), "", false, false));
+                root += sent && ops.getLast().done() != null ? 1 : 0;
             }
             while (!stopped) {
-                perform(next());
+                Call call = next();
+                if (perform(call) && call instanceof Call.Sync) {
+                    perform(new Call.GetData("/r/" + random.nextInt(REGISTERS), false));
+                }
                 if (random.nextInt(MEAN_CALLS_PER_CONNECTION) == 0) {
                     session.disconnect();
                 }
-                LockSupport.parkNanos(THINK.toNanos());
+                LockSupport.parkNanos(think.toNanos());
             }
             perform(new Call.CloseSession());
             session.close();
@@ -175,12 +194,18 @@ public final class HistoryClient implements AutoCloseable {
     }
 
     private void fired(WatcherEvent event, long zxid) {
+        event.setPath(event.getPath().substring(chroot.length()));
         watches.fired(session.id(), order++, event, zxid);
         lockIsTaken &= !event.getPath().equals(LOCK);
     }
 
     private String value() {
         return number + "-" + ++values;
+    }
+
+    /** Sends one request of a client that was not started, as soon as it has a connection. */
+    void send(Call call) {
+        await().atMost(Duration.ofMinutes(1)).pollDelay(Duration.ZERO).until(() -> perform(call));
     }
 
     /** Returns false if there is no connection and the request was not sent. */
@@ -243,7 +268,7 @@ public final class HistoryClient implements AutoCloseable {
         try {
             if (session.connect(known.get(turn % known.size()), tls)) {
                 turn = random.nextInt(known.size());
-                session.call(ZooDefs.OpCode.setWatches, watches.restoreRequest(session.seenZxid()));
+                session.call(ZooDefs.OpCode.setWatches, watches.restoreRequest(session.seenZxid(), chroot));
                 return true;
             }
             checkExpiryWasDue();
@@ -285,24 +310,28 @@ public final class HistoryClient implements AutoCloseable {
         };
     }
 
-    private static @Nullable Record request(Call call) {
+    private @Nullable Record request(Call call) {
         return switch (call) {
             case Call.Create create ->
                 new CreateRequest(
-                        create.path(), bytes(create.data()), ZooDefs.Ids.OPEN_ACL_UNSAFE, create.ephemeral() ? 1 : 0);
-            case Call.SetData set -> new SetDataRequest(set.path(), bytes(set.data()), set.version());
-            case Call.Delete delete -> new DeleteRequest(delete.path(), delete.version());
-            case Call.GetData read -> new GetDataRequest(read.path(), read.watch());
-            case Call.GetChildren read -> new GetChildrenRequest(read.path(), false);
-            case Call.Sync sync -> new SyncRequest(sync.path());
+                        chroot + create.path(),
+                        bytes(create.data()),
+                        ZooDefs.Ids.OPEN_ACL_UNSAFE,
+                        create.ephemeral() ? 1 : 0);
+            case Call.SetData set -> new SetDataRequest(chroot + set.path(), bytes(set.data()), set.version());
+            case Call.Delete delete -> new DeleteRequest(chroot + delete.path(), delete.version());
+            case Call.GetData read -> new GetDataRequest(chroot + read.path(), read.watch());
+            case Call.GetChildren read -> new GetChildrenRequest(chroot + read.path(), false);
+            case Call.Sync sync -> new SyncRequest(chroot + sync.path());
             default -> null;
         };
     }
 
-    private static Result result(Call call, RawClient.Reply reply) throws IOException {
+    private Result result(Call call, RawClient.Reply reply) throws IOException {
         return switch (call) {
             case Call.Create unused ->
-                new Result.Created(RawSession.read(reply, new Create2Response()).getPath());
+                new Result.Created(
+                        RawSession.read(reply, new Create2Response()).getPath().substring(chroot.length()));
             case Call.SetData unused ->
                 new Result.Stated(
                         stat(RawSession.read(reply, new SetDataResponse()).getStat()));

@@ -1,4 +1,4 @@
-package dev.quorate.e2e.chaos;
+package dev.quorate.e2e.process;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -12,17 +12,17 @@ import java.util.Random;
 import java.util.stream.Stream;
 
 /** Damages the data directory of a stopped member. */
-final class DiskDamage {
+public final class DiskDamage {
     private final Path data;
     private final Random random;
 
-    DiskDamage(Path data, Random random) {
+    public DiskDamage(Path data, Random random) {
         this.data = data;
         this.random = random;
     }
 
     /** Deletes everything except {@code myid}. */
-    void wipe() throws IOException {
+    public void wipe() throws IOException {
         List<Path> all;
         try (Stream<Path> walk = Files.walk(data)) {
             all = walk.filter(path ->
@@ -36,7 +36,7 @@ final class DiskDamage {
     }
 
     /** Flips one bit of a log, snapshot or epoch file, and describes which. */
-    String flipBit() throws IOException {
+    public String flipBit() throws IOException {
         Path file = pick(files(data).toList());
         long used = used(file);
         if (used == 0) {
@@ -53,7 +53,7 @@ final class DiskDamage {
     }
 
     /** Cuts off the tail of the newest log segment, and describes what was lost. */
-    String truncateLog() throws IOException {
+    public String truncateLog() throws IOException {
         Path newest = files(data)
                 .filter(path -> path.getFileName().toString().matches("log-\\p{XDigit}+"))
                 .max(Comparator.naturalOrder())

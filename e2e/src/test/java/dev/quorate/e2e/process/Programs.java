@@ -1,0 +1,36 @@
+package dev.quorate.e2e.process;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+/** Runs programs that exit by themselves. */
+public final class Programs {
+    private Programs() {}
+
+    /** @param output standard output and standard error */
+    public record Finished(List<String> command, int exitCode, String output) {
+        /** Returns the output, or throws with it if the exit code is not 0. */
+        public String requireSuccess() throws IOException {
+            if (exitCode != 0) {
+                throw new IOException(String.join(" ", command) + " exited with code " + exitCode + ":\n" + output);
+            }
+            return output;
+        }
+    }
+
+    public static Finished run(ProcessBuilder command) throws IOException, InterruptedException {
+        Process process = command.redirectErrorStream(true).start();
+        try (var printed = process.getInputStream()) {
+            String output = new String(printed.readAllBytes(), StandardCharsets.UTF_8);
+            return new Finished(command.command(), process.waitFor(), output.strip());
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+
+    /** Returns the output, or throws with it if the exit code is not 0. */
+    public static String succeed(ProcessBuilder command) throws IOException, InterruptedException {
+        return run(command).requireSuccess();
+    }
+}
