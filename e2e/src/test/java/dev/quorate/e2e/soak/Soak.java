@@ -1,5 +1,7 @@
 package dev.quorate.e2e.soak;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
 import dev.quorate.e2e.load.Porcupine;
 import dev.quorate.e2e.process.DataFolders;
 import dev.quorate.e2e.process.MemberProcess;
@@ -14,6 +16,7 @@ import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -58,6 +61,8 @@ public final class Soak implements Callable<Integer> {
     }
 
     public static void main(String[] args) {
+        // ZooKeeper's client would log every fault, and a warning for each session without a certificate.
+        ((Logger) LoggerFactory.getLogger("org.apache.zookeeper")).setLevel(Level.OFF);
         System.exit(new CommandLine(new Soak(Path.of(System.getProperty("quorate.checkout")))).execute(args));
     }
 

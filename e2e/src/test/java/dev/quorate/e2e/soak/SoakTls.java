@@ -7,6 +7,7 @@ import dev.quorate.testkit.Credential;
 import dev.quorate.testkit.DelayingRelay;
 import dev.quorate.testkit.TestCa;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -71,7 +72,9 @@ final class SoakTls {
 
     /** Replaces the certificate and its key. */
     void renew() throws IOException {
-        Credential credential = current.issue("CN=member", HOST, DelayingRelay.HOST);
+        // ZooKeeper's client verifies the name that the address resolves to.
+        String name = InetAddress.getByName(HOST).getHostName();
+        Credential credential = current.issue("CN=member", HOST, name, DelayingRelay.HOST);
         write("tls.key", credential.keyPem());
         write("tls.crt", credential.certificatePem());
         write("members.pem", current.pem() + next.pem());
