@@ -66,6 +66,16 @@ public final class ChildProcess implements AutoCloseable {
         return exited;
     }
 
+    /** Waits for the exit. Throws, with the last log lines, unless the exit code is 0. */
+    public void awaitSuccess(String name, Duration limit) throws IOException {
+        if (!awaitExit(limit)) {
+            throw new IOException(name + " did not finish within " + limit.toSeconds() + " s:\n" + logTail());
+        }
+        if (exitCode() != 0) {
+            throw new IOException(name + " exited with code " + exitCode() + ":\n" + logTail());
+        }
+    }
+
     /** Sends a signal such as {@code STOP} or {@code CONT}. */
     public void signal(String name) throws IOException {
         // The shell has kill built in, whereas a minimal Linux lacks the program.

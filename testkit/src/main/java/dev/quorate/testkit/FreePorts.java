@@ -51,6 +51,27 @@ public final class FreePorts {
         return loopback(next());
     }
 
+    /** Returns the first of some consecutive ports on which nothing listens. */
+    public static int nextRange(int count) {
+        return OF_THIS_JVM.takeRange(count);
+    }
+
+    synchronized int takeRange(int count) {
+        if (count >= BLOCK_PORTS) {
+            throw new IllegalArgumentException("A block has fewer than " + count + " ports");
+        }
+        int first = take();
+        int last = first;
+        while (last - first + 1 < count) {
+            int port = take();
+            if (port != last + 1) {
+                first = port;
+            }
+            last = port;
+        }
+        return first;
+    }
+
     synchronized int take() {
         while (true) {
             if (!unused.hasNext()) {

@@ -33,6 +33,16 @@ class FreePortsTest {
     }
 
     @Test
+    void rangeStartsAfterAPortWithAListener() throws IOException {
+        var ports = new FreePorts(12_000, 30_000);
+        try (var listener = new ServerSocket(ports.take() + 5, 1, InetAddress.getLoopbackAddress())) {
+            int first = ports.takeRange(10);
+            assertThat(first).isEqualTo(listener.getLocalPort() + 1);
+            assertThat(ports.take()).isEqualTo(first + 10);
+        }
+    }
+
+    @Test
     void portWithAListenerIsSkipped() throws IOException {
         var ports = new FreePorts(12_000, 30_000);
         try (var listener = new ServerSocket(ports.take() + 1, 1, InetAddress.getLoopbackAddress())) {
