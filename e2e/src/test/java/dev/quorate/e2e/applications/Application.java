@@ -3,14 +3,13 @@ package dev.quorate.e2e.applications;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.e2e.process.ForeignJars;
 import dev.quorate.testkit.ChildProcess;
 import dev.quorate.testkit.Jvm;
 import dev.quorate.testkit.Tether;
-import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
-import java.net.URISyntaxException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -18,11 +17,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import javax.tools.ToolProvider;
 import org.awaitility.core.ConditionFactory;
 
 /**
@@ -39,7 +36,6 @@ public final class Application implements AutoCloseable {
     /** The limit of each step. */
     static final Duration LIMIT = Duration.ofMinutes(Long.getLong("quorate.test.stepMinutes", 10));
 
-    private static final String LIST_JARS = "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath";
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
@@ -51,49 +47,20 @@ public final class Application implements AutoCloseable {
     private final String classPath;
     private final Path folder;
 
-    public Application(String name) throws IOException, URISyntaxException {
+    public Application(String name) throws IOException {
         source = Path.of("src", "test", "applications", name).toAbsolutePath();
         installed =
                 Files.createDirectories(Path.of("target", "applications", name).toAbsolutePath());
         folder = Files.createTempDirectory(installed, "run");
-        var jars = fetch();
-        var tether = Tether.class.getProtectionDomain().getCodeSource().getLocation();
+        var jars = ForeignJars.fetch(Path.of(".."), source.resolve("pom.xml"), installed, LIMIT.multipliedBy(2));
+        var classes = folder.resolve("classes");
+        ForeignJars.compile(source, jars, classes);
         classPath = String.join(
                 File.pathSeparator,
                 source.toString(),
-                compile(jars).toString(),
-                Path.of(tether.toURI()).toString(),
+                classes.toString(),
+                ForeignJars.locationOf(Tether.class).toString(),
                 jars);
-    }
-
-    private String fetch() throws IOException {
-        var pom = source.resolve("pom.xml");
-        var jars = installed.resolve("jars");
-        if (jars.toFile().lastModified() <= pom.toFile().lastModified()) {
-            var maven =
-                    new ProcessBuilder("mvn", "-B", "-q", "-f", pom.toString(), LIST_JARS, "-Dmdep.outputFile=" + jars);
-            Files.deleteIfExists(jars);
-            assertSucceeds(new ChildProcess(maven, folder.resolve("maven.log")), LIMIT.multipliedBy(2));
-        }
-        return Files.readString(jars).strip();
-    }
-
-    private Path compile(String jars) throws IOException {
-        var classes = Files.createDirectory(folder.resolve("classes"));
-        List<String> sources;
-        try (var files = Files.list(source)) {
-            sources = files.map(Path::toString)
-                    .filter(file -> file.endsWith(".java"))
-                    .toList();
-        }
-        if (!sources.isEmpty()) {
-            var arguments = new ArrayList<>(List.of("-proc:none", "-cp", jars, "-d", classes.toString()));
-            arguments.addAll(sources);
-            var errors = new ByteArrayOutputStream();
-            int code = ToolProvider.getSystemJavaCompiler().run(null, null, errors, arguments.toArray(String[]::new));
-            assertThat(code).as(errors.toString(StandardCharsets.UTF_8)).isZero();
-        }
-        return classes;
     }
 
     /** Returns a folder of this run, which stays for diagnosis until the next {@code mvn clean}. */
@@ -128,11 +95,7 @@ public final class Application implements AutoCloseable {
 
     public void awaitSuccess(ChildProcess process) {
         running.remove(process);
-        assertSucceeds(process, LIMIT);
-    }
-
-    private static void assertSucceeds(ChildProcess process, Duration limit) {
-        process.awaitExit(limit);
+        process.awaitExit(LIMIT);
         assertThat(process.exitCode()).as(process.logTail()).isZero();
     }
 
