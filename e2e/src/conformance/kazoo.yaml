@@ -1,0 +1,30 @@
+# The tests of kazoo, which run against three servers. See docs/internals/conformance.md.
+name: kazoo
+runner: PYTEST
+prefix: kazoo.tests
+
+parts:
+  kazoo:
+    - test_barrier
+    - test_build
+    - test_cache
+    - test_client
+    - test_connection
+    - test_counter
+    - test_election
+    - test_eventlet_handler
+    - test_gevent_handler
+    - test_interrupt
+    - test_lease
+    - test_lock
+    - test_partitioner
+    - test_party
+    - test_queue
+    - test_sasl
+    - test_watchers
+
+leftOut:
+  - reason: Need no server.
+    classes:
+      [test_exceptions, test_hosts, test_paths, test_retry, test_security, test_selectors_select,
+       test_threading_handler, test_utils]

@@ -1,0 +1,63 @@
+package dev.quorate.e2e.conformance;
+
+import dev.quorate.e2e.process.ServerKind;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The results of one class on one server, and how they compare with the expectations.
+ *
+ * @param build the version and commit of the checkout that ran it
+ * @param results empty if the process wrote no report
+ */
+record ClassRun(TestClass testClass, ServerKind server, String build, List<TestResult> results) {
+    enum Verdict {
+        PASSED,
+        DIFFERS,
+        EXCLUDED,
+        UNEXPECTED
+    }
+
+    Verdict verdict(TestResult result) {
+        var expectation = testClass.suite().expectationOf(result).orElse(null);
+        if (expectation instanceof Suite.Exclusion exclusion) {
+            var failure = exclusion.failure();
+            return failure == null || failedWith(result, failure) ? Verdict.EXCLUDED : Verdict.UNEXPECTED;
+        }
+        if (expectation instanceof Suite.Difference difference && server == ServerKind.QUORATE) {
+            return failedWith(result, difference.failure()) ? Verdict.DIFFERS : Verdict.UNEXPECTED;
+        }
+        return result.passed() ? Verdict.PASSED : Verdict.UNEXPECTED;
+    }
+
+    private static boolean failedWith(TestResult result, String text) {
+        return !result.passed() && result.report().contains(text);
+    }
+
+    long count(Verdict verdict) {
+        return verdict == Verdict.UNEXPECTED
+                ? surprises().size()
+                : results.stream().filter(result -> verdict(result) == verdict).count();
+    }
+
+    /** Returns a line for everything that fails the run. */
+    List<String> surprises() {
+        var name = testClass.simpleName();
+        if (results.isEmpty()) {
+            return List.of(name + " reported no test");
+        }
+        var lines = new ArrayList<String>();
+        for (var result : results) {
+            if (verdict(result) == Verdict.UNEXPECTED) {
+                var cause = result.report().lines().findFirst().orElse("");
+                lines.add(result.name() + (result.passed() ? " passed, but is expected to fail" : ": " + cause));
+            }
+        }
+        testClass.suite().expectations().stream()
+                .flatMap(expectation -> expectation.tests().stream())
+                .filter(entry -> entry.startsWith(name + "#"))
+                .filter(entry -> results.stream().noneMatch(result -> result.isNamedBy(entry)))
+                .forEach(entry -> lines.add(entry + " has an expectation, but is no test"));
+        return lines;
+    }
+}

@@ -1,0 +1,113 @@
+package dev.quorate.e2e.conformance;
+
+import dev.quorate.testkit.ChildProcess;
+import dev.quorate.testkit.Jvm;
+import dev.quorate.testkit.RawClient;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/**
+ * A server process in place of one that a Java test would run in its own JVM. This class is loaded in that JVM, so it
+ * uses only the JDK and {@code testkit}.
+ */
+public final class SuiteServer implements AutoCloseable {
+    /** Names the file of {@link ServerArguments}. */
+    static final String ARGUMENTS_PROPERTY = "conformance.server";
+
+    /** Names a system property that the server does not get. */
+    private static final String WITHHELD_PROPERTY = "conformance.withheld";
+
+    /** The system properties that a server in the test's JVM would read. */
+    private static final Pattern SERVER_PROPERTY =
+            Pattern.compile("(zookeeper|jute|znode|readonlymode)\\..*|java\\.security\\.auth\\.login\\.config");
+
+    private static final Duration LIMIT = Duration.ofMinutes(3);
+    private static final int PROBE_TIMEOUT_MS = 1000;
+
+    private final InetSocketAddress address;
+    private final ChildProcess process;
+
+    /**
+     * Starts a server with this JVM's system properties. Its zoo.cfg and its log stay in the working directory.
+     *
+     * @param settings the lines of its zoo.cfg
+     */
+    public static SuiteServer start(Map<String, String> settings) throws IOException, InterruptedException {
+        var flags = System.getProperties().stringPropertyNames().stream()
+                .filter(SERVER_PROPERTY.asMatchPredicate())
+                .filter(name -> !name.equals(System.getProperty(WITHHELD_PROPERTY)))
+                .map(name -> "-D" + name + "=" + System.getProperty(name))
+                .toList();
+        var arguments = Path.of(Objects.requireNonNull(System.getProperty(ARGUMENTS_PROPERTY), ARGUMENTS_PROPERTY));
+        return new SuiteServer(arguments, flags, settings, Path.of(""));
+    }
+
+    SuiteServer(Path arguments, List<String> flags, Map<String, String> settings, Path folder)
+            throws IOException, InterruptedException {
+        int port = Integer.parseInt(Objects.requireNonNull(settings.get("clientPort")));
+        address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
+        var name = "server-" + port;
+        var lines = new ArrayList<>(List.of("clientPortAddress=127.0.0.1"));
+        new TreeMap<>(settings).forEach((key, value) -> lines.add(key + "=" + value));
+        var config = Files.write(folder.resolve(name + ".cfg").toAbsolutePath(), lines);
+
+        var command = new ArrayList<>(List.of(Jvm.JAVA));
+        command.addAll(flags);
+        command.addAll(List.of("@" + arguments, config.toString()));
+        process = new ChildProcess(new ProcessBuilder(command), folder.resolve(name + ".log"));
+        try {
+            awaitStart(settings.keySet().stream().anyMatch(key -> key.startsWith("server.")));
+        } catch (IOException | InterruptedException | RuntimeException failed) {
+            process.kill();
+            throw failed;
+        }
+    }
+
+    /** A member of an ensemble only needs to answer, because the test starts the others afterwards. */
+    private void awaitStart(boolean inEnsemble) throws IOException, InterruptedException {
+        long end = System.nanoTime() + LIMIT.toNanos();
+        while (inEnsemble
+                ? !answers()
+                : RawClient.mode(address, PROBE_TIMEOUT_MS).isEmpty()) {
+            process.checkAlive("The server");
+            if (System.nanoTime() > end) {
+                throw new IOException("The server did not start within " + LIMIT + ":\n" + process.logTail());
+            }
+            Thread.sleep(20); // Polling interval: another process cannot notify this one.
+        }
+    }
+
+    private boolean answers() {
+        try {
+            return !RawClient.ask(address, "srvr", PROBE_TIMEOUT_MS).isEmpty();
+        } catch (IOException notYet) {
+            return false;
+        }
+    }
+
+    /** Makes the server load the classes that serve a client. */
+    void openSession() throws IOException {
+        try (var client = new RawClient(address)) {
+            client.handshake();
+        }
+    }
+
+    /** Shuts the server down gracefully. Its data stays. */
+    @Override
+    public void close() {
+        process.terminate();
+        if (!process.awaitExit(LIMIT)) {
+            throw new IllegalStateException("The server did not exit within " + LIMIT + ":\n" + process.logTail());
+        }
+    }
+}
