@@ -96,6 +96,17 @@ parts:
 
 shortPart: [TestTransactionsNew]
 
+exclusions:
+  - reason: Curator has disabled them.
+    failure: is @Disabled
+    tests:
+      - TestInterProcessSemaphoreMutex#testReentrant
+      - TestInterProcessSemaphoreMutex#testReentrant2Threads
+      - TestInterProcessSemaphoreMutex#testReentrantSingleLock
+      - TestPathChildrenCacheInCluster#testMissedDelete
+      - TestReconfiguration#testApiPermutations
+      - TestReconfiguration#testNewMembers
+
 leftOut:
   - reason: Need no server, or are helpers or base classes.
     classes:

@@ -23,6 +23,13 @@ parts:
     - test_sasl
     - test_watchers
 
+exclusions:
+  - reason: Need a KDC, and Python's bindings for Kerberos.
+    failure: Kerberos support not available
+    tests:
+      - test_sasl#TestSASLGSSAPIAuthentication.test_connect_gssapi_auth
+      - test_sasl#TestSASLGSSAPIAuthentication.test_invalid_gssapi_auth
+
 leftOut:
   - reason: Need no server.
     classes:
