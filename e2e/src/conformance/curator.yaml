@@ -96,6 +96,18 @@ parts:
 
 shortPart: [TestTransactionsNew]
 
+differences:
+  # These add a standalone server as a voter, which never connects to the ensemble.
+  - row: A new voter that is not in sync
+    failure: KeeperErrorCode = NewConfigNoQuorum
+    tests:
+      - TestReconfiguration#testAdd
+      - TestReconfiguration#testAddAndRemove
+      - TestReconfiguration#testAddWithoutEnsembleTracker
+  - row: A new voter that is not in sync
+    failure: TestReconfiguration.java:318
+    tests: [TestReconfiguration#testAddAsync]
+
 exclusions:
   - reason: Curator has disabled them.
     failure: is @Disabled
