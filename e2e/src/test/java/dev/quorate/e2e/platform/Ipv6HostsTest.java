@@ -82,7 +82,7 @@ class Ipv6HostsTest {
 
         String backup = folder.resolve("zk.qbk").toString();
         eventually("backup", backup, "-e", host(4));
-        eventually("delete", "/open", "-s", host(4) + ":2181");
+        eventually("delete", "/open", "--yes", "-s", host(4) + ":2181");
         eventually("restore", backup, "--path", "/open", "--yes", "-s", host(4) + ":2181");
         assertThat(eventually("get", "/open", "-s", host(4) + ":2181")).isEqualTo("over IPv6");
         eventually("status", "-e", host(4));
