@@ -23,6 +23,12 @@ parts:
     - test_sasl
     - test_watchers
 
+differences:
+  - row: "`0.0.0.0` as a new member's host"
+    failure: server.100=0.0.0.0
+    tests:
+      - test_client#TestReconfig.test_add_remove_observer
+
 exclusions:
   - reason: Need a KDC, and Python's bindings for Kerberos.
     failure: Kerberos support not available
