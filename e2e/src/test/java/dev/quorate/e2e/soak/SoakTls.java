@@ -73,7 +73,7 @@ final class SoakTls {
     /** Replaces the certificate and its key. */
     void renew() throws IOException {
         // ZooKeeper's client verifies the name that the address resolves to.
-        String name = InetAddress.getByName(HOST).getHostName();
+        String name = InetAddress.getAllByName(HOST)[0].getHostName();
         Credential credential = current.issue("CN=member", HOST, name, DelayingRelay.HOST);
         write("tls.key", credential.keyPem());
         write("tls.crt", credential.certificatePem());
