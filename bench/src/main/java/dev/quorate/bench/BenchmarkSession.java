@@ -68,7 +68,7 @@ final class BenchmarkSession {
             for (Side side : sides) {
                 progress(stage.title() + ": preparing " + side.title());
                 attempt("preparation", side, running, () -> {
-                    Contender contender = contenders.start(stage, side);
+                    Contender contender = start(contenders::start, stage, side);
                     running.put(side, contender);
                     contender.prepare();
                 });
@@ -85,6 +85,20 @@ final class BenchmarkSession {
             }
         } finally {
             running.values().forEach(contender -> contender.members().ifPresent(Members::close));
+        }
+    }
+
+    /** A new ZooKeeper member sometimes never serves, which would cost the stage a column. Quorate gets one try. */
+    static Contender start(Comparison.Starter starter, Stage stage, Side side)
+            throws IOException, InterruptedException {
+        try {
+            return starter.start(stage, side);
+        } catch (IOException e) {
+            if (side.product() == Product.QUORATE) {
+                throw e;
+            }
+            System.err.printf("  %s did not start, and gets a second try: %s%n", side.title(), e);
+            return starter.start(stage, side);
         }
     }
 
