@@ -10,6 +10,8 @@ final class FirstRead {
     private static final long LIMIT_NANOS = TimeUnit.MINUTES.toNanos(15);
     /** The pause between attempts is this fraction of the time so far, which bounds both the error and the load. */
     private static final int PAUSE_DIVISOR = 100;
+    /** A starting ZooKeeper can leave a probe unanswered, and the wait for it would count as its start. */
+    private static final int PROBE_TIMEOUT_MS = 100;
 
     private FirstRead() {}
 
@@ -17,7 +19,7 @@ final class FirstRead {
     static double awaitMs(MemberProcess member, String path, long startNanos) throws IOException, InterruptedException {
         while (true) {
             // ZooKeeper never answers a connect request that arrives too early.
-            if (member.mode().isPresent()) {
+            if (member.mode(PROBE_TIMEOUT_MS).isPresent()) {
                 try (var client = BlockingClient.probe(member.client())) {
                     client.getData(path);
                     return (System.nanoTime() - startNanos) / Latencies.NANOS_PER_MS;

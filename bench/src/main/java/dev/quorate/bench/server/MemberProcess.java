@@ -58,7 +58,11 @@ public final class MemberProcess {
 
     /** Returns leader, follower or standalone, or empty if the member is not serving. */
     public Optional<String> mode() {
-        return ModeProbe.of(side.product(), client);
+        return mode(ModeProbe.TIMEOUT_MS);
+    }
+
+    public Optional<String> mode(int timeoutMs) {
+        return ModeProbe.of(side.product(), client, timeoutMs);
     }
 
     public DataDirectory data() {
