@@ -108,7 +108,7 @@ public final class VariableTable {
                         OLD_PORT,
                         "No effect, as in the current official image. Use `ZOO_PORT_NUMBER`.",
                         (to, name, value) -> to.warn(name + " has no effect: set the client port with ZOO_PORT_NUMBER"))
-                .unused("The log goes to standard error.", "ZOO_LOG_DIR", "ZOO_LOG4J_PROP")
+                .unused("The server writes no log file.", "ZOO_LOG_DIR", "ZOO_LOG4J_PROP")
                 .unused("Use the [metrics](metrics.md).", "JMXPORT");
     }
 
