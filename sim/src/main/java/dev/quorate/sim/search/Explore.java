@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
             "0:Every search is complete, and has found no violation",
             "1:A search has found a violation",
             "2:Wrong usage",
-            "3:A search has exceeded --max-states, or has missed a milestone"
+            "3:A search has exceeded --max-states or the heap, or has missed a milestone"
         })
 public final class Explore implements Callable<Integer> {
     private static final int VIOLATION = 1;
@@ -100,7 +100,13 @@ public final class Explore implements Callable<Integer> {
 
     private int search(Scenario scenario) {
         long startNs = System.nanoTime();
-        Search.Result result = Search.run(scenario, maxStates);
+        Search.Result result;
+        try {
+            result = Search.run(scenario, maxStates);
+        } catch (OutOfMemoryError full) {
+            out.println("  INCOMPLETE: no violation so far, but the heap is full. Lower a bound");
+            return INCONCLUSIVE;
+        }
         out.printf(
                 Locale.ROOT,
                 "  %,d states (%,d cut off), %,d member states, depth %d, %.1f s%n",

@@ -57,6 +57,27 @@ class ExploreTest {
     }
 
     @Test
+    @Tag("integration")
+    void searchThatFillsTheHeapIsNoViolation() throws Exception {
+        Process search = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-Xmx16m",
+                        "-XX:+UseSerialGC",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        Explore.class.getName(),
+                        "failover")
+                .redirectErrorStream(true)
+                .start();
+        try (var printed = search.getInputStream()) {
+            assertThat(printed).asString(StandardCharsets.UTF_8).contains("INCOMPLETE", "the heap is full");
+            assertThat(search.waitFor()).isEqualTo(3);
+        } finally {
+            search.destroyForcibly();
+        }
+    }
+
+    @Test
     void searchThatMissesItsFeatureIsNoSuccess() {
         Run run = explore("broadcast", "--bound", "writes=1,syncs=0");
         assertThat(run.printed()).contains("follower commits first 5").endsWith("NOT REACHED: sync answered\n");
