@@ -3,6 +3,8 @@ package dev.quorate.e2e.conformance;
 import dev.quorate.e2e.process.ServerKind;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The results of one class on one server, and how they compare with the expectations.
@@ -16,6 +18,23 @@ record ClassRun(TestClass testClass, ServerKind server, String build, List<TestR
         DIFFERS,
         EXCLUDED,
         UNEXPECTED
+    }
+
+    /** Adds a failure for each test that only the other runs have, because an interrupted process reports a part. */
+    ClassRun completedFrom(List<ClassRun> others) {
+        if (results.isEmpty()) {
+            return this;
+        }
+        var names = results.stream().map(TestResult::name).collect(Collectors.toSet());
+        var missing = others.stream()
+                .flatMap(other -> other.results.stream())
+                .filter(result -> !names.contains(result.name()))
+                .map(result -> new TestResult(result.name(), false, "it ran only on the other server"));
+        return new ClassRun(
+                testClass,
+                server,
+                build,
+                Stream.concat(results.stream(), missing).toList());
     }
 
     Verdict verdict(TestResult result) {

@@ -22,9 +22,11 @@ final class Summary {
         this.classes = classes;
         this.folders = folders;
         for (var testClass : classes) {
+            var ofClass = new ArrayList<ClassRun>();
             for (var server : ServerKind.values()) {
-                folders.read(testClass, server).ifPresent(runs::add);
+                folders.read(testClass, server).ifPresent(ofClass::add);
             }
+            ofClass.forEach(run -> runs.add(run.completedFrom(ofClass)));
         }
     }
 

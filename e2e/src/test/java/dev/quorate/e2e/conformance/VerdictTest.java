@@ -78,10 +78,23 @@ class VerdictTest {
 
     @Test
     void expectationWithoutATestFails() throws IOException {
-        store("quorate", "OneTest", "<testcase classname='a.b.OneTest' name='differsNot()'/>");
+        for (var server : List.of("quorate", "zookeeper")) {
+            store(server, "OneTest", "<testcase classname='a.b.OneTest' name='differsNot()'/>");
+        }
         var run = report("OneTest");
         assertThat(run.exitCode()).isOne();
         assertThat(run.output()).contains("OneTest#differs has an expectation, but is no test");
+    }
+
+    @Test
+    void testThatRanOnlyOnTheOtherServerFails() throws IOException {
+        store("zookeeper", "test_two", """
+                <testcase classname='k.test_two.Inner' name='test_it'/>
+                <testcase classname='k.test_two.Inner' name='test_more'/>
+                """);
+        var run = report("kazoo");
+        assertThat(run.exitCode()).isOne();
+        assertThat(run.output()).contains("test_two#Inner.test_more: it ran only on the other server");
     }
 
     @Test
