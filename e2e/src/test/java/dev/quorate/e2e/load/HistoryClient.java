@@ -131,6 +131,11 @@ public final class HistoryClient implements AutoCloseable {
         return ops;
     }
 
+    /** The operations of a closed client, also of one that has failed. */
+    public List<Op> recorded() {
+        return ops;
+    }
+
     /** The watch events that it received. */
     public List<FiredWatch> fired() {
         return watches.fired();

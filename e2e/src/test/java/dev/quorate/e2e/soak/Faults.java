@@ -55,7 +55,9 @@ final class Faults {
 
     /** Returns what it did. */
     String inject(Kind kind) throws Exception {
-        MemberProcess restartable = pick(ensemble.restartable());
+        // Member 2 keeps its disk, so that files which each restart leaves behind add up.
+        MemberProcess restartable =
+                kind == Kind.WIPE_A_DISK ? ensemble.restartable().getLast() : pick(ensemble.restartable());
         MemberProcess leader = switch (kind) {
             case KILL_THE_LEADER, SHUT_DOWN_THE_LEADER -> restartable;
             case KILL_A_FOLLOWER -> ensemble.longLived();

@@ -87,7 +87,7 @@ public class PlantedLeaksTest {
                 RawClient.ask(member.clientSocket(), "ruok");
                 var time = Series.FULL_LENGTH.multipliedBy(i).dividedBy(SAMPLES);
                 probe.sample(time, log);
-                log.add(Resource.DISK, member.id(), time, ResourceProbe.diskBytes(member));
+                ResourceProbe.sampleDisk(member, time, log);
             }
         }
         log.summary().forEach(System.out::println);

@@ -36,7 +36,7 @@ final class ResourceProbe {
         this.reports = Files.createDirectories(reports);
     }
 
-    /** Samples every resource but {@link Resource#DISK}. */
+    /** Samples the resources of the process. */
     void sample(Duration time, ResourceLog log) throws IOException, InterruptedException {
         member.checkAlive();
         // The histogram follows a full collection. The trim returns what malloc has freed and kept.
@@ -48,21 +48,24 @@ final class ResourceProbe {
         Path process = Path.of("/proc/" + member.pid());
         String status = Files.readString(process.resolve("status"));
         long anonymousBytes = (number(status, "RssAnon:") + number(status, "VmSwap:")) << 10;
-        log.add(Resource.HEAP, member.id(), time, number(report, "Total +\\d+"));
-        log.add(Resource.NATIVE_MEMORY, member.id(), time, anonymousBytes - HEAP_BYTES);
+        // The compilers fill the code cache for hours, up to its limit.
+        long codeBytes = number(report, "- +Code \\(reserved=\\d+KB, committed=") << 10;
+        log.add(Resource.HEAP, member.id(), time, number(report, "Total +\\d+ "));
+        log.add(Resource.NATIVE_MEMORY, member.id(), time, anonymousBytes - HEAP_BYTES - codeBytes);
         log.add(Resource.THREADS, member.id(), time, number(status, "Threads:"));
         try (Stream<Path> descriptors = Files.list(process.resolve("fd"))) {
             log.add(Resource.DESCRIPTORS, member.id(), time, descriptors.count());
         }
-        log.add(Resource.FILES, member.id(), time, dataFiles(member).count());
     }
 
-    static long diskBytes(MemberProcess member) {
-        return dataFiles(member).mapToLong(File::length).sum();
-    }
-
-    private static Stream<File> dataFiles(MemberProcess member) {
-        return files(SoakEnsemble.data(member).toFile());
+    static void sampleDisk(MemberProcess member, Duration time, ResourceLog log) {
+        List<File> files = files(SoakEnsemble.data(member).toFile()).toList();
+        log.add(
+                Resource.DISK,
+                member.id(),
+                time,
+                files.stream().mapToLong(File::length).sum());
+        log.add(Resource.FILES, member.id(), time, files.size());
     }
 
     /** Unlike {@link Files#walk}, this tolerates a purge at the same time. */
@@ -72,7 +75,7 @@ final class ResourceProbe {
     }
 
     private static long number(String text, String label) throws IOException {
-        Matcher line = Pattern.compile("(?m)^" + label + "\\s+(\\d+)").matcher(text);
+        Matcher line = Pattern.compile("(?m)^" + label + "\\s*(\\d+)").matcher(text);
         if (!line.find()) {
             throw new IOException("No line starts with " + label + " in:\n" + text);
         }

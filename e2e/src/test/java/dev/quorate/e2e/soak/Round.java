@@ -18,7 +18,6 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /**
  * The load of one round. Each of two new tenants gets an empty subtree, so its history is checked by itself, and then
@@ -34,6 +33,7 @@ final class Round implements AutoCloseable {
     private final int number;
     private final SoakEnsemble ensemble;
     private final long seed;
+    private final Path folder;
     private final Map<String, List<HistoryClient>> clientsByTenant = new LinkedHashMap<>();
     private final ShortSessions shortSessions;
 
@@ -59,10 +59,12 @@ final class Round implements AutoCloseable {
         }
     }
 
-    Round(int number, SoakEnsemble ensemble, long seed) {
+    /** @param folder receives the histories when the round ends, also if it fails */
+    Round(int number, SoakEnsemble ensemble, long seed, Path folder) throws IOException {
         this.number = number;
         this.ensemble = ensemble;
         this.seed = seed;
+        this.folder = Files.createDirectories(folder);
         this.shortSessions = new ShortSessions(ensemble, seed);
     }
 
@@ -101,37 +103,24 @@ final class Round implements AutoCloseable {
         });
     }
 
-    /**
-     * Stops the load, checks the histories and deletes the tenants.
-     *
-     * @param folder receives each history before it is checked, so it ends with the one that fails
-     */
-    Counts finish(Porcupine porcupine, Path folder) throws IOException, InterruptedException {
-        close();
+    /** Stops the load, checks the histories and deletes the tenants. */
+    Counts finish(Porcupine porcupine) throws IOException, InterruptedException {
+        stop();
         var counts = new Counts(0, 0, 0, 0, 0, shortSessions.completed());
         for (var tenant : clientsByTenant.entrySet()) {
-            counts = counts.plus(check(tenant.getKey(), tenant.getValue(), porcupine, Files.createDirectories(folder)));
+            counts = counts.plus(check(tenant.getValue(), porcupine));
             ensemble.deleteTenant(tenant.getKey());
         }
         return counts;
     }
 
-    private static Counts check(String tenant, List<HistoryClient> clients, Porcupine porcupine, Path folder)
-            throws IOException, InterruptedException {
+    private Counts check(List<HistoryClient> clients, Porcupine porcupine) throws IOException, InterruptedException {
         List<Op> ops = new ArrayList<>();
         List<FiredWatch> fired = new ArrayList<>();
         for (HistoryClient client : clients) {
             ops.addAll(client.finish());
             fired.addAll(client.fired());
         }
-        Files.write(
-                folder.resolve("history.txt"),
-                Stream.concat(
-                                Stream.of("Below /" + tenant),
-                                Stream.concat(
-                                        ops.stream().sorted(Comparator.comparingLong(Op::invokedNs)), fired.stream()))
-                        .map(Object::toString)
-                        .toList());
         int linearized = porcupine.check(ops, folder);
         HistoryChecker.check(ops, fired);
         return new Counts(
@@ -143,11 +132,25 @@ final class Round implements AutoCloseable {
                 0);
     }
 
-    @Override
-    public void close() throws InterruptedException {
+    private void stop() throws InterruptedException {
         for (HistoryClient client : clients()) {
             client.close();
         }
         shortSessions.close();
+    }
+
+    @Override
+    public void close() throws IOException, InterruptedException {
+        stop();
+        List<String> lines = new ArrayList<>();
+        clientsByTenant.forEach((tenant, clients) -> {
+            lines.add("Below /" + tenant);
+            clients.stream()
+                    .flatMap(client -> client.recorded().stream())
+                    .sorted(Comparator.comparingLong(Op::invokedNs))
+                    .forEach(op -> lines.add(op.toString()));
+            clients.forEach(client -> client.fired().forEach(event -> lines.add(event.toString())));
+        });
+        Files.write(folder.resolve("history.txt"), lines);
     }
 }

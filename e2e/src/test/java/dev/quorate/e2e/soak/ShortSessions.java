@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Opens one session after another with ZooKeeper's own client, over TLS, as a tenant with a password. A session leaves
- * behind what the members must clean up: watches, ephemeral, container and TTL znodes, and an ACL. All names are new,
- * so a member that forgets one of them grows.
+ * behind what the members must clean up: watches, ephemeral, container and TTL znodes, and an ACL. All names are new
+ * and long, so a member that keeps one of them for each session grows by more than the tolerance.
  */
 final class ShortSessions implements AutoCloseable {
     private static final String TENANT = "jobs";
@@ -39,6 +39,7 @@ final class ShortSessions implements AutoCloseable {
     private static final int STOCK = 2_000;
 
     private static final int SESSION_TIMEOUT_MS = 10_000;
+    private static final String NAME_PADDING = "-".repeat(2_000);
     private static final int TTL_MS = 3_000;
     private static final int MAX_DATA_BYTES = 64 << 10;
     private static final Duration PAUSE = Duration.ofSeconds(1);
@@ -60,6 +61,8 @@ final class ShortSessions implements AutoCloseable {
 
         private static ZKClientConfig config(SoakEnsemble ensemble) {
             var config = new ZKClientConfig();
+            // A member that loses a reply still answers pings, so the session would wait forever.
+            config.setProperty(ZKClientConfig.ZOOKEEPER_REQUEST_TIMEOUT, "" + SoakEnsemble.LIMIT.toMillis());
             config.setProperty("zookeeper.client.secure", "true");
             config.setProperty("zookeeper.clientCnxnSocket", "org.apache.zookeeper.ClientCnxnSocketNetty");
             config.setProperty(
@@ -140,7 +143,7 @@ final class ShortSessions implements AutoCloseable {
     }
 
     private void work(ZooKeeper client) throws KeeperException, InterruptedException {
-        String job = "/jobs/" + Long.toHexString(random.nextLong());
+        String job = "/jobs/" + Long.toHexString(random.nextLong()) + NAME_PADDING;
         client.addWatch(job, AddWatchMode.PERSISTENT_RECURSIVE);
         client.exists(job + "-never", true);
         client.getChildren("/jobs", true);

@@ -72,9 +72,15 @@ public final class Soak implements Callable<Integer> {
             throw new ParameterException(command.commandLine(), "--minutes and --pause-seconds cannot be negative");
         }
         Path folder = emptyFolder();
+        Porcupine porcupine;
+        try {
+            porcupine = new Porcupine(checkout.resolve("e2e").resolve(Porcupine.SOURCES), folder);
+        } catch (IOException failed) {
+            command.commandLine().getErr().println("soak: cannot build Porcupine: " + failed.getMessage());
+            return CommandLine.ExitCode.USAGE;
+        }
         var progress = new Progress(folder.resolve("soak.log"));
         progress.print("Running for " + minutes + " minutes with seed " + seed + ", in " + folder);
-        var porcupine = new Porcupine(checkout.resolve("e2e").resolve(Porcupine.SOURCES), folder);
         try (var ensemble = new SoakEnsemble(folder, checkout.resolve("bin/lib/compiler.options"))) {
             // A paused member would outlive this process.
             Runtime.getRuntime().addShutdownHook(new Thread(ensemble::close));
@@ -82,6 +88,7 @@ public final class Soak implements Callable<Integer> {
                 runRounds(ensemble, porcupine, progress, folder);
                 resources.summary().forEach(progress::print);
                 resources.requireNoGrowth();
+                ensemble.requireNoLeakedBuffer();
                 ensemble.crashAndRestartAll();
             } catch (Exception | AssertionError failure) {
                 progress.print(failure);
@@ -129,7 +136,7 @@ public final class Soak implements Callable<Integer> {
             number++;
             var ahead = new ArrayList<>(List.of(Faults.Kind.values()));
             Collections.shuffle(ahead, random);
-            try (var round = new Round(number, ensemble, random.nextLong())) {
+            try (var round = new Round(number, ensemble, random.nextLong(), folder.resolve("history"))) {
                 round.start();
                 while (!ahead.isEmpty() && (number == 1 || progress.elapsed().compareTo(end) < 0)) {
                     Faults.Kind kind = ahead.removeLast();
@@ -141,10 +148,10 @@ public final class Soak implements Callable<Integer> {
                     Thread.sleep(Duration.ofSeconds(pauseSeconds));
                     probe.sample(progress.elapsed(), resources);
                     for (MemberProcess member : ensemble.members()) {
-                        resources.add(Resource.DISK, member.id(), progress.elapsed(), ResourceProbe.diskBytes(member));
+                        ResourceProbe.sampleDisk(member, progress.elapsed(), resources);
                     }
                 }
-                Round.Counts counts = round.finish(porcupine, folder.resolve("history"));
+                Round.Counts counts = round.finish(porcupine);
                 total = total.plus(counts);
                 progress.print("Round " + number + " is correct: " + counts);
             }

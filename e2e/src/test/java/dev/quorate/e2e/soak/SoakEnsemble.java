@@ -16,6 +16,7 @@ import dev.quorate.e2e.process.PeerNetwork;
 import dev.quorate.e2e.process.ServerKind;
 import dev.quorate.ensemble.tree.model.FeatureLevel;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -56,6 +57,7 @@ final class SoakEnsemble implements AutoCloseable {
                 "-XX:+ExitOnOutOfMemoryError",
                 "@" + Files.copy(compilerOptions, folder.resolve("compiler.options"))));
         flags.add("-XX:+HeapDumpOnOutOfMemoryError");
+        flags.add("-Dio.netty.leakDetection.level=simple");
         flags.addAll(ResourceProbe.JVM_FLAGS);
         Stream.of(System.getenv().getOrDefault("QUORATE_JVM_FLAGS", "").split("\\s+"))
                 .filter(flag -> !flag.isEmpty())
@@ -229,14 +231,27 @@ final class SoakEnsemble implements AutoCloseable {
         }
     }
 
-    /** Shows that the disks still open, including that of the long-lived member. */
+    /** Netty follows a sample of its buffers, and logs each that was collected without a release. */
+    void requireNoLeakedBuffer() throws IOException {
+        for (MemberProcess member : members()) {
+            try (Stream<String> lines = Files.lines(member.log(), StandardCharsets.ISO_8859_1)) {
+                assertThat(lines.filter(line -> line.contains("LEAK:")))
+                        .as("leaked buffers in %s", member.log())
+                        .isEmpty();
+            }
+        }
+    }
+
+    /** Shows that the disks alone have every write, including the disk of the long-lived member. */
     void crashAndRestartAll() throws IOException {
-        long znodes = awaitIdleAndEqual().znodes();
+        MemberStatus before = awaitIdleAndEqual();
         members().forEach(MemberProcess::kill);
         for (MemberProcess member : members()) {
             member.start();
         }
-        awaitIdleAndEqual(znodes);
+        assertThat(awaitIdleAndEqual().digest())
+                .as("digest of the tree after all members have restarted")
+                .isEqualTo(before.digest());
     }
 
     /** Writes each running member's status and thread dump into its folder, and the long-lived member's heap. */

@@ -27,7 +27,7 @@ class SoakTest {
         var chart = DocumentBuilderFactory.newInstance()
                 .newDocumentBuilder()
                 .parse(folder.resolve(ResourceLog.CHART).toFile());
-        assertThat(chart.getElementsByTagName("polyline").getLength()).isEqualTo(Resource.values().length + 2);
+        assertThat(chart.getElementsByTagName("polyline").getLength()).isEqualTo(Resource.values().length + 4);
     }
 
     @Test
@@ -38,8 +38,18 @@ class SoakTest {
         assertThat(log).hasContent("earlier");
     }
 
+    @Test
+    void failedBuildOfPorcupineIsNoViolationAndLeavesTheFolderEmpty(@TempDir Path emptyCheckout) {
+        assertThat(soak(emptyCheckout)).isEqualTo(CommandLine.ExitCode.USAGE);
+        assertThat(folder).isEmptyDirectory();
+    }
+
     private int soak(String... options) {
-        return new CommandLine(new Soak(Path.of("..")))
+        return soak(Path.of(".."), options);
+    }
+
+    private int soak(Path checkout, String... options) {
+        return new CommandLine(new Soak(checkout))
                 .execute(Stream.concat(Stream.of("--folder=" + folder), Stream.of(options))
                         .toArray(String[]::new));
     }
