@@ -57,14 +57,18 @@ final class HealthChecks {
     /** Checks an ensemble whose Pods are those with which its soak began. */
     static Optional<Obstacle> ofSoak(Observation seen, Baseline baseline) {
         Observation.Members members = seen.members();
+        boolean faulty = seen.health().state() == State.FAULTY;
+        // The members replace a leader that has exited before its Pod reports the exit, which is the better reason.
+        if (faulty && seen.at().isBefore(seen.health().since().plus(MAX_LAPSE))) {
+            return Optional.empty();
+        }
         if (baseline.epoch() != null && members.epoch() > baseline.epoch()) {
             return Optional.of(new Obstacle(
                     EntryReason.Election,
                     Objects.requireNonNullElse(members.leader(), "A member") + " was elected leader in epoch "
                             + members.epoch() + ", without a request to hand over"));
         }
-        return seen.health().state() == State.FAULTY
-                        && !seen.at().isBefore(seen.health().since().plus(MAX_LAPSE))
+        return faulty
                 ? Optional.of(new Obstacle(EntryReason.NotReady, seen.health().message()))
                 : Optional.empty();
     }

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests what a team sees of a rollout with one canary, three ensembles in a second wave, and one in no wave. */
 class RolloutPlannerTest {
@@ -394,6 +395,35 @@ class RolloutPlannerTest {
         fleet.tick();
 
         assertThat(fleet.entry(prod.getFirst()).reason()).isEqualTo("Election");
+    }
+
+    @Test
+    void leaderThatExitsIsACrashAlthoughItsSuccessorIsSeenFirst() {
+        setImage("2");
+        awaitPhase(canary, Phase.Soaking);
+        canary.broken = true;
+        canary.epoch++;
+        fleet.tick();
+
+        canary.exitedAt = fleet.now;
+        fleet.tick();
+
+        assertThat(fleet.entry(canary).reason()).isEqualTo("Crashed");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void leaderThatGoesSilentIsAnElection(boolean returns) {
+        setImage("2");
+        awaitPhase(canary, Phase.Soaking);
+        canary.broken = true;
+        canary.epoch++;
+        fleet.tick();
+
+        canary.broken = !returns;
+        fleet.run(Duration.ofSeconds(30));
+
+        assertThat(fleet.entry(canary).reason()).isEqualTo("Election");
     }
 
     @Test
