@@ -87,12 +87,18 @@ differences:
   - row: Authentication and audit plug-ins
     failure: authentication plug-ins are not supported
     tests: [KeyAuthClientTest#testAuth]
+  - row: The `ensemble` auth scheme
+    failure: AuthFailedException to be thrown, but nothing was thrown
+    tests: [EnsembleAuthTest#removeEnsembleAuthProvider]
   - row: "`watchManagerName`"
     failure: MarshallingErrorException to be thrown, but nothing was thrown
     tests: [UnsupportedAddWatcherTest#testBehavior]
   - row: "`nio.sessionlessCnxnTimeout`"
     failure: Connection should have closed
     tests: [ServerCnxnTest#testServerCnxnExpiry]
+  - row: SASL is required, but no mechanism is configured
+    failure: requires SASL, but no mechanism is configured
+    tests: [SaslAuthRequiredFailNoSASLTest#testClientOpWithoutSASLConfigured]
 
 exclusions:
   - reason: Read the tree of a server in their own JVM.

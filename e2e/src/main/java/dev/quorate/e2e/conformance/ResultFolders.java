@@ -15,8 +15,8 @@ record ResultFolders(Path root) {
     /** The name that JUnit gives its report. pytest is told to use it too. */
     static final String REPORT = "TEST-junit-jupiter.xml";
 
-    /** Written last, so that an interrupted run leaves no result. */
-    private static final String BUILD = "build";
+    /** Written last, so that an interrupted run leaves no result. Some tests create a folder {@code build}. */
+    static final String BUILD = "build.txt";
 
     Path folder(TestClass testClass, ServerKind server) {
         return root.resolve(server.name().toLowerCase(Locale.ROOT), testClass.simpleName());

@@ -139,7 +139,7 @@ class VerdictTest {
 
     private void store(String server, String testClass, String tests) throws IOException {
         var folder = Files.createDirectories(root.resolve("results", server, testClass));
-        Files.writeString(folder.resolve("build"), "1.0");
+        Files.writeString(folder.resolve(ResultFolders.BUILD), "1.0");
         Files.writeString(folder.resolve(ResultFolders.REPORT), "<testsuite>" + tests + "</testsuite>");
     }
 }
