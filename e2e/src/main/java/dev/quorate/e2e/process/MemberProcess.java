@@ -22,9 +22,13 @@ import org.jspecify.annotations.Nullable;
 
 /** One member as a child process. A test can kill, pause and restart it on the same directory. */
 public final class MemberProcess implements AutoCloseable {
-    private static final HttpClient HTTP =
-            HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(1)).build();
-    private static final int REQUEST_TIMEOUT_MS = 1000;
+    private static final HttpClient HTTP = HttpClient.newHttpClient();
+
+    /** For a member that may be paused or down. */
+    private static final int PROBE_TIMEOUT_MS = 1000;
+
+    /** For a member that has to answer, also on a busy machine. */
+    private static final int ANSWER_TIMEOUT_MS = 30_000;
 
     private final int id;
     private final Path folder;
@@ -160,8 +164,12 @@ public final class MemberProcess implements AutoCloseable {
      * The body of {@code GET /v1/status}, or empty if the member does not answer. Apache ZooKeeper has no such route.
      */
     public Optional<String> status() {
+        return status(PROBE_TIMEOUT_MS);
+    }
+
+    private Optional<String> status(int timeoutMs) {
         var request = HttpRequest.newBuilder(adminAddress().resolve(Routes.STATUS))
-                .timeout(Duration.ofMillis(REQUEST_TIMEOUT_MS))
+                .timeout(Duration.ofMillis(timeoutMs))
                 .build();
         try {
             var answer = HTTP.send(request, BodyHandlers.ofString());
@@ -179,9 +187,13 @@ public final class MemberProcess implements AutoCloseable {
      * assertion is retried. If it has exited, the exception ends the polling.
      */
     public MemberStatus assertStatus() {
+        return AdminJson.readResponse(assertStatusJson(), MemberStatus.class);
+    }
+
+    /** The same as {@link #assertStatus}, as the member sent it. */
+    public String assertStatusJson() {
         checkAlive();
-        String body = status().orElseThrow(() -> new AssertionError("Member " + id + " does not answer"));
-        return AdminJson.readResponse(body, MemberStatus.class);
+        return status(ANSWER_TIMEOUT_MS).orElseThrow(() -> new AssertionError("Member " + id + " does not answer"));
     }
 
     /**
@@ -189,12 +201,12 @@ public final class MemberProcess implements AutoCloseable {
      * Empty while the member does not serve.
      */
     public Optional<String> role() {
-        return RawClient.mode(clientSocket(), REQUEST_TIMEOUT_MS);
+        return RawClient.mode(clientSocket(), PROBE_TIMEOUT_MS);
     }
 
     /** The answer to a four-letter word. */
     public String fourLetterWord(String word) throws IOException {
-        return RawClient.ask(clientSocket(), word, REQUEST_TIMEOUT_MS);
+        return RawClient.ask(clientSocket(), word, ANSWER_TIMEOUT_MS);
     }
 
     /** The same as {@link #clientAddress}. */

@@ -40,7 +40,7 @@ class AdminReconfigTest extends MembershipTestBase {
                     .until(() -> reconfig(follower, swap), Objects::nonNull);
             await().atMost(ZooKeeperAdminClient.LIMIT)
                     .until(() -> follower.status().orElse("").contains("\"change\":null"));
-            assertThat(follower.status().orElseThrow())
+            assertThat(follower.assertStatusJson())
                     .contains(joiner.serverLine().split("=", 2)[1])
                     .doesNotContain("{\"id\":" + leader.id() + ",\"role\"");
             await().atMost(ZooKeeperAdminClient.LIMIT)
@@ -71,7 +71,7 @@ class AdminReconfigTest extends MembershipTestBase {
             reconfig(lone, ReconfigRequest.replacing(List.of(lone.serverLine())));
             awaitAdded(lone, ensemble.join().serverLine(), ensemble.join().serverLine());
             ensemble.awaitServing(ZooKeeperAdminClient.LIMIT);
-            assertThat(lone.status().orElseThrow()).contains("\"voters\":[1,2,3]");
+            assertThat(lone.assertStatusJson()).contains("\"voters\":[1,2,3]");
             assertThat(client.wasDisconnected()).isFalse();
         }
     }

@@ -44,7 +44,7 @@ class RecoveryTest extends MembershipTestBase {
             assertThat(client.client.getData("/kept", false, null)).isEqualTo("1".getBytes(UTF_8));
 
             awaitAdded(last, ensemble.join().serverLine(), ensemble.join().serverLine());
-            assertThat(last.status().orElseThrow()).contains("\"voters\":[3,4,5]");
+            assertThat(last.assertStatusJson()).contains("\"voters\":[3,4,5]");
             create(client, "/after", "2");
         }
         last.kill();
@@ -141,7 +141,7 @@ class RecoveryTest extends MembershipTestBase {
                 lose(ensemble.member(id));
             }
             awaitRecovered(observer, 1, 2, 3);
-            assertThat(observer.status().orElseThrow()).contains("\"voters\":[4]");
+            assertThat(observer.assertStatusJson()).contains("\"voters\":[4]");
             create(client, "/after", "2");
             assertThat(client.client.getChildren("/", false)).contains("kept", "after");
             assertThat(client.client.getData("/zookeeper/config", false, null))

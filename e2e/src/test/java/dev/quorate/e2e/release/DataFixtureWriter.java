@@ -57,7 +57,7 @@ final class DataFixtureWriter {
                     zip.getPath("session.txt"),
                     List.of(Long.toString(client.getSessionId()), HexFormat.of().formatHex(client.getSessionPasswd())));
             backUp(release, member, work, zip.getPath("/"));
-            Files.writeString(zip.getPath("status.json"), member.status().orElseThrow());
+            Files.writeString(zip.getPath("status.json"), member.assertStatusJson());
             member.kill();
             assertThat(newestSnapshotZxid(data)).isLessThanOrEqualTo(lastZxidBeforeLog);
             DataFolders.copy(data, zip.getPath("data"));

@@ -65,8 +65,7 @@ class ReleasedDataTest {
     }
 
     static void assertSameState(MemberProcess member, JsonNode stored) throws IOException {
-        member.checkAlive();
-        JsonNode status = JSON.readTree(member.status().orElse("{}"));
+        JsonNode status = JSON.readTree(member.assertStatusJson());
         for (String field : List.of(
                 "inSync",
                 "clusterId",
