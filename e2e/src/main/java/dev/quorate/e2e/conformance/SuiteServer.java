@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 
 /**
@@ -54,9 +55,8 @@ public final class SuiteServer implements AutoCloseable {
 
     SuiteServer(Path arguments, List<String> flags, Map<String, String> settings, Path folder)
             throws IOException, InterruptedException {
-        int port = Integer.parseInt(Objects.requireNonNull(settings.get("clientPort")));
-        address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
-        var name = "server-" + port;
+        address = loopback(Objects.requireNonNull(settings.get("clientPort")));
+        var name = "server-" + address.getPort();
         var lines = new ArrayList<>(List.of("clientPortAddress=127.0.0.1"));
         new TreeMap<>(settings).forEach((key, value) -> lines.add(key + "=" + value));
         var config = Files.write(folder.resolve(name + ".cfg").toAbsolutePath(), lines);
@@ -66,19 +66,27 @@ public final class SuiteServer implements AutoCloseable {
         command.addAll(List.of("@" + arguments, config.toString()));
         process = new ChildProcess(new ProcessBuilder(command), folder.resolve(name + ".log"));
         try {
-            awaitStart(settings.keySet().stream().anyMatch(key -> key.startsWith("server.")));
+            awaitStart(members(settings));
         } catch (IOException | InterruptedException | RuntimeException failed) {
             process.kill();
             throw failed;
         }
     }
 
-    /** A member of an ensemble only needs to answer, because the test starts the others afterwards. */
-    private void awaitStart(boolean inEnsemble) throws IOException, InterruptedException {
+    /**
+     * A test starts the members of an ensemble one by one, so a member may have no quorum yet. The last one waits for
+     * all, because tests assume that every member has joined, as it soon does in their own JVM.
+     */
+    private void awaitStart(List<InetSocketAddress> members) throws IOException, InterruptedException {
+        await(() -> members.isEmpty() ? serves(address) : answers(address));
+        if (members.stream().allMatch(SuiteServer::answers)) {
+            await(() -> members.stream().allMatch(SuiteServer::serves));
+        }
+    }
+
+    private void await(BooleanSupplier started) throws IOException, InterruptedException {
         long end = System.nanoTime() + LIMIT.toNanos();
-        while (inEnsemble
-                ? !answers()
-                : RawClient.mode(address, PROBE_TIMEOUT_MS).isEmpty()) {
+        while (!started.getAsBoolean()) {
             process.checkAlive("The server");
             if (System.nanoTime() > end) {
                 throw new IOException("The server did not start within " + LIMIT + ":\n" + process.logTail());
@@ -87,9 +95,26 @@ public final class SuiteServer implements AutoCloseable {
         }
     }
 
-    private boolean answers() {
+    /** Returns the client addresses of the {@code server.N} lines, which end with the client port. */
+    private static List<InetSocketAddress> members(Map<String, String> settings) {
+        return settings.entrySet().stream()
+                .filter(setting -> setting.getKey().startsWith("server."))
+                .map(Map.Entry::getValue)
+                .map(line -> loopback(line.substring(line.lastIndexOf(':') + 1)))
+                .toList();
+    }
+
+    private static InetSocketAddress loopback(String port) {
+        return new InetSocketAddress(InetAddress.getLoopbackAddress(), Integer.parseInt(port));
+    }
+
+    private static boolean serves(InetSocketAddress server) {
+        return RawClient.mode(server, PROBE_TIMEOUT_MS).isPresent();
+    }
+
+    private static boolean answers(InetSocketAddress server) {
         try {
-            return !RawClient.ask(address, "srvr", PROBE_TIMEOUT_MS).isEmpty();
+            return !RawClient.ask(server, "srvr", PROBE_TIMEOUT_MS).isEmpty();
         } catch (IOException notYet) {
             return false;
         }
