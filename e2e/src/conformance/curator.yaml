@@ -118,6 +118,8 @@ exclusions:
       - TestPathChildrenCacheInCluster#testMissedDelete
       - TestReconfiguration#testApiPermutations
       - TestReconfiguration#testNewMembers
+  - reason: Does not wait for the background thread that updates the connect string, so its outcome varies on both servers.
+    tests: [TestReconfiguration#testBasicGetConfig]
 
 leftOut:
   - reason: Need no server, or are helpers or base classes.
