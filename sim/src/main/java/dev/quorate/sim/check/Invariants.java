@@ -199,6 +199,9 @@ public final class Invariants {
 
     /** Requires a sync to cover every earlier commit, also one that no client has seen, which a history cannot show. */
     public void onSyncReply(int member, long zxid, long committedAtArrival) {
+        if (recovery.isGivenUp(member)) {
+            return; // A member that was declared lost but is only cut off cannot know of the recovery.
+        }
         InvariantViolation.unless(
                 zxid >= committedAtArrival,
                 () -> "A sync returned a stale zxid: member %d answered at %s although %s was committed"
