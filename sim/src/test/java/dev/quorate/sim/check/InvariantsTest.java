@@ -13,6 +13,7 @@ import dev.quorate.ensemble.zab.ConfigMember;
 import dev.quorate.ensemble.zab.Configuration;
 import dev.quorate.ensemble.zab.ConfigurationAt;
 import dev.quorate.ensemble.zab.Entry;
+import dev.quorate.ensemble.zab.PeerView;
 import dev.quorate.ensemble.zab.RecoveredState;
 import dev.quorate.ensemble.zab.Zxid;
 import java.util.Arrays;
@@ -90,6 +91,25 @@ class InvariantsTest {
 
         store(invariants, 1, entry(Zxid.of(1, 3), alone));
         invariants.checkOnQuorum(1, WRITE.zxid());
+    }
+
+    @Test
+    void syncMayBeStaleOnlyOnAMemberThatARecoveryLeftOut() {
+        Invariants invariants = withWriteOnMember1();
+        long staleZxid = Zxid.of(1, 1);
+        RecoveryCheck recovery = invariants.recovery();
+        recovery.expect(List.of(1), List.of(2, 3), (member, givenUp) -> {});
+        recovery.onRequest(List.of(2, 3));
+        assertThatThrownBy(() -> invariants.onSyncReply(2, staleZxid, WRITE.zxid()))
+                .hasMessageContaining("stale zxid");
+
+        store(invariants, 1, entry(Zxid.of(2, 1), new Command.Recover(1, 3, voters(1))));
+        recovery.afterBatch(
+                1, new PeerView(PeerView.RoleName.LOOKING, 1, 0, 0, false, 0, 0, 0, List.of(), 1, INITIAL, null));
+
+        invariants.onSyncReply(2, staleZxid, WRITE.zxid());
+        assertThatThrownBy(() -> invariants.onSyncReply(1, staleZxid, WRITE.zxid()))
+                .hasMessageContaining("stale zxid");
     }
 
     private static List<ConfigMember> voters(int... ids) {
