@@ -48,7 +48,7 @@ class KubectlPluginTest {
         cluster.startOperator();
         assertThat(plugin.run("status", "zk").exitCode()).isEqualTo(ExitCode.NOT_FOUND.code());
         cluster.client().resource(Clusters.ensemble(cluster, "zk", 3)).create();
-        assertThat(awaitHealthy()).contains("3 of 3 ready", "zk-1", "leader", "match", "Next step: None.");
+        assertThat(awaitSettled()).contains("3 of 3 ready", "zk-1", "leader", "match");
 
         byte[] data = new byte[500_000];
         new Random(1).nextBytes(data);
@@ -67,11 +67,11 @@ class KubectlPluginTest {
 
         plugin.ok("replace", "zk", "zk-2", "--yes");
         await().atMost(LIMIT).until(() -> podUids().keySet().equals(Set.of("zk-1", "zk-3", "zk-4")));
-        awaitHealthy();
+        awaitSettled();
 
         Map<String, String> before = podUids();
         plugin.ok("restart", "zk", "--yes");
-        awaitHealthy();
+        awaitSettled();
         assertThat(podUids().values()).hasSize(3).doesNotContainAnyElementsOf(before.values());
         assertThat(plugin.ok("get", "zk", "/app/mode").out()).isEqualTo("active");
     }
@@ -98,11 +98,13 @@ class KubectlPluginTest {
                 .collect(Collectors.toMap(pod -> pod.getName(), pod -> pod.getUid()));
     }
 
-    private String awaitHealthy() {
+    /** An ensemble is healthy before the operator has taken its last step. */
+    private String awaitSettled() {
         var screen = new AtomicReference<>("");
-        await().atMost(LIMIT)
-                .pollInterval(Duration.ofSeconds(2))
-                .untilAsserted(() -> screen.set(plugin.ok("status", "zk").out()));
+        await().atMost(LIMIT).pollInterval(Duration.ofSeconds(2)).untilAsserted(() -> {
+            screen.set(plugin.ok("status", "zk").out());
+            assertThat(screen.get()).contains("Next step: None.");
+        });
         return Objects.requireNonNull(screen.get());
     }
 }
