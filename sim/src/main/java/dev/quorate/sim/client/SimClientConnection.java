@@ -51,6 +51,7 @@ final class SimClientConnection implements ClientConnection, SimSocket.Link {
 
     private boolean acceptsReadOnly;
     private boolean evicted;
+    private long replyBytesAtEviction;
     private int credit;
     private long slowUntilNs;
     private long slowReadNs;
@@ -292,8 +293,9 @@ final class SimClientConnection implements ClientConnection, SimSocket.Link {
     }
 
     @Override
-    public void onEvicted() {
+    public void onEvicted(long largestReplyBytes) {
         evicted = true;
+        replyBytesAtEviction = largestReplyBytes;
         lastToClientNs = Math.max(lastToClientNs, scheduler.nowNs() + delayNs());
         scheduler.at(lastToClientNs, this::breakNow);
     }
@@ -312,6 +314,10 @@ final class SimClientConnection implements ClientConnection, SimSocket.Link {
 
     boolean wasEvicted() {
         return evicted;
+    }
+
+    long replyBytesAtEviction() {
+        return replyBytesAtEviction;
     }
 
     boolean closedByMember() {

@@ -28,7 +28,8 @@ final class SimSocket implements ClientSocket, FlowCheck.Holdings {
         /** Carries these bytes, which complete these messages. The client calls {@link #onConsumed} when it has read them. */
         void transmit(long bytes, List<Runnable> messages);
 
-        void onEvicted();
+        /** @param largestReplyBytes the largest reply or event that was waiting for the client */
+        void onEvicted(long largestReplyBytes);
     }
 
     /** A request in the receive buffer. */
@@ -236,7 +237,7 @@ final class SimSocket implements ClientSocket, FlowCheck.Holdings {
     public void evictLater() {
         closed = true;
         process.flowCheck().onClosed(this);
-        link.onEvicted();
+        link.onEvicted(outgoing.stream().mapToLong(Outgoing::bytes).max().orElse(0));
         process.post("evict", 0, null, this::close);
     }
 

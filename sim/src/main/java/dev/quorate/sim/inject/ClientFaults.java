@@ -154,7 +154,13 @@ public final class ClientFaults {
             if (!target.isRunning() || !view.inSync() || view.epoch() != epoch) {
                 return;
             }
-            InvariantViolation.unless(quiet.evictions() == evictions, () -> "A flood got the quiet client evicted");
+            if (quiet.evictions() != evictions) {
+                // The default limit holds the largest reply. A tiny one may not, even without a flood.
+                long limitBytes = target.flowOptions().limits().connections().maxTotalUnreadBytes();
+                InvariantViolation.unless(
+                        quiet.replyBytesAtEviction() > limitBytes, () -> "A flood got the quiet client evicted");
+                return;
+            }
             if (quiet.servedBy() != target || quiet.connections() != connections) {
                 InvariantViolation.unless(
                         target.flowCheck().exhaustions() > exhaustions,
