@@ -16,10 +16,12 @@ import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceDefinition;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.RollableScalableResource;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.HttpURLConnection;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -160,7 +162,17 @@ final class KubernetesCluster implements Cluster {
 
     @Override
     public String adminGet(String pod, String path) {
-        return client.raw("/api/v1/namespaces/" + namespace + "/pods/" + pod + ":" + ADMIN_PORT + "/proxy" + path);
+        String pods = "/api/v1/namespaces/" + namespace + "/pods/";
+        String target = pod + ":" + ADMIN_PORT + "/proxy" + path;
+        try {
+            return client.raw(pods + target);
+        } catch (KubernetesClientException refused) {
+            if (refused.getCode() != HttpURLConnection.HTTP_FORBIDDEN) {
+                throw refused;
+            }
+            // A member with TLS refuses plain HTTP.
+            return client.raw(pods + "https:" + target);
+        }
     }
 
     @Override
