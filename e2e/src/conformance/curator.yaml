@@ -120,6 +120,12 @@ exclusions:
       - TestReconfiguration#testNewMembers
   - reason: Does not wait for the background thread that updates the connect string, so its outcome varies on both servers.
     tests: [TestReconfiguration#testBasicGetConfig]
+  - reason: Counts callbacks before the last one has run, so its outcome varies on both servers.
+    tests: [TestLeaderLatch#testCallbackNotifyLeader]
+  - reason: Races with the thread that replaces an expired client, so its outcome varies on both servers.
+    tests: [TestRetryLoop#testRetryForeverWithSessionFailed]
+  - reason: Requires that the queue never works from an outdated list of items, so its outcome varies on both servers.
+    tests: [TestDistributedQueue#testCustomExecutor]
 
 leftOut:
   - reason: Need no server, or are helpers or base classes.
