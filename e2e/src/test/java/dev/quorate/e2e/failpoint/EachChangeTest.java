@@ -7,7 +7,6 @@ import dev.quorate.operator.Operator;
 import dev.quorate.testkit.Durations;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
@@ -31,6 +30,9 @@ class EachChangeTest {
 
     /** The operator's longest delay before it retries. */
     private static final Duration MAX_BACKOFF = Duration.ofSeconds(10);
+
+    /** Far longer than a stage takes on a busy machine. */
+    private static final Duration STUCK_AFTER = Duration.ofMinutes(15);
 
     /** Gives each test its own range of Pod addresses. */
     private static final AtomicInteger NETWORKS = new AtomicInteger();
@@ -63,14 +65,11 @@ class EachChangeTest {
             FaultInjectingProxy proxy, FaultInjectingProxy.Failure failure, String what, BooleanSupplier reached) {
         int before = proxy.failures();
         proxy.resetFailures();
-        Instant deadline = Instant.now().plus(ModelCluster.SETTLED_WITHIN);
+        Duration took = Durations.time(() -> await(what).atMost(STUCK_AFTER).until(reached::getAsBoolean));
         Duration perFailure = failure == FaultInjectingProxy.Failure.UNREADABLE ? MAX_BACKOFF : Duration.ZERO;
-        await(what)
-                .forever()
-                .failFast(
-                        "Not in time: " + what,
-                        () -> Instant.now().isAfter(deadline.plus(perFailure.multipliedBy(proxy.failures() - before))))
-                .until(reached::getAsBoolean);
+        Duration allowance = ModelCluster.SETTLED_WITHIN.plus(perFailure.multipliedBy(proxy.failures() - before));
+        Durations.compare(
+                what + " despite " + failure, List.of(took), new Durations.Limit(allowance, 0, Duration.ZERO));
         assertThat(proxy.failures()).as("failures until " + what).isGreaterThan(before + 5);
     }
 
