@@ -20,6 +20,13 @@ final class JUnitRunner implements TestRunner {
     /** Surefire's default for the names of test classes. */
     private static final Pattern TEST_CLASS = Pattern.compile(".*\\.(Test\\w*|\\w*Tests?)");
 
+    /**
+     * Under this policy of Linux, a woken thread does not preempt the thread that woke it. Several of Curator's tests
+     * assume that, because they count down a latch before they change what the waiting thread checks.
+     */
+    private static final List<String> BATCH_SCHEDULING = List.of("chrt", "--batch", "0");
+
+    private final List<String> scheduling = canScheduleAsBatch() ? BATCH_SCHEDULING : List.of();
     private final Path logging;
     private final String jars;
     private final String classPath;
@@ -35,6 +42,16 @@ final class JUnitRunner implements TestRunner {
         var adapters = checkout.workFolder("adapters");
         ForeignJars.compile(checkout.sources().resolve("java"), libraries, adapters);
         classPath = adapters + File.pathSeparator + libraries;
+    }
+
+    private static boolean canScheduleAsBatch() {
+        var probe = new ArrayList<>(BATCH_SCHEDULING);
+        probe.add("true");
+        try {
+            return new ProcessBuilder(probe).start().onExit().join().exitValue() == 0;
+        } catch (IOException notInstalled) {
+            return false;
+        }
     }
 
     /** Returns the class path of the suites, which includes ZooKeeper's server. */
@@ -65,7 +82,8 @@ final class JUnitRunner implements TestRunner {
 
     @Override
     public ProcessBuilder command(TestClass testClass, Path server, Path temporary) {
-        var command = Jvm.command(
+        var command = new ArrayList<>(scheduling);
+        command.addAll(Jvm.command(
                 "-ea",
                 "-Xmx1g",
                 "-XX:-UsePerfData",
@@ -73,7 +91,7 @@ final class JUnitRunner implements TestRunner {
                 "-Dbuild.test.dir=" + temporary,
                 "-Dlogback.configurationFile=" + logging,
                 "-Djunit.jupiter.execution.timeout.default=5m",
-                "-D" + SuiteServer.ARGUMENTS_PROPERTY + "=" + server);
+                "-D" + SuiteServer.ARGUMENTS_PROPERTY + "=" + server));
         command.addAll(testClass.flags());
         command.addAll(List.of(
                 "-cp",
