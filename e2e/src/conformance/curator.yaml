@@ -119,12 +119,16 @@ exclusions:
       - TestReconfiguration#testApiPermutations
       - TestReconfiguration#testNewMembers
   - reason: Does not wait for the background thread that updates the connect string, so its outcome varies on both servers.
+    failure: TestReconfiguration.java:207
+    mayPass: true
     tests: [TestReconfiguration#testBasicGetConfig]
-  - reason: Counts callbacks before the last one has run, so its outcome varies on both servers.
-    tests: [TestLeaderLatch#testCallbackNotifyLeader]
   - reason: Races with the thread that replaces an expired client, so its outcome varies on both servers.
+    failure: Should failed with SessionExpiredException
+    mayPass: true
     tests: [TestRetryLoop#testRetryForeverWithSessionFailed]
   - reason: Requires that the queue never works from an outdated list of items, so its outcome varies on both servers.
+    failure: TestDistributedQueue.java:191
+    mayPass: true
     tests: [TestDistributedQueue#testCustomExecutor]
 
 leftOut:

@@ -142,6 +142,8 @@ exclusions:
       - BufferSizeTest#testStartupFailureSet
       - BufferSizeTest#testStartupFailureSnapshot
   - reason: Checks that a local file is unreadable, so it fails for root and passes for other users.
+    failure: ZKUtilTest.java:90
+    mayPass: true
     tests: [ZKUtilTest#testUnreadableFileInput]
 
 leftOut:

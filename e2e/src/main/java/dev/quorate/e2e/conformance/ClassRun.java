@@ -40,8 +40,8 @@ record ClassRun(TestClass testClass, ServerKind server, String build, List<TestR
     Verdict verdict(TestResult result) {
         var expectation = testClass.suite().expectationOf(result).orElse(null);
         if (expectation instanceof Suite.Exclusion exclusion) {
-            var failure = exclusion.failure();
-            return failure == null || failedWith(result, failure) ? Verdict.EXCLUDED : Verdict.UNEXPECTED;
+            boolean expected = result.passed() ? exclusion.mayPass() : failedWith(result, exclusion.failure());
+            return expected ? Verdict.EXCLUDED : Verdict.UNEXPECTED;
         }
         if (expectation instanceof Suite.Difference difference && server == ServerKind.QUORATE) {
             return failedWith(result, difference.failure()) ? Verdict.DIFFERS : Verdict.UNEXPECTED;

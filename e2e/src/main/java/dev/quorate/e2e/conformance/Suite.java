@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What to run of one client's tests, and what to expect. It is a YAML file in {@code e2e/src/conformance}.
@@ -56,11 +55,12 @@ record Suite(
     record Difference(String row, String failure, List<String> tests) implements Expectation {}
 
     /**
-     * Tests that say nothing about a server. They still run, and must fail or be skipped on both servers.
+     * Tests that say nothing about a server. They still run, on both servers.
      *
-     * @param failure text in each report, or null if the outcome varies on ZooKeeper too and is ignored
+     * @param failure text in the report of each failure or skip, so that another cause is noticed
+     * @param mayPass whether the outcome varies on ZooKeeper too
      */
-    record Exclusion(String reason, @Nullable String failure, List<String> tests) implements Expectation {}
+    record Exclusion(String reason, String failure, boolean mayPass, List<String> tests) implements Expectation {}
 
     /** @param classes names of classes that do not run; {@code package.*} is all others in and below a package */
     record LeftOut(String reason, List<String> classes) {

@@ -38,7 +38,10 @@ class SuiteListsTest {
     @Test
     void whatDoesNotCountHasAReason() {
         for (var suite : suites) {
-            assertThat(suite.exclusions()).allMatch(entry -> !entry.reason().isBlank());
+            assertThat(suite.exclusions()).allSatisfy(exclusion -> {
+                assertThat(exclusion.reason()).isNotBlank();
+                assertThat(exclusion.failure()).isNotBlank();
+            });
             assertThat(suite.leftOut()).allMatch(entry -> !entry.reason().isBlank());
         }
     }

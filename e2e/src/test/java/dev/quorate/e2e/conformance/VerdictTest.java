@@ -31,7 +31,7 @@ class VerdictTest {
                 {name: zookeeper, runner: JUNIT, prefix: a, parts: {first: [b.OneTest]},
                  differences: [{row: Some row, failure: by design, tests: [OneTest#differs]}],
                  exclusions: [{reason: Internal., failure: no server, tests: [OneTest#internal]},
-                              {reason: Varies., tests: [OneTest#varies]}]}
+                              {reason: Varies., failure: a race, mayPass: true, tests: [OneTest#varies]}]}
                 """);
         Files.writeString(sources.resolve("curator.yaml"), "{name: curator, runner: JUNIT, prefix: a, parts: {}}");
         Files.writeString(
@@ -74,6 +74,15 @@ class VerdictTest {
         var run = report("OneTest");
         assertThat(run.exitCode()).isOne();
         assertThat(run.output()).contains(line);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', 0", "<error>a race</error>, 0", "<error>bug</error>, 1"})
+    void testThatMayPassFailsOnlyForItsKnownCause(String varies, int exitCode) throws IOException {
+        var report = root.resolve("results/quorate/OneTest", ResultFolders.REPORT);
+        Files.writeString(
+                report, Files.readString(report).replace("'varies()'/>", "'varies()'>" + varies + "</testcase>"));
+        assertThat(report("OneTest").exitCode()).isEqualTo(exitCode);
     }
 
     @Test
