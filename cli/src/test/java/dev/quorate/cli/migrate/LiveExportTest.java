@@ -26,9 +26,11 @@ import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests {@code quorate export --live}, which moves a running ensemble to a real ZooKeeper process. A client must keep
+ * Tests {@code quorate export --live}, which moves a running ensemble to real ZooKeeper processes. A client must keep
  * its session, its watch and every acknowledged write. After a failed export or {@code --reopen}, the ensemble must
  * serve.
  */
@@ -47,10 +49,11 @@ class LiveExportTest {
         return Objects.requireNonNull(ensemble.status(1).migration()).phase();
     }
 
-    @Test
-    void clientKeepsItsSessionItsWatchAndEveryAcknowledgedWrite() throws Exception {
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void clientKeepsItsSessionItsWatchAndEveryAcknowledgedWrite(int servers) throws Exception {
         String zooKeeperAddress = "127.0.0.1:" + FreePorts.next();
-        Path data = folder.resolve("zookeeper/data");
+        Path data = folder.resolve("exported");
         var zooKeeperServes = new AtomicBoolean();
         // The relay turns the client away while ZooKeeper starts; see ZooKeeperProcess.
         try (var quorate = new InProcessEnsemble(folder.resolve("quorate"), 3, LONG_SESSIONS);
@@ -81,7 +84,7 @@ class LiveExportTest {
                     .contains("fenced");
             await().atMost(Trees.LIMIT).until(() -> !client.getState().isConnected());
             int beforeMove = acknowledged.size();
-            try (var zooKeeper = new ZooKeeperProcess(ZooKeeperProcess.CURRENT, data, data, zooKeeperAddress, "")) {
+            try (var zooKeeper = new ZooKeeperEnsemble(data, folder.resolve("zookeeper"), servers, zooKeeperAddress)) {
                 zooKeeperServes.set(true);
                 await().atMost(Trees.LIMIT).until(() -> acknowledged.size() > beforeMove + 20 || writer.isDone());
                 stop.set(true);
@@ -90,10 +93,15 @@ class LiveExportTest {
                 client.setData("/ephemeral", new byte[1], -1);
                 await().atMost(Trees.LIMIT)
                         .until(() -> events.stream().anyMatch(event -> event.getType() == EventType.NodeDataChanged));
-                var tree = Trees.read(zooKeeper.connect());
-                assertThat(tree.keySet()).containsAll(acknowledged);
-                assertThat(Objects.requireNonNull(tree.get("/ephemeral")).stat().getEphemeralOwner())
-                        .isEqualTo(client.getSessionId());
+                for (var server : zooKeeper.servers()) {
+                    // The new session is a transaction, so the server has applied all earlier ones.
+                    var tree = Trees.read(server.connect());
+                    assertThat(tree.keySet()).containsAll(acknowledged);
+                    assertThat(Objects.requireNonNull(tree.get("/ephemeral"))
+                                    .stat()
+                                    .getEphemeralOwner())
+                            .isEqualTo(client.getSessionId());
+                }
                 assertThat(acknowledged).doesNotHaveDuplicates();
             }
         }

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 import org.apache.zookeeper.ZooKeeper;
 import org.awaitility.core.ConditionTimeoutException;
 
-/** A standalone server of a release of Apache ZooKeeper, in a process of its own. */
+/** A server of a release of Apache ZooKeeper, in a process of its own. */
 final class ZooKeeperProcess implements AutoCloseable {
     /** Stands for the release on the class path. The build copies the others to {@link #RELEASES}. */
     static final String CURRENT = "3.9";
@@ -29,23 +29,37 @@ final class ZooKeeperProcess implements AutoCloseable {
 
     private final ChildProcess process;
     private final String address;
+    private final int port;
 
     /**
-     * Starts the server, and waits until it serves. No client may connect earlier: a starting standalone server can
+     * Starts a standalone server, and waits until it serves. No client may connect earlier: a starting standalone server can
      * leave a connection unanswered and open, and the client then waits for up to its session timeout.
      */
     ZooKeeperProcess(String release, Path dataDir, Path logDir, String address, String compression) throws IOException {
+        this(release, dataDir, logDir, address, compression, "");
+        awaitServing();
+    }
+
+    /** Starts a server without waiting. The voters are further lines of its zoo.cfg, or empty for a standalone server. */
+    static ZooKeeperProcess starting(Path dataDir, String address, String voters) throws IOException {
+        return new ZooKeeperProcess(CURRENT, dataDir, dataDir, address, "", voters);
+    }
+
+    private ZooKeeperProcess(
+            String release, Path dataDir, Path logDir, String address, String compression, String voters)
+            throws IOException {
         this.address = address;
-        int port = Integer.parseInt(address.substring(address.indexOf(':') + 1));
+        port = Integer.parseInt(address.substring(address.indexOf(':') + 1));
         Files.createDirectories(dataDir);
-        Path config = Files.writeString(dataDir.resolveSibling("zookeeper.cfg"), """
+        Path config = Files.writeString(
+                dataDir.resolveSibling("zookeeper.cfg"), """
                 dataDir=%s
                 dataLogDir=%s
                 clientPortAddress=127.0.0.1
                 clientPort=%s
                 tickTime=2000
                 maxSessionTimeout=600000
-                """.formatted(dataDir, logDir, port));
+                """.formatted(dataDir, logDir, port) + voters);
         var command = Jvm.command(
                 "-Xmx256m",
                 "-Dzookeeper.snapCount=300",
@@ -59,9 +73,12 @@ final class ZooKeeperProcess implements AutoCloseable {
                 "-cp",
                 classPath(release),
                 Tether.class.getName(),
-                "org.apache.zookeeper.server.ZooKeeperServerMain",
+                "org.apache.zookeeper.server." + (voters.isEmpty() ? "ZooKeeperServerMain" : "quorum.QuorumPeerMain"),
                 config.toString());
         process = new ChildProcess(new ProcessBuilder(command), dataDir.resolveSibling("zookeeper.out"));
+    }
+
+    void awaitServing() {
         var socket = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
         try {
             await().atMost(Trees.LIMIT)
