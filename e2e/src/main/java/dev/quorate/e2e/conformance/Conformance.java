@@ -151,7 +151,7 @@ public final class Conformance implements Callable<Integer> {
             var runner = runners.get(suite.runner());
             if (runner == null) {
                 runner = switch (suite.runner()) {
-                    case JUNIT -> new JUnitRunner(checkout);
+                    case JUNIT -> new JUnitRunner(checkout, progress);
                     case PYTEST -> new PytestRunner(checkout);
                 };
                 runners.put(suite.runner(), runner);

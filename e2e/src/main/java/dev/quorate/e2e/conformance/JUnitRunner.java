@@ -5,6 +5,7 @@ import dev.quorate.testkit.Jvm;
 import dev.quorate.testkit.Tether;
 import java.io.File;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,12 +27,17 @@ final class JUnitRunner implements TestRunner {
      */
     private static final List<String> BATCH_SCHEDULING = List.of("chrt", "--batch", "0");
 
-    private final List<String> scheduling = canScheduleAsBatch() ? BATCH_SCHEDULING : List.of();
+    private final List<String> scheduling;
     private final Path logging;
     private final String jars;
     private final String classPath;
 
-    JUnitRunner(Checkout checkout) throws IOException {
+    JUnitRunner(Checkout checkout, PrintWriter progress) throws IOException {
+        scheduling = canScheduleAsBatch() ? BATCH_SCHEDULING : List.of();
+        if (scheduling.isEmpty()) {
+            progress.println(
+                    "'chrt --batch' does not work here, so some of Curator's tests can fail on either server.");
+        }
         logging = checkout.sources().resolve("logback.xml");
         jars = fetchJars(checkout);
         var libraries = String.join(
