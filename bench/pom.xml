@@ -6,7 +6,7 @@
   <parent>
     <groupId>dev.quorate</groupId>
     <artifactId>quorate</artifactId>
-    <version>0.4.0</version>
+    <version>0.5.0</version>
   </parent>
   <artifactId>bench</artifactId>
   <description>The benchmark: a load generator that measures Quorate and Apache ZooKeeper in one run.</description>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>dev.quorate</groupId>
     <artifactId>quorate</artifactId>
-    <version>0.4.0</version>
+    <version>0.5.0</version>
   </parent>
   <artifactId>console</artifactId>
   <description>The pages of the web console, which quorate ui serves. They are ES modules that need no build step.</description>

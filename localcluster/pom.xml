@@ -6,7 +6,7 @@
   <parent>
     <groupId>dev.quorate</groupId>
     <artifactId>quorate</artifactId>
-    <version>0.4.0</version>
+    <version>0.5.0</version>
   </parent>
   <artifactId>localcluster</artifactId>
   <description>An imitation of Kubernetes that runs members as local processes, and the quickstart that uses it.</description>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>dev.quorate</groupId>
     <artifactId>quorate</artifactId>
-    <version>0.4.0</version>
+    <version>0.5.0</version>
   </parent>
   <artifactId>testkit</artifactId>
   <description>Fixtures for tests, the benchmark and the quickstart: ports, child processes, in-process members, a raw client, a CA and an S3 server.</description>

@@ -8,8 +8,8 @@ metadata:
     app.kubernetes.io/managed-by: "Helm"
     app.kubernetes.io/name: "quorate-operator"
     app.kubernetes.io/part-of: "quorate"
-    app.kubernetes.io/version: "0.4.0"
-    helm.sh/chart: "quorate-operator-0.4.0"
+    app.kubernetes.io/version: "0.5.0"
+    helm.sh/chart: "quorate-operator-0.5.0"
   name: "quorate-system-quorate-quorate-operator"
 rules:
 - apiGroups:
@@ -201,8 +201,8 @@ metadata:
     app.kubernetes.io/managed-by: "Helm"
     app.kubernetes.io/name: "quorate-operator"
     app.kubernetes.io/part-of: "quorate"
-    app.kubernetes.io/version: "0.4.0"
-    helm.sh/chart: "quorate-operator-0.4.0"
+    app.kubernetes.io/version: "0.5.0"
+    helm.sh/chart: "quorate-operator-0.5.0"
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
   name: "quorate-system-quorate-quorate-operator-edit"
@@ -230,8 +230,8 @@ metadata:
     app.kubernetes.io/managed-by: "Helm"
     app.kubernetes.io/name: "quorate-operator"
     app.kubernetes.io/part-of: "quorate"
-    app.kubernetes.io/version: "0.4.0"
-    helm.sh/chart: "quorate-operator-0.4.0"
+    app.kubernetes.io/version: "0.5.0"
+    helm.sh/chart: "quorate-operator-0.5.0"
     servicebinding.io/controller: "true"
   name: "quorate-system-quorate-quorate-operator-service-bindings"
 rules:
@@ -254,8 +254,8 @@ metadata:
     app.kubernetes.io/managed-by: "Helm"
     app.kubernetes.io/name: "quorate-operator"
     app.kubernetes.io/part-of: "quorate"
-    app.kubernetes.io/version: "0.4.0"
-    helm.sh/chart: "quorate-operator-0.4.0"
+    app.kubernetes.io/version: "0.5.0"
+    helm.sh/chart: "quorate-operator-0.5.0"
     rbac.authorization.k8s.io/aggregate-to-view: "true"
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
@@ -287,8 +287,8 @@ metadata:
     app.kubernetes.io/managed-by: "Helm"
     app.kubernetes.io/name: "quorate-operator"
     app.kubernetes.io/part-of: "quorate"
-    app.kubernetes.io/version: "0.4.0"
-    helm.sh/chart: "quorate-operator-0.4.0"
+    app.kubernetes.io/version: "0.5.0"
+    helm.sh/chart: "quorate-operator-0.5.0"
   name: "quorate-system-quorate-quorate-operator"
 roleRef:
   apiGroup: "rbac.authorization.k8s.io"
@@ -308,8 +308,8 @@ metadata:
     app.kubernetes.io/managed-by: "Helm"
     app.kubernetes.io/name: "quorate-operator"
     app.kubernetes.io/part-of: "quorate"
-    app.kubernetes.io/version: "0.4.0"
-    helm.sh/chart: "quorate-operator-0.4.0"
+    app.kubernetes.io/version: "0.5.0"
+    helm.sh/chart: "quorate-operator-0.5.0"
   name: "quorate-quorate-operator"
   namespace: "quorate-system"
 spec:
@@ -327,8 +327,8 @@ spec:
         app.kubernetes.io/managed-by: "Helm"
         app.kubernetes.io/name: "quorate-operator"
         app.kubernetes.io/part-of: "quorate"
-        app.kubernetes.io/version: "0.4.0"
-        helm.sh/chart: "quorate-operator-0.4.0"
+        app.kubernetes.io/version: "0.5.0"
+        helm.sh/chart: "quorate-operator-0.5.0"
     spec:
       serviceAccountName: "quorate-quorate-operator"
       automountServiceAccountToken: true
@@ -342,7 +342,7 @@ spec:
           type: "RuntimeDefault"
       containers:
       - name: "operator"
-        image: "quorate/operator:0.4.0"
+        image: "quorate/operator:0.5.0"
         imagePullPolicy: "Never"
         env:
         - name: "QUORATE_NAMESPACES"
@@ -356,9 +356,9 @@ spec:
         - name: "QUORATE_SETTLED_POLL_MS"
           value: "5000"
         - name: "QUORATE_SERVER_IMAGE"
-          value: "quorate/ensemble:0.4.0"
+          value: "quorate/ensemble:0.5.0"
         - name: "QUORATE_TOOLS_IMAGE"
-          value: "quorate/tools:0.4.0"
+          value: "quorate/tools:0.5.0"
         - name: "QUORATE_RESTRICTIONS"
           value: "{\"backupDestinations\":[],\"forbiddenFields\":[],\"ownSecrets\"\
             :[],\"ownServiceAccounts\":[\"quorate-quorate-operator\",\"quorate-quorate-operator-ensemble\"\
@@ -430,8 +430,8 @@ metadata:
     app.kubernetes.io/managed-by: "Helm"
     app.kubernetes.io/name: "quorate-operator"
     app.kubernetes.io/part-of: "quorate"
-    app.kubernetes.io/version: "0.4.0"
-    helm.sh/chart: "quorate-operator-0.4.0"
+    app.kubernetes.io/version: "0.5.0"
+    helm.sh/chart: "quorate-operator-0.5.0"
   name: "quorate-quorate-operator-members"
   namespace: "quorate-system"
 spec:
@@ -458,8 +458,8 @@ metadata:
     app.kubernetes.io/managed-by: "Helm"
     app.kubernetes.io/name: "quorate-operator"
     app.kubernetes.io/part-of: "quorate"
-    app.kubernetes.io/version: "0.4.0"
-    helm.sh/chart: "quorate-operator-0.4.0"
+    app.kubernetes.io/version: "0.5.0"
+    helm.sh/chart: "quorate-operator-0.5.0"
   name: "quorate-quorate-operator-lease"
   namespace: "quorate-system"
 rules:
@@ -489,8 +489,8 @@ metadata:
     app.kubernetes.io/managed-by: "Helm"
     app.kubernetes.io/name: "quorate-operator"
     app.kubernetes.io/part-of: "quorate"
-    app.kubernetes.io/version: "0.4.0"
-    helm.sh/chart: "quorate-operator-0.4.0"
+    app.kubernetes.io/version: "0.5.0"
+    helm.sh/chart: "quorate-operator-0.5.0"
   name: "quorate-quorate-operator-rollouts"
   namespace: "quorate-system"
 rules:
@@ -528,8 +528,8 @@ metadata:
     app.kubernetes.io/managed-by: "Helm"
     app.kubernetes.io/name: "quorate-operator"
     app.kubernetes.io/part-of: "quorate"
-    app.kubernetes.io/version: "0.4.0"
-    helm.sh/chart: "quorate-operator-0.4.0"
+    app.kubernetes.io/version: "0.5.0"
+    helm.sh/chart: "quorate-operator-0.5.0"
   name: "quorate-quorate-operator-lease"
   namespace: "quorate-system"
 roleRef:
@@ -550,8 +550,8 @@ metadata:
     app.kubernetes.io/managed-by: "Helm"
     app.kubernetes.io/name: "quorate-operator"
     app.kubernetes.io/part-of: "quorate"
-    app.kubernetes.io/version: "0.4.0"
-    helm.sh/chart: "quorate-operator-0.4.0"
+    app.kubernetes.io/version: "0.5.0"
+    helm.sh/chart: "quorate-operator-0.5.0"
   name: "quorate-quorate-operator-rollouts"
   namespace: "quorate-system"
 roleRef:
@@ -572,8 +572,8 @@ metadata:
     app.kubernetes.io/managed-by: "Helm"
     app.kubernetes.io/name: "quorate-operator"
     app.kubernetes.io/part-of: "quorate"
-    app.kubernetes.io/version: "0.4.0"
-    helm.sh/chart: "quorate-operator-0.4.0"
+    app.kubernetes.io/version: "0.5.0"
+    helm.sh/chart: "quorate-operator-0.5.0"
   name: "quorate-quorate-operator"
   namespace: "quorate-system"
 automountServiceAccountToken: false
