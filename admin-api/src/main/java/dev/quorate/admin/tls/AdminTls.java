@@ -14,7 +14,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
-/** Creates the TLS context with which an {@code AdminClient} calls members over HTTPS. */
+/** Creates the TLS context with which an {@code AdminClient} calls members over HTTPS, and the plugin the API server. */
 public final class AdminTls {
     private AdminTls() {}
 
@@ -70,7 +70,7 @@ public final class AdminTls {
             var host = serverName == null ? requestHost : serverName;
             if (host == null || !Certificates.isValidFor(chain[0], host)) {
                 throw new CertificateException(
-                        "The member's certificate " + Certificates.describeHosts(chain[0]) + ", not for " + host);
+                        "The server's certificate " + Certificates.describeHosts(chain[0]) + ", not for " + host);
             }
         }
 

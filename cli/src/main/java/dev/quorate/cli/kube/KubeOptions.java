@@ -1,12 +1,14 @@
 package dev.quorate.cli.kube;
 
 import dev.quorate.cli.terminal.CliException;
+import dev.quorate.cli.terminal.Terminal;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Objects;
+import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -27,38 +29,29 @@ final class KubeOptions {
             description = "The kubeconfig. Default: KUBECONFIG or ~/.kube/config.")
     private @Nullable Path kubeconfig;
 
-    KubernetesClient connect(Duration timeout) {
-        Config config = load();
-        // The library falls back to the current context, which would aim the command at another cluster.
-        String selected = config.getCurrentContext() == null
-                ? null
-                : config.getCurrentContext().getName();
-        if (context != null && !context.equals(selected)) {
-            throw CliException.usage("The kubeconfig has no context " + context);
+    KubernetesClient connect(Terminal terminal, Duration timeout) {
+        if (kubeconfig != null && !Files.isReadable(kubeconfig)) {
+            throw CliException.usage("Cannot read --kubeconfig " + kubeconfig);
         }
-        if (selected == null && (kubeconfig != null || System.getenv("KUBERNETES_SERVICE_HOST") == null)) {
+        List<Path> files = kubeconfig == null ? Kubeconfig.defaultFiles(terminal.environment()) : List.of(kubeconfig);
+        Optional<Kubeconfig> selected = Kubeconfig.select(files, context);
+        if (selected.isPresent()) {
+            return KubeconfigClient.create(selected.get(), terminal, config -> apply(config, timeout));
+        }
+        if (kubeconfig != null || !terminal.environment().containsKey("KUBERNETES_SERVICE_HOST")) {
             throw CliException.usage("No kubeconfig with a current context was found: use --kubeconfig or --context");
         }
-        config.setNamespace(
-                namespace != null ? namespace : Objects.requireNonNullElse(config.getNamespace(), "default"));
+        Config inPod = Config.autoConfigure(null);
+        apply(inPod, timeout);
+        return KubernetesClients.create(inPod);
+    }
+
+    private void apply(Config config, Duration timeout) {
+        String selected = namespace != null ? namespace : config.getNamespace();
+        config.setNamespace(selected == null || selected.isEmpty() ? "default" : selected);
         int timeoutMs = Math.clamp(timeout.toMillis(), 1, Integer.MAX_VALUE);
         config.setConnectionTimeout(timeoutMs);
         config.setRequestTimeout(timeoutMs);
         config.setRequestRetryBackoffLimit(1);
-        return KubernetesClients.create(config);
-    }
-
-    private Config load() {
-        if (kubeconfig != null && !Files.isReadable(kubeconfig)) {
-            throw CliException.usage("Cannot read --kubeconfig " + kubeconfig);
-        }
-        try {
-            return kubeconfig == null
-                    ? Config.autoConfigure(context)
-                    : Config.fromKubeconfig(context, kubeconfig.toFile());
-        } catch (RuntimeException e) {
-            // The parser's message quotes the file, which holds credentials.
-            throw CliException.usage("The kubeconfig is not valid: check it with 'kubectl config view'");
-        }
     }
 }

@@ -98,7 +98,7 @@ public final class KubeTarget implements Target {
     /** Returns a client whose default namespace is the Ensemble's. */
     public synchronized KubernetesClient client() {
         if (client == null) {
-            client = kube.connect(timeout.timeout());
+            client = kube.connect(terminal, timeout.timeout());
         }
         return client;
     }

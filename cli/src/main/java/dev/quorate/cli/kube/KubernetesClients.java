@@ -4,13 +4,16 @@ import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.http.AsyncBody;
+import io.fabric8.kubernetes.client.http.HttpClient;
 import io.fabric8.kubernetes.client.http.HttpRequest;
 import io.fabric8.kubernetes.client.http.HttpResponse;
 import io.fabric8.kubernetes.client.http.Interceptor;
 import io.fabric8.kubernetes.client.http.StandardHttpRequest;
+import io.fabric8.kubernetes.client.jdkhttp.JdkHttpClientFactory;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** Creates Kubernetes clients that limit the wait for a response's body. The library's timeout ends at the headers. */
@@ -25,10 +28,23 @@ public final class KubernetesClients {
     }
 
     static KubernetesClient create(Config config, Duration bodyTimeout) {
+        return create(config, new JdkHttpClientFactory(), Map.of(), bodyTimeout);
+    }
+
+    /** @param interceptors replace the library's of the same names */
+    static KubernetesClient create(Config config, HttpClient.Factory factory, Map<String, Interceptor> interceptors) {
+        return create(config, factory, interceptors, BODY_TIMEOUT);
+    }
+
+    private static KubernetesClient create(
+            Config config, HttpClient.Factory factory, Map<String, Interceptor> interceptors, Duration bodyTimeout) {
         return new KubernetesClientBuilder()
                 .withConfig(config)
-                .withHttpClientBuilderConsumer(
-                        http -> http.addOrReplaceInterceptor("body", new BodyTimeout(bodyTimeout)))
+                .withHttpClientFactory(factory)
+                .withHttpClientBuilderConsumer(http -> {
+                    interceptors.forEach(http::addOrReplaceInterceptor);
+                    http.addOrReplaceInterceptor("body", new BodyTimeout(bodyTimeout));
+                })
                 .build();
     }
 

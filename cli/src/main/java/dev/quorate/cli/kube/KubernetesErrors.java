@@ -10,6 +10,9 @@ public final class KubernetesErrors {
     private KubernetesErrors() {}
 
     public static CliException explain(KubernetesClientException e) {
+        if (e.getCause() instanceof CliException failedLogin) {
+            return failedLogin;
+        }
         if (e.getCode() <= 0) {
             return new CliException(
                     ExitCode.UNREACHABLE, "No response from the Kubernetes API server: " + CliException.describe(e), e);

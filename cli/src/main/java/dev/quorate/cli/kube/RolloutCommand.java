@@ -118,7 +118,7 @@ public final class RolloutCommand extends CliCommand {
     @Override
     protected void run() throws InterruptedException {
         checkArguments();
-        try (KubernetesClient client = kube.connect(timeout.timeout())) {
+        try (KubernetesClient client = kube.connect(terminal(), timeout.timeout())) {
             switch (action) {
                 case STATUS ->
                     watch.repeat(terminal(), output, INTERVAL, () -> {
