@@ -18,7 +18,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.PriorityBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
@@ -61,7 +61,7 @@ public final class TlsContext {
                 threads,
                 IDLE_THREAD_SECONDS,
                 TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
+                new PriorityBlockingQueue<>(),
                 Thread.ofPlatform().daemon().name("tls-" + name + "-", 1).factory());
         handshakes.allowCoreThreadTimeOut(true);
         logLoaded();
@@ -163,6 +163,7 @@ public final class TlsContext {
         return engine;
     }
 
+    /** They run only {@link HandshakeTasks}. */
     Executor handshakeThreads() {
         return handshakes;
     }

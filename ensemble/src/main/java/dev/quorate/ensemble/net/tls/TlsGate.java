@@ -55,7 +55,9 @@ final class TlsGate extends ChannelInboundHandlerAdapter {
 
     private @Nullable ChannelHandlerContext context;
     private @Nullable SSLEngine engine;
+    private @Nullable HandshakeTasks tasks;
     private @Nullable Future<?> timeout;
+    private long extendedMs;
     /** Whether the gate has opened, or the connection has failed or closed. */
     private boolean decided;
 
@@ -77,7 +79,14 @@ final class TlsGate extends ChannelInboundHandlerAdapter {
         context().flush(); // sends the first message of a dialed connection, which its engine has prepared
     }
 
+    /** The time in which the handshake has waited for this member does not count. */
     private void onTimeout() {
+        long owedMs = tasks == null ? 0 : tasks.busyMs() - extendedMs;
+        if (owedMs > 0) {
+            extendedMs += owedMs;
+            timeout = context().executor().schedule(this::onTimeout, owedMs, TimeUnit.MILLISECONDS);
+            return;
+        }
         fail((engine == null ? "it sent nothing" : "the TLS handshake did not complete") + " within " + timeoutMs
                 + " ms");
     }
@@ -87,7 +96,8 @@ final class TlsGate extends ChannelInboundHandlerAdapter {
         if (!decided) {
             tls.onHandshakeStarted();
         }
-        var handler = new SslHandler(new OffloadingEngine(started), tls.handshakeThreads()) {
+        tasks = new HandshakeTasks(tls.handshakeThreads(), context().channel());
+        var handler = new SslHandler(new OffloadingEngine(started), tasks) {
             // A handshake task can fail after the close. No handler is left then, and Netty logs a stack trace.
             @Override
             public void exceptionCaught(ChannelHandlerContext failed, Throwable cause) throws Exception {

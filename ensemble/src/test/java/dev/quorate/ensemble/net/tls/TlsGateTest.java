@@ -12,6 +12,7 @@ import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.DefaultChannelPipeline;
+import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
@@ -22,15 +23,18 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/** Tests what refused handshakes leave behind. The client, admin and peer ports all use the gate. */
+/** Tests handshakes that wait or are refused. The client, admin and peer ports all use the gate. */
 @Tag("integration")
 class TlsGateTest {
     private static final int ATTEMPTS = 10;
@@ -38,35 +42,52 @@ class TlsGateTest {
     /** A handshake record whose message is not a valid ClientHello. */
     private static final byte[] BAD_HELLO = {0x16, 3, 3, 0, 5, 1, 0, 0, 1, 0};
 
+    private final TestCa ca = new TestCa("ca");
+    private final AtomicInteger closed = new AtomicInteger();
+
+    @Test
+    void handshakeThatWaitsForTheMemberDoesNotTimeOut(@TempDir Path folder) throws Exception {
+        var context = newContext(folder);
+        var threads = (ThreadPoolExecutor) context.handshakeThreads();
+        var release = new CompletableFuture<Boolean>();
+        for (int i = 0; i < threads.getCorePoolSize(); i++) {
+            threads.execute(new HandshakeTasks.Task(0, release::join));
+        }
+        var group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+        try (var client = Executors.newVirtualThreadPerTaskExecutor()) {
+            var sockets = ca.anonymousContext().getSocketFactory();
+            var address = listen(group, context, 5_000);
+            var handshake = client.submit(() -> {
+                try (var socket = (SSLSocket) sockets.createSocket(address.getAddress(), address.getPort())) {
+                    socket.startHandshake();
+                    return socket.getSession().isValid();
+                }
+            });
+            await().atMost(LIMIT).until(() -> !threads.getQueue().isEmpty());
+            // A later connection that sends nothing shows that the timeout has passed.
+            try (var silent = new Socket(address.getAddress(), address.getPort())) {
+                assertThat(silent.getInputStream().read()).isEqualTo(-1);
+            }
+            release.complete(true);
+            assertThat(handshake.get()).isTrue();
+            assertThat(context.failedHandshakes()).isOne();
+        } finally {
+            release.complete(true);
+            group.shutdownGracefully(0, LIMIT.toSeconds(), TimeUnit.SECONDS).sync();
+        }
+    }
+
     @Test
     void handshakeThatFailsAfterTheCloseLogsNoStackTrace(@TempDir Path folder) throws Exception {
-        var keys = new TestCa("ca").issue("CN=member").writeKeyStore(folder.resolve("keys"), "JKS", "");
-        var files = new TlsFiles(new TlsFiles.Store(keys, "", null), null, null, null);
-        var options = new TlsOptions(List.of("TLSv1.3"), List.of(), ClientAuth.NONE, false, false, false, false);
-        var context = new TlsContext("client", new TlsSettings.Profile(files, options, TlsMaterial.load(files)));
-        var tls = new PortTls(PortMode.TLS, context, ClientAuth.NONE, HostCheck.NONE, (int) LIMIT.toMillis());
+        var context = newContext(folder);
         var threads = (ThreadPoolExecutor) context.handshakeThreads();
-        var closed = new AtomicInteger();
         var nettyLog = new ListAppender<ILoggingEvent>();
         nettyLog.start();
         var logger = (Logger) LoggerFactory.getLogger(DefaultChannelPipeline.class);
         logger.addAppender(nettyLog);
         var group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
         try {
-            var address = (InetSocketAddress) new ServerBootstrap()
-                    .group(group)
-                    .channel(NioServerSocketChannel.class)
-                    .childHandler(new ChannelInitializer<Channel>() {
-                        @Override
-                        protected void initChannel(Channel channel) {
-                            tls.accept(channel, reason -> {});
-                            channel.closeFuture().addListener(done -> closed.incrementAndGet());
-                        }
-                    })
-                    .bind(InetAddress.getLoopbackAddress(), 0)
-                    .sync()
-                    .channel()
-                    .localAddress();
+            var address = listen(group, context, (int) LIMIT.toMillis());
             for (int i = 0; i < ATTEMPTS; i++) {
                 try (var socket = new Socket(address.getAddress(), address.getPort())) {
                     // The second record is still buffered when the first one fails.
@@ -87,5 +108,30 @@ class TlsGateTest {
         assertThat(nettyLog.list).isEmpty();
         assertThat(context.failedHandshakes()).isEqualTo(ATTEMPTS);
         assertThat(context.outstandingHandshakes()).isZero();
+    }
+
+    private TlsContext newContext(Path folder) throws Exception {
+        var keys = ca.issue("CN=member").writeKeyStore(folder.resolve("keys"), "JKS", "");
+        var files = new TlsFiles(new TlsFiles.Store(keys, "", null), null, null, null);
+        var options = new TlsOptions(List.of("TLSv1.3"), List.of(), ClientAuth.NONE, false, false, false, false);
+        return new TlsContext("client", new TlsSettings.Profile(files, options, TlsMaterial.load(files)));
+    }
+
+    private InetSocketAddress listen(EventLoopGroup group, TlsContext context, int timeoutMs) throws Exception {
+        var tls = new PortTls(PortMode.TLS, context, ClientAuth.NONE, HostCheck.NONE, timeoutMs);
+        return (InetSocketAddress) new ServerBootstrap()
+                .group(group)
+                .channel(NioServerSocketChannel.class)
+                .childHandler(new ChannelInitializer<Channel>() {
+                    @Override
+                    protected void initChannel(Channel channel) {
+                        tls.accept(channel, reason -> {});
+                        channel.closeFuture().addListener(done -> closed.incrementAndGet());
+                    }
+                })
+                .bind(InetAddress.getLoopbackAddress(), 0)
+                .sync()
+                .channel()
+                .localAddress();
     }
 }
