@@ -274,16 +274,6 @@ class SimulationTest {
         }
     }
 
-    /** In this run, one reply to the quiet client exceeds the limit on unread output by itself. */
-    @Test
-    @Tag("integration")
-    void floodIsNotBlamedForAReplyAboveTheWholeLimit() {
-        Simulation.Result result = Simulation.run(Schedule.of(1_000_832, SECONDS), null);
-        assertThat(result.options().faults().has(Fault.TINY_LIMITS)).isTrue();
-        assertThat(result.options().faults().has(Fault.FLOOD)).isTrue();
-        assertThat(result.failure()).isNull();
-    }
-
     /** Each rollback fails its run unless the member is detected, quarantines its data and is readmitted. */
     @Test
     void rolledBackDiskIsQuarantinedAndItsMemberReadmitted() {

@@ -195,6 +195,7 @@ class FullPodTest {
         limitBytes = (long) limitMiB << 20;
         cluster.startOperator();
         // The budget has its defaults. The timeouts allow for a busy machine, and only one snapshot retains the log.
+        // Stalled clients are closed as if their sessions were of the usual length.
         create("""
                 apiVersion: quorate.dev/v1alpha1
                 kind: Ensemble
@@ -207,6 +208,7 @@ class FullPodTest {
                     maxClientCnxns: '0'
                     minSessionTimeout: '300000'
                     maxSessionTimeout: '%d'
+                    quorate.slowClientTimeoutMs: '15000'
                     quorate.peerTimeoutMs: '20000'
                     autopurge.snapRetainCount: '1'
                 """.formatted(replicas, limitMiB, MemberMemory.JVM_FLAG, GreedyClients.SESSION_TIMEOUT_MS));

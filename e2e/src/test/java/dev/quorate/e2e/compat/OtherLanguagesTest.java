@@ -2,15 +2,26 @@ package dev.quorate.e2e.compat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.quorate.e2e.process.EnsembleProcesses;
 import dev.quorate.e2e.process.ServerKind;
+import dev.quorate.testkit.RawClient;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.retry.RetryNTimes;
+import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +33,10 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(SharedEnsemble.class)
 class OtherLanguagesTest {
     private static final int LIMIT_SECONDS = 180;
+    private static final int WAITING_TIMEOUT_MS = 4_000;
+    /** With a megabyte each, they take all that one address gets. */
+    private static final int STALLED_SENDERS = 9;
+
     private static final String GO_CLIENT = "github.com/go-zookeeper/zk@v1.0.4";
 
     @TempDir
@@ -84,6 +99,67 @@ class OtherLanguagesTest {
                 "cc -DTHREADED -o c_check c_check.c -lzookeeper_mt -lpthread && ./c_check " + ensemble.connectString());
     }
 
+    /**
+     * Stalled senders hold the memory for large requests, so each client's write waits for three of its session timeouts.
+     * Its pings wait behind that write.
+     */
+    @Test
+    void clientsStayConnectedWhileTheyWaitForTheMember() throws Exception {
+        var python = Kazoo.python();
+        for (String name : List.of("kazoo_check.py", "go_check.go", "c_check.c")) {
+            program(name);
+        }
+        require("go, and " + GO_CLIENT, "go mod init check && go get " + GO_CLIENT + " && go build go_check.go");
+        require("a C compiler and libzookeeper-mt-dev", "cc -DTHREADED -o c_check c_check.c -lzookeeper_mt -lpthread");
+        var commands = Map.of("kazoo", python + " kazoo_check.py", "go", "./go_check", "c", "./c_check");
+        var options = new EnsembleProcesses.Options(ServerKind.QUORATE, folder.resolve("ensemble"), 1);
+        try (var ensemble = EnsembleProcesses.start(options);
+                var java = new ZooKeeper(ensemble.connectString(), WAITING_TIMEOUT_MS, event -> {});
+                var curator = CuratorFrameworkFactory.newClient(
+                        ensemble.connectString(), WAITING_TIMEOUT_MS, 60_000, new RetryNTimes(0, 0));
+                var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            curator.start();
+            curator.create().creatingParentsIfNeeded().forPath("/ready/curator");
+            curator.create().forPath("/ready/java");
+            List<Future<?>> clients = new ArrayList<>();
+            commands.forEach((name, command) -> clients.add(threads.submit(() -> {
+                assertPasses(name, command + " " + ensemble.connectString() + " wait");
+                return name;
+            })));
+            await().atMost(Duration.ofSeconds(LIMIT_SECONDS))
+                    .until(() -> java.getChildren("/ready", false).size() == 5);
+
+            for (int i = 0; i < STALLED_SENDERS; i++) {
+                var stalled = new RawClient(ensemble.member(1).clientSocket());
+                stalled.handshake(RawClient.Session.NONE, 3 * WAITING_TIMEOUT_MS, 0);
+                stalled.sendBytes(ByteBuffer.allocate(100).putInt(1_000_000).array());
+                clients.add(threads.submit(() -> awaitReset(stalled)));
+            }
+            curator.create().forPath("/start");
+            clients.add(threads.submit(() -> java.setData("/ready/java", new byte[50_000], -1)));
+            clients.add(threads.submit(() -> curator.setData().forPath("/ready/curator", new byte[50_000])));
+            for (Future<?> client : clients) {
+                client.get();
+            }
+            long startMs = java.exists("/start", false).getCtime();
+            for (String name : java.getChildren("/ready", false)) {
+                assertThat(java.exists("/ready/" + name, false).getMtime() - startMs)
+                        .as("the wait of " + name)
+                        .isGreaterThan(WAITING_TIMEOUT_MS);
+            }
+        }
+    }
+
+    private static void awaitReset(RawClient stalled) {
+        try (stalled) {
+            while (stalled.receive() != null) {
+                // Only the end of the connection matters.
+            }
+        } catch (IOException reset) {
+            // The member has closed it.
+        }
+    }
+
     private void require(String tools, String setUp) throws IOException, InterruptedException {
         var result = run(setUp);
         assertThat(result.code())
@@ -104,7 +180,7 @@ class OtherLanguagesTest {
     }
 
     private Result run(String command) throws IOException, InterruptedException {
-        var output = folder.resolve("output");
+        var output = Files.createTempFile(folder, "output", ".txt");
         var process = new ProcessBuilder("sh", "-c", command)
                 .directory(folder.toFile())
                 .redirectErrorStream(true)

@@ -1,4 +1,4 @@
-/* Exercises the C client against a running ensemble: c_check CONNECT_STRING. Exits with 0 if all checks pass. */
+/* Exercises the C client against a running ensemble: c_check CONNECT_STRING [wait]. Exits with 0 if all checks pass. */
 #include <pthread.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -90,15 +90,36 @@ static void ephemeral_goes_with_its_session(zhandle_t *client, const char *hosts
     await(&gone);
 }
 
+static void on_go(zhandle_t *client, int type, int state, const char *path, void *go) {
+    HOLDS(type == ZOO_CREATED_EVENT);
+    set(go);
+}
+
+/* A lost connection would fail the write. */
+static void waits_for_the_member(zhandle_t *client) {
+    static char data[50000];
+    int go = 0;
+    HOLDS(zoo_wexists(client, "/start", on_go, &go, NULL) == ZNONODE);
+    HOLDS(create(client, "/ready/c", 0) == ZOK);
+    pthread_mutex_lock(&mutex);
+    while (!go) pthread_cond_wait(&changed, &mutex);
+    pthread_mutex_unlock(&mutex);
+    HOLDS(zoo_set(client, "/ready/c", data, sizeof data, -1) == ZOK);
+}
+
 int main(int count, char **arguments) {
     int connected = 0;
-    HOLDS(count == 2);
+    HOLDS(count >= 2);
     zoo_set_debug_level(ZOO_LOG_LEVEL_ERROR);
     zhandle_t *client = connect_to(arguments[1], &connected);
-    HOLDS(create(client, "/c", 0) == ZOK);
-    versioned_writes(client);
-    sequence(client);
-    ephemeral_goes_with_its_session(client, arguments[1]);
+    if (count == 3) {
+        waits_for_the_member(client);
+    } else {
+        HOLDS(create(client, "/c", 0) == ZOK);
+        versioned_writes(client);
+        sequence(client);
+        ephemeral_goes_with_its_session(client, arguments[1]);
+    }
     HOLDS(zookeeper_close(client) == ZOK);
     puts("c: all checks passed");
     return 0;

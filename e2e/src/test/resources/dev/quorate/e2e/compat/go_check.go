@@ -1,4 +1,4 @@
-// Exercises the Go client against a running ensemble: go_check CONNECT_STRING. Exits with 0 if all checks pass.
+// Exercises the Go client against a running ensemble: go_check CONNECT_STRING [wait]. Exits with 0 if all checks pass.
 package main
 
 import (
@@ -109,14 +109,28 @@ func lockIsHandedOn(conn *zk.Conn, hosts []string) {
 	hold(waiting.Unlock())
 }
 
+// A lost connection would fail the write.
+func waitsForTheMember(conn *zk.Conn) {
+	_, _, start, err := conn.ExistsW("/start")
+	hold(err)
+	create(conn, "/ready/go", 0)
+	<-start
+	_, err = conn.Set("/ready/go", make([]byte, 50000), -1)
+	hold(err)
+}
+
 func main() {
 	hosts := strings.Split(os.Args[1], ",")
 	conn := connect(hosts)
-	create(conn, "/go", 0)
-	versionedWrites(conn)
-	ephemeralGoesWithItsSession(conn, hosts)
-	childrenAndSequences(conn)
-	lockIsHandedOn(conn, hosts)
+	if len(os.Args) == 3 {
+		waitsForTheMember(conn)
+	} else {
+		create(conn, "/go", 0)
+		versionedWrites(conn)
+		ephemeralGoesWithItsSession(conn, hosts)
+		childrenAndSequences(conn)
+		lockIsHandedOn(conn, hosts)
+	}
 	conn.Close()
 	fmt.Println("go: all checks passed")
 }

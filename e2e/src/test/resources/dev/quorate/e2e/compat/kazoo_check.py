@@ -1,4 +1,4 @@
-"""Exercises kazoo against a running ensemble: kazoo_check.py CONNECT_STRING. Exits with 0 if all checks pass."""
+"""Exercises kazoo against a running ensemble: kazoo_check.py CONNECT_STRING [wait]. Exits with 0 if all checks pass."""
 import subprocess
 import sys
 import threading
@@ -83,16 +83,28 @@ def lock_is_handed_on(client, hosts):
     waiting.release()
 
 
+def waits_for_the_member(client):
+    """A lost connection would fail the write."""
+    start = threading.Event()
+    client.exists("/start", watch=lambda event: start.set())
+    client.create("/ready/kazoo")
+    start.wait()
+    client.set("/ready/kazoo", bytes(50000))
+
+
 def main():
     hosts = sys.argv[1]
     if sys.argv[2:] == ["hold"]:
         hold_lock(hosts)
     client = connect(hosts)
-    versioned_writes(client)
-    ephemeral_goes_with_its_session(client, hosts)
-    children_watch(client)
-    sequence(client)
-    lock_is_handed_on(client, hosts)
+    if sys.argv[2:] == ["wait"]:
+        waits_for_the_member(client)
+    else:
+        versioned_writes(client)
+        ephemeral_goes_with_its_session(client, hosts)
+        children_watch(client)
+        sequence(client)
+        lock_is_handed_on(client, hosts)
     client.stop()
     client.close()
     print("kazoo: all checks passed")

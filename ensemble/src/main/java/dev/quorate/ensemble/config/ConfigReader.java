@@ -374,6 +374,7 @@ final class ConfigReader {
                         values.get(Settings.MAX_CNXNS),
                         values.get(Settings.HANDSHAKE_TIMEOUT_MS),
                         values.get(Settings.SLOW_CLIENT_TIMEOUT_MS),
+                        file.has(Settings.SLOW_CLIENT_TIMEOUT_MS) ? values.get(Settings.SLOW_CLIENT_TIMEOUT_MS) : 0,
                         values.get(Settings.CLIENT_QUEUE_LIMIT),
                         values.get(Settings.CLIENT_QUEUE_BYTES),
                         values.get(Settings.UNREAD_BYTES)),

@@ -128,12 +128,13 @@ public final class Settings {
             "quorate.slowClientTimeoutMs",
             integer(100, 3_600_000, "ms"),
             "15000",
-            "A client that reads none of its pending data for this long is disconnected.");
+            "Time to read the answer to a four-letter word. If it is set, it also replaces the session timeout as the "
+                    + "time after which a [stalled client](limits.md#flow-control) is disconnected.");
     public static final Setting<Integer> CLIENT_QUEUE_LIMIT = define(
             "quorate.clientQueueLimit",
             integer(1000, 10_000_000, "messages"),
             "100000",
-            "Replies and events queued for one client. Above the limit, it is disconnected.");
+            "Replies and events queued for one client. Above the limit, its requests wait.");
     public static final Setting<Long> CLIENT_QUEUE_BYTES = define(
             "quorate.clientQueueBytesLimit",
             number(1 << 10, 1L << 40, "bytes"),
@@ -143,8 +144,8 @@ public final class Settings {
             "quorate.unreadBytesLimit",
             number(1 << 20, 1L << 40, "bytes"),
             128L << 20,
-            "Data queued for all clients, including full socket buffers. Above the limit, large replies and the reads "
-                    + "of clients with a queue wait; above twice the limit, the client with the largest queue is disconnected. "
+            "Data queued for all clients, including that in socket buffers. Above the limit, large replies and the reads "
+                    + "of clients with a queue wait. It also limits [watch events and receive buffers](limits.md#flow-control). "
                     + FROM_BUDGET);
     public static final Setting<Integer> REPLY_BYTES = define(
             "quorate.replyBytesLimit",

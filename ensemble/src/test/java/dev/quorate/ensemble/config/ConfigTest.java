@@ -118,7 +118,7 @@ class ConfigTest {
         assertThat(sessionValues(config)).containsExactly(100, 150, 5000, 1100, 1200, 1300, 1700, 70_000, 80_000L);
         assertThat(config.clients())
                 .isEqualTo(new ClientLimits(
-                        new ClientLimits.Connections(0, 7, 120, 130, 1400, 90_000, 9_000_000),
+                        new ClientLimits.Connections(0, 7, 120, 130, 130, 1400, 90_000, 9_000_000),
                         new ClientLimits.Requests(
                                 4096, 11, 8, 2_000_000, config.memory().budget().partialRequestBytes())));
         assertThat(config.peers().timeoutMs()).isEqualTo(77);

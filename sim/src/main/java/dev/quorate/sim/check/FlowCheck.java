@@ -2,12 +2,15 @@ package dev.quorate.sim.check;
 
 import dev.quorate.ensemble.member.client.admission.AdmissionControl;
 import dev.quorate.ensemble.member.client.admission.ClientLimits;
+import dev.quorate.ensemble.member.client.admission.ConnectionFlow;
+import dev.quorate.ensemble.tree.model.WatchEvent;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 
 /**
  * Checks that the clients of one process stay within its memory. It adds up what the simulated sockets hold, and does
- * not rely on the member's own counts.
+ * not rely on the member's own counts. {@link ProgressCheck} checks which clients it disconnects.
  */
 public final class FlowCheck {
     /** The last connection that finds room may pass this many requests. */
@@ -27,18 +30,23 @@ public final class FlowCheck {
         /** The length of a large request whose rest the member is reading, or 0. */
         int largeRequestBytes();
 
-        /** The output in the member and in its socket. */
+        /** The replies and encoded events that the socket has not accepted completely, and what the kernel has not sent. */
         long unreadBytes();
 
-        /** Whether output waits because the socket takes no more. */
-        boolean isSocketFull();
+        /** The largest reply or event that it was ever sent. */
+        long largestMessageBytes();
+
+        /** The events that the socket has not begun to send. */
+        List<WatchEvent> events();
+
+        ProgressCheck progress();
     }
 
     private final int member;
     private final ClientLimits limits;
     private final AdmissionControl admission;
     private final Set<Holdings> open = new LinkedHashSet<>();
-    private long exhaustions;
+    private final Set<String> tenants = new LinkedHashSet<>();
 
     public FlowCheck(int member, ClientLimits limits, AdmissionControl admission) {
         this.member = member;
@@ -54,16 +62,36 @@ public final class FlowCheck {
         open.remove(connection);
     }
 
-    /** Counts the batches after which so many bytes of requests were held that not even a ping may be read. */
-    public long exhaustions() {
-        return exhaustions;
+    public void onTenant(String name) {
+        tenants.add(name);
+    }
+
+    /** The member's timer for stalled clients is about to run. */
+    public void beforeTimer() {
+        open.forEach(each -> each.progress().beforeTimer());
+    }
+
+    /** Only the client that is furthest behind may be closed for its events, and only if they do not fit. */
+    public void onEvictedForEvents(Holdings evicted) {
+        long allBytes = open.stream().mapToLong(FlowCheck::eventBytes).sum();
+        InvariantViolation.unless(
+                2 * allBytes > limits.connections().maxTotalUnreadBytes()
+                        && open.stream().allMatch(each -> eventBytes(each) <= eventBytes(evicted)),
+                () -> "Member %d evicted the wrong client: it had %d of %d bytes of events"
+                        .formatted(member, eventBytes(evicted), allBytes));
+    }
+
+    private static long eventBytes(Holdings connection) {
+        return connection.events().stream().mapToLong(ConnectionFlow::sizeOf).sum();
     }
 
     public void afterBatch() {
         long unanswered = 0;
         long pings = 0;
         long largeBytes = 0;
-        long stuckBytes = 0;
+        long unreadBytes = 0;
+        long unavoidableBytes = 0;
+        long eventBytes = 0;
         boolean hasRequests = false;
         for (Holdings each : open) {
             require(
@@ -73,26 +101,37 @@ public final class FlowCheck {
             unanswered += each.unanswered();
             pings += each.unansweredPings();
             largeBytes += each.largeRequestBytes();
-            stuckBytes += each.isSocketFull() ? each.unreadBytes() : 0;
+            unreadBytes += each.unreadBytes();
+            // Replies to the writes that were admitted cannot wait.
+            unavoidableBytes += limits.sockets().sendBytes()
+                    + (limits.requests().perConnection() + MAX_OVERSHOOT_REQUESTS) * each.largestMessageBytes();
+            eventBytes = Math.max(eventBytes, eventBytes(each));
             hasRequests |= each.unanswered() > 0 || each.hasBacklog();
         }
         ClientLimits.Requests requests = limits.requests();
-        require("requests", unanswered - pings, 2L * requests.total() + MAX_OVERSHOOT_REQUESTS);
-        require("bytes of partial requests", largeBytes, requests.partialBytes() + requests.maxPacketBytes());
+        long maxRequests = 2L * requests.total();
+        require("requests", unanswered - pings, withGuarantees(maxRequests, MAX_OVERSHOOT_REQUESTS));
         require(
-                "bytes for clients that do not read",
-                stuckBytes,
-                3 * limits.connections().maxTotalUnreadBytes());
+                "bytes of partial requests",
+                largeBytes,
+                withGuarantees(requests.partialBytes(), requests.maxPacketBytes()));
+        long limitBytes = limits.connections().maxTotalUnreadBytes();
+        require("bytes for clients that do not read", unreadBytes, 2 * limitBytes + unavoidableBytes);
+        require("bytes of events for one client", eventBytes, limitBytes);
 
         AdmissionControl.Usage counted = admission.usage();
-        long oneReadEach = open.size() * ((long) limits.sockets().receiveBytes() + requests.maxPacketBytes());
+        long oneReadEach = open.size() * ((long) limits.sockets().sendBytes() + requests.maxPacketBytes());
         require("bytes of requests", counted.requestBytes(), hasRequests ? 2 * requests.totalBytes() + oneReadEach : 0);
         long expected = unanswered;
-        boolean isEmpty = counted.largeRequestBytes() == 0 && counted.bufferBytes() == 0;
+        boolean isEmpty = counted.partialBytes() == 0 && counted.outputBytes() == 0 && counted.eventBytes() == 0;
         InvariantViolation.unless(
-                counted.requests() == expected && (isEmpty || !open.isEmpty()),
+                counted.requests() == expected && counted.outputBytes() >= unreadBytes && (isEmpty || !open.isEmpty()),
                 () -> "Member %d counts %s for %d connections".formatted(member, counted, open.size()));
-        exhaustions += counted.requestBytes() >= requests.totalBytes() / 2 ? 1 : 0;
+    }
+
+    /** The last addition may exceed a limit, and so may each tenant's guarantee of 1/32. */
+    private long withGuarantees(long limit, long addition) {
+        return limit + addition + tenants.size() * (limit / 32 + addition);
     }
 
     private void require(String what, long held, long limit) {

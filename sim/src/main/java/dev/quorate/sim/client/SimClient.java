@@ -65,7 +65,6 @@ public final class SimClient implements SimClientConnection.Inbound {
     private Consumer<String> onWritten = path -> {};
     private int dropped;
     private int evictions;
-    private long replyBytesAtEviction;
     private int connections;
 
     /** The only process that it connects to, or null for any. */
@@ -255,11 +254,6 @@ public final class SimClient implements SimClientConnection.Inbound {
     /** How often flow control has disconnected it. */
     public int evictions() {
         return evictions;
-    }
-
-    /** The largest reply that was waiting for it at its last eviction. */
-    public long replyBytesAtEviction() {
-        return replyBytesAtEviction;
     }
 
     /** How many connections it has opened. */
@@ -548,7 +542,6 @@ public final class SimClient implements SimClientConnection.Inbound {
         if (connection == from) {
             if (from.wasEvicted()) {
                 evictions++;
-                replyBytesAtEviction = from.replyBytesAtEviction();
             } else if (from.closedByMember() && sessionId != 0) {
                 dropped += members.stream().anyMatch(member -> member.process() == from.process() && member.isMember())
                         ? 1

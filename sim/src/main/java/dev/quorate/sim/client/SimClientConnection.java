@@ -30,7 +30,6 @@ final class SimClientConnection implements ClientConnection, SimSocket.Link {
     private static final long DELAY_MIN_NS = 50_000;
     private static final long DELAY_MEAN_NS = 500_000;
     private static final int SMALL_REQUEST_BYTES = 30;
-    private static final int EVENT_BYTES = 64;
 
     private final Scheduler scheduler;
     private final SimRandom random;
@@ -51,7 +50,6 @@ final class SimClientConnection implements ClientConnection, SimSocket.Link {
 
     private boolean acceptsReadOnly;
     private boolean evicted;
-    private long replyBytesAtEviction;
     private int credit;
     private long slowUntilNs;
     private long slowReadNs;
@@ -240,7 +238,7 @@ final class SimClientConnection implements ClientConnection, SimSocket.Link {
             context.invariants().migration().onRefusal(requestedSession);
         }
         if (timeoutMs > 0) {
-            socket().flow().onSessionEstablished();
+            socket().onSessionEstablished(timeoutMs);
         }
         socket().queue(0, false, () -> client.connected(this, timeoutMs, sessionId, password));
     }
@@ -268,7 +266,13 @@ final class SimClientConnection implements ClientConnection, SimSocket.Link {
     @Override
     public void sendWatchEvent(WatchEvent event) {
         context.sessions().sent(process.id(), session, beganZxid, event.zxid());
-        socket().queue(EVENT_BYTES, false, () -> client.event(this, event));
+        socket().queue(event, () -> client.event(this, event));
+    }
+
+    @Override
+    public void sendKeepAlive(long zxid) {
+        context.sessions().onPing(process.id(), session, scheduler.nowNs());
+        socket().queue(0, false, () -> client.reply(this, PING_XID, zxid, Response.Done.DONE));
     }
 
     @Override
@@ -293,9 +297,8 @@ final class SimClientConnection implements ClientConnection, SimSocket.Link {
     }
 
     @Override
-    public void onEvicted(long largestReplyBytes) {
+    public void onEvicted() {
         evicted = true;
-        replyBytesAtEviction = largestReplyBytes;
         lastToClientNs = Math.max(lastToClientNs, scheduler.nowNs() + delayNs());
         scheduler.at(lastToClientNs, this::breakNow);
     }
@@ -314,10 +317,6 @@ final class SimClientConnection implements ClientConnection, SimSocket.Link {
 
     boolean wasEvicted() {
         return evicted;
-    }
-
-    long replyBytesAtEviction() {
-        return replyBytesAtEviction;
     }
 
     boolean closedByMember() {
@@ -349,6 +348,9 @@ final class SimClientConnection implements ClientConnection, SimSocket.Link {
 
     @Override
     public void setTenant(String name, boolean leavesReserve) {
+        if (leavesReserve) {
+            process.flowCheck().onTenant(name);
+        }
         socket().flow().setTenant(leavesReserve ? name : null);
     }
 

@@ -3,11 +3,15 @@ package dev.quorate.sim.client;
 import dev.quorate.ensemble.member.client.admission.ClientLimits;
 import dev.quorate.ensemble.member.client.admission.ClientSocket;
 import dev.quorate.ensemble.member.client.admission.ConnectionFlow;
+import dev.quorate.ensemble.member.client.admission.Pause;
 import dev.quorate.ensemble.member.port.ClientConnection;
 import dev.quorate.ensemble.member.port.ClientListener.ClientRequest;
 import dev.quorate.ensemble.member.refusal.Cause;
 import dev.quorate.ensemble.tree.model.Request;
+import dev.quorate.ensemble.tree.model.WatchEvent;
 import dev.quorate.sim.check.FlowCheck;
+import dev.quorate.sim.check.InvariantViolation;
+import dev.quorate.sim.check.ProgressCheck;
 import dev.quorate.sim.member.SimContext;
 import dev.quorate.sim.member.SimProcess;
 import java.util.ArrayDeque;
@@ -15,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The member's end of a simulated connection. It takes the place of Netty and the kernel, and carries out the decisions of
@@ -28,8 +33,7 @@ final class SimSocket implements ClientSocket, FlowCheck.Holdings {
         /** Carries these bytes, which complete these messages. The client calls {@link #onConsumed} when it has read them. */
         void transmit(long bytes, List<Runnable> messages);
 
-        /** @param largestReplyBytes the largest reply or event that was waiting for the client */
-        void onEvicted(long largestReplyBytes);
+        void onEvicted();
     }
 
     /** A request in the receive buffer. */
@@ -45,7 +49,7 @@ final class SimSocket implements ClientSocket, FlowCheck.Holdings {
         }
     }
 
-    private record Outgoing(long bytes, Runnable delivery) {}
+    private record Outgoing(long bytes, @Nullable WatchEvent event, Runnable delivery) {}
 
     private final SimContext context;
     private final SimProcess process;
@@ -55,11 +59,18 @@ final class SimSocket implements ClientSocket, FlowCheck.Holdings {
     private final ConnectionFlow flow;
     private final Deque<Incoming> received = new ArrayDeque<>();
     private final Deque<Outgoing> outgoing = new ArrayDeque<>();
+    private final ProgressCheck progress = new ProgressCheck();
+
+    /** The events among {@link #outgoing} of which the socket has accepted nothing. */
+    private final Deque<WatchEvent> events = new ArrayDeque<>();
 
     /** Output of the loop's current batch that the flow has not counted. */
     private long uncountedBytes;
 
+    /** The size of {@link #outgoing}, without {@link #events}. */
     private long outgoingBytes;
+
+    private long largestMessageBytes;
 
     /** The part of the first outgoing message that the socket has accepted. */
     private long acceptedBytes;
@@ -68,6 +79,9 @@ final class SimSocket implements ClientSocket, FlowCheck.Holdings {
     private List<ClientRequest> inTransit = List.of();
 
     private long sendBufferBytes;
+    private long reportedUnsentBytes;
+    private long consumedBytes;
+    private boolean moved;
     private int backlog;
     private int unanswered;
     private int unansweredPings;
@@ -86,6 +100,12 @@ final class SimSocket implements ClientSocket, FlowCheck.Holdings {
 
     ConnectionFlow flow() {
         return flow;
+    }
+
+    void onSessionEstablished(int timeoutMs) {
+        int configuredMs = process.flowOptions().limits().connections().stallTimeoutMs();
+        progress.onSessionEstablished(configuredMs > 0 ? configuredMs : timeoutMs);
+        flow.onSessionEstablished(timeoutMs);
     }
 
     /** The first bytes of a request have arrived, or all of them. */
@@ -110,14 +130,15 @@ final class SimSocket implements ClientSocket, FlowCheck.Holdings {
     }
 
     private void readOnce() {
-        for (int left = sizes.receiveBytes(); left > 0 && canRead(); ) {
+        for (int left = sizes.sendBytes(); left > 0 && canRead(); ) {
             Incoming next = received.element();
             boolean isLarge = next.bytes >= sizes.largeBytes();
             int upTo = isLarge && next.readBytes == 0 ? 1 : next.arrivedBytes;
             left -= upTo - next.readBytes;
             next.readBytes = upTo;
+            moved = true;
             if (upTo < next.bytes) {
-                flow.onPartialRequest(next.bytes, upTo);
+                flow.onPartialRequest(next.bytes);
                 return;
             }
             received.remove();
@@ -128,13 +149,36 @@ final class SimSocket implements ClientSocket, FlowCheck.Holdings {
 
     private List<ClientRequest> poll(int replies) {
         unanswered -= replies;
+        reportSendBuffer();
         List<ClientRequest> admitted = flow.poll(replies, outgoing.size(), !outgoing.isEmpty());
         backlog -= admitted.size();
         unanswered += admitted.size();
         for (ClientRequest each : admitted) {
             unansweredPings += each.request() instanceof Request.Ping ? 1 : 0;
         }
+        Incoming next = received.peek();
+        boolean owesRest = next != null && next.readBytes == next.arrivedBytes;
+        progress.onPolled(
+                context.scheduler().nowNs(),
+                moved,
+                isBackedUp() || owesRest,
+                isBackedUp() || (owesRest && flow.pause() == Pause.NONE));
+        moved = false;
         return admitted;
+    }
+
+    /** Half of a full buffer is on its way to the client, and the other half is not sent. */
+    private long unsentBytes() {
+        return Math.max(0, sendBufferBytes - sizes.sendBytes() / 2);
+    }
+
+    private boolean isBackedUp() {
+        return !outgoing.isEmpty() || reportedUnsentBytes > 0;
+    }
+
+    private void reportSendBuffer() {
+        reportedUnsentBytes = unsentBytes();
+        flow.onSendBuffer(reportedUnsentBytes, consumedBytes);
     }
 
     private void pass(List<ClientRequest> admitted) {
@@ -151,15 +195,24 @@ final class SimSocket implements ClientSocket, FlowCheck.Holdings {
                 : Stream.concat(first.stream(), second.stream()).toList();
     }
 
-    /** Queues a reply or an event until {@link #flush}. */
+    /** Queues a reply until {@link #flush}. */
     void queue(long bytes, boolean answersPing, Runnable delivery) {
         unansweredPings -= answersPing ? 1 : 0;
-        outgoing.add(new Outgoing(bytes, delivery));
+        outgoing.add(new Outgoing(bytes, null, delivery));
+        largestMessageBytes = Math.max(largestMessageBytes, bytes);
         outgoingBytes += bytes;
         uncountedBytes += bytes;
-        if (bytes >= sizes.largeBytes()) {
+        if (bytes >= sizes.smallBytes()) {
             countQueued();
         }
+    }
+
+    void queue(WatchEvent event, Runnable delivery) {
+        int bytes = ConnectionFlow.sizeOf(event);
+        outgoing.add(new Outgoing(bytes, event, delivery));
+        events.add(event);
+        largestMessageBytes = Math.max(largestMessageBytes, bytes);
+        flow.onEvent(event);
     }
 
     boolean hasTooMuchOutput() {
@@ -177,14 +230,18 @@ final class SimSocket implements ClientSocket, FlowCheck.Holdings {
     }
 
     private void countQueued() {
-        flow.onQueued(uncountedBytes);
-        uncountedBytes = 0;
+        if (uncountedBytes > 0) {
+            flow.onQueued(uncountedBytes);
+            uncountedBytes = 0;
+        }
     }
 
     /** The client has read these bytes. The process learns of it only if output waits. */
     void onConsumed(long bytes) {
         sendBufferBytes -= bytes;
-        if (!outgoing.isEmpty()) {
+        consumedBytes += bytes;
+        if (isBackedUp()) {
+            moved |= bytes > 0;
             process.post("writable", bytes, null, () -> flush(0));
         }
     }
@@ -194,12 +251,16 @@ final class SimSocket implements ClientSocket, FlowCheck.Holdings {
         List<Runnable> complete = new ArrayList<>();
         while (!closed && !outgoing.isEmpty() && sendBufferBytes < sizes.sendBytes()) {
             Outgoing next = outgoing.element();
+            if (acceptedBytes == 0 && flow.isOutputScarce() && unsentBytes() > 0) {
+                break;
+            }
+            if (acceptedBytes == 0 && next.event != null) {
+                takeEvent(next.bytes);
+            }
             long bytes = Math.min(next.bytes - acceptedBytes, sizes.sendBytes() - sendBufferBytes);
             sendBufferBytes += bytes;
             acceptedBytes += bytes;
-            if (acceptedBytes < next.bytes) {
-                flow.onSent(0);
-            } else {
+            if (acceptedBytes == next.bytes) {
                 acceptedBytes = 0;
                 outgoingBytes -= next.bytes;
                 complete.add(outgoing.remove().delivery);
@@ -209,6 +270,16 @@ final class SimSocket implements ClientSocket, FlowCheck.Holdings {
         if (sendBufferBytes > before || !complete.isEmpty()) {
             link.transmit(sendBufferBytes - before, complete);
         }
+    }
+
+    private void takeEvent(long bytes) {
+        WatchEvent expected = events.remove();
+        WatchEvent kept = flow.takeEvent();
+        InvariantViolation.unless(
+                kept != null
+                        && expected.equals(new WatchEvent(expected.sessionId(), kept.type(), kept.path(), kept.zxid())),
+                () -> "Member %d sends %s instead of %s".formatted(process.id(), kept, expected));
+        outgoingBytes += bytes;
     }
 
     void close() {
@@ -237,13 +308,18 @@ final class SimSocket implements ClientSocket, FlowCheck.Holdings {
     public void evictLater() {
         closed = true;
         process.flowCheck().onClosed(this);
-        link.onEvicted(outgoing.stream().mapToLong(Outgoing::bytes).max().orElse(0));
+        link.onEvicted();
         process.post("evict", 0, null, this::close);
     }
 
     @Override
     public void report(Cause cause, String reason) {
         context.trace().event(context.scheduler().nowNs(), process.id(), "flow control", 0, cause + ": " + reason);
+        if (cause == Cause.UNSENT_EVENTS) {
+            process.flowCheck().onEvictedForEvents(this);
+        } else if (cause.isRefusal()) {
+            progress.onEvicted(context.scheduler().nowNs());
+        }
     }
 
     @Override
@@ -269,11 +345,21 @@ final class SimSocket implements ClientSocket, FlowCheck.Holdings {
 
     @Override
     public long unreadBytes() {
-        return outgoingBytes - acceptedBytes + sendBufferBytes;
+        return outgoingBytes + reportedUnsentBytes;
     }
 
     @Override
-    public boolean isSocketFull() {
-        return !outgoing.isEmpty();
+    public long largestMessageBytes() {
+        return largestMessageBytes;
+    }
+
+    @Override
+    public List<WatchEvent> events() {
+        return events.isEmpty() ? List.of() : List.copyOf(events);
+    }
+
+    @Override
+    public ProgressCheck progress() {
+        return progress;
     }
 }

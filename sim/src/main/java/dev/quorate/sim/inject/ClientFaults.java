@@ -22,7 +22,7 @@ public final class ClientFaults {
     private static final long STEP_NS = 100 * MS;
     private static final int MAX_BURST = 48;
 
-    /** Each other client may block for 2 s before it is disconnected, and a rate limit for a quarter of the timeout. */
+    /** The other clients hold memory until they resume or give up, and a rate limit waits a quarter of the timeout. */
     private static final long MAX_QUIET_WAIT_NS = 15_000 * MS;
 
     private final SimContext context;
@@ -112,8 +112,7 @@ public final class ClientFaults {
 
     /**
      * Gathers all clients on one member of a healthy ensemble. One of them sends a request at a time, while the others
-     * misbehave. Unless a member loses its sync meanwhile, the quiet client must be served and stay connected. It may give
-     * up on its connection only if the member had no memory to read its pings.
+     * misbehave. Unless a member loses its sync meanwhile, the quiet client must be served and stay connected.
      */
     public void flood() {
         List<SimMember> ensemble = members.stream()
@@ -134,7 +133,6 @@ public final class ClientFaults {
 
     private void observe(SimClient quiet, SimProcess target) {
         long epoch = target.status().peer().epoch();
-        long exhaustions = target.flowCheck().exhaustions();
         int evictions = quiet.evictions();
         int connections = quiet.connections();
         long endNs = scheduler.nowNs() + random.between(2_000, 8_000) * MS;
@@ -155,18 +153,11 @@ public final class ClientFaults {
                 return;
             }
             if (quiet.evictions() != evictions) {
-                // The default limit holds the largest reply. A tiny one may not, even without a flood.
-                long limitBytes = target.flowOptions().limits().connections().maxTotalUnreadBytes();
-                InvariantViolation.unless(
-                        quiet.replyBytesAtEviction() > limitBytes, () -> "A flood got the quiet client evicted");
-                return;
+                return; // FlowCheck has found that its events did not fit
             }
-            if (quiet.servedBy() != target || quiet.connections() != connections) {
-                InvariantViolation.unless(
-                        target.flowCheck().exhaustions() > exhaustions,
-                        () -> "A flood cost the quiet client its connection");
-                return;
-            }
+            InvariantViolation.unless(
+                    quiet.servedBy() == target && quiet.connections() == connections,
+                    () -> "A flood cost the quiet client its connection");
             InvariantViolation.unless(
                     quiet.isIdle() || scheduler.nowNs() - askedNs < MAX_QUIET_WAIT_NS,
                     () -> "A flood starved the quiet client: " + quiet.describeWait());

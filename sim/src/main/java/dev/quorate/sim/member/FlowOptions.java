@@ -10,20 +10,22 @@ public record FlowOptions(ClientLimits limits, TurnLimits turns) {
     /** Those of a small member, which a few simulated clients never reach. */
     public static final FlowOptions PRODUCTION = new FlowOptions(
             new ClientLimits(
-                    new ClientLimits.Connections(0, 0, 10_000, 15_000, 100_000, 4 << 20, 32 << 20),
+                    new ClientLimits.Connections(0, 0, 10_000, 15_000, 0, 100_000, 4 << 20, 32 << 20),
                     new ClientLimits.Requests(1 << 20, 1_000, 10_000, 4 << 20, 16 << 20)),
             TurnLimits.DEFAULT);
 
     /** Selects limits that a few requests reach. A reply with a few bytes of data counts as large. */
     public static FlowOptions tiny(SimRandom random) {
         int largeBytes = Response.FIXED_BYTES + (int) random.logUniform(1, 30);
+        int slowTimeoutMs = (int) random.logUniform(1_000, 15_000);
         return new FlowOptions(
                 new ClientLimits(
                         new ClientLimits.Connections(
                                 0,
                                 0,
                                 10_000,
-                                (int) random.logUniform(1_000, 15_000),
+                                slowTimeoutMs,
+                                slowTimeoutMs < 3_000 ? slowTimeoutMs : 0,
                                 (int) random.logUniform(24, 400),
                                 random.logUniform(200, 20_000),
                                 random.logUniform(1_000, 20_000)),
@@ -34,7 +36,9 @@ public record FlowOptions(ClientLimits limits, TurnLimits turns) {
                                 random.logUniform(500, 50_000),
                                 random.logUniform(200, 2_000)),
                         new ClientLimits.Sockets(
-                                (int) random.logUniform(200, 600), (int) random.logUniform(200, 1_000), largeBytes)),
+                                (int) random.logUniform(200, 600),
+                                (int) random.between(Response.FIXED_BYTES, largeBytes),
+                                largeBytes)),
                 new TurnLimits(
                         1 + random.below(2),
                         random.logUniform(1_000, 10_000),

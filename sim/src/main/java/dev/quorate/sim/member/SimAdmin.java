@@ -79,6 +79,9 @@ public final class SimAdmin implements ClientConnection {
     public void sendWatchEvent(WatchEvent event) {}
 
     @Override
+    public void sendKeepAlive(long zxid) {}
+
+    @Override
     public void flush() {}
 
     @Override

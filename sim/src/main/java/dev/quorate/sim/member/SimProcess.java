@@ -101,9 +101,15 @@ public final class SimProcess implements NetworkHost {
         this.log = new SimLogThread(context.scheduler(), disk);
         this.admission = new AdmissionControl(
                 owner.flowOptions().limits(),
-                (delayMs, task) ->
-                        context.scheduler().after(clock.realNs(delayMs), () -> post("flow check", 0, null, task)));
+                () -> 0, // as if the watches were at their limit, so that a few events can overflow
+                (delayMs, task) -> context.scheduler()
+                        .after(clock.realNs(delayMs), () -> post("flow check", 0, null, () -> checkFlow(task))));
         this.flowCheck = new FlowCheck(owner.id(), owner.flowOptions().limits(), admission);
+    }
+
+    private void checkFlow(Runnable check) {
+        flowCheck.beforeTimer();
+        check.run();
     }
 
     public FlowOptions flowOptions() {

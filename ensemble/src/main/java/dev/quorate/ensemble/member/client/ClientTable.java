@@ -11,6 +11,7 @@ import dev.quorate.ensemble.member.client.fairness.WriteScheduler;
 import dev.quorate.ensemble.member.client.order.BatchTime;
 import dev.quorate.ensemble.member.client.order.ClientOutput;
 import dev.quorate.ensemble.member.client.order.FreshReads;
+import dev.quorate.ensemble.member.client.order.PromisedReplies;
 import dev.quorate.ensemble.member.client.order.RequestPipeline;
 import dev.quorate.ensemble.member.client.order.SyncRequests;
 import dev.quorate.ensemble.member.client.order.Wait;
@@ -133,10 +134,11 @@ public final class ClientTable implements ClientListener {
         this.readOnly = new ReadOnlyMode(settings, replica);
         this.stages = new RequestPipeline.Stages(
                 new RateScheduler(),
-                new WriteScheduler(settings.turns(), forwarder),
+                new WriteScheduler(settings.turns(), forwarder, settings.maxUnappliedBytes()),
                 syncs,
                 new FreshReads(settings, replica, tail),
-                new ReadScheduler(settings.turns()));
+                new ReadScheduler(settings.turns()),
+                new PromisedReplies());
         this.liveness = new SessionLiveness(clock, replica);
         this.handshake = new SessionHandshake(settings, forwarder, syncs, replica, new EstablishedSessions(), refusals);
         var audit = new WriteAudit(settings.security().audit(), replica);
@@ -215,7 +217,14 @@ public final class ClientTable implements ClientListener {
         Client client = byConnection.get(connection);
         if (client != null && client.sessionId() != 0) {
             liveness.touch(client);
+            liveness.keepAlive(client);
         }
+    }
+
+    @Override
+    public long freeWatchBytes() {
+        return Math.max(
+                0, settings.reads().maxMemberWatchBytes() - replica.tree().watchBytes());
     }
 
     @Override
@@ -316,7 +325,7 @@ public final class ClientTable implements ClientListener {
 
     /** Ends a batch: writes the queued output and renews the budget for reads. */
     public void flush() {
-        output.flush();
+        output.flush(clock.monotonicMs());
         stages.reads().endBatch();
         hasWatchesToPurge = replica.tree().purgeRemovedWatches(WATCHES_PURGED_PER_BATCH);
         slow.endBatch();

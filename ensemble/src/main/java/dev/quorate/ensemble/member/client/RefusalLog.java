@@ -68,11 +68,7 @@ final class RefusalLog {
     }
 
     void onUnappliedBytesLimit(ClientConnection connection, long sessionId) {
-        report(Cause.UNAPPLIED_BYTES_AT_CONNECT, connection, sessionId, settings.maxUnappliedBytes());
-    }
-
-    void onUnappliedBytesLimit(Client client) {
-        report(Cause.UNAPPLIED_BYTES_AT_WRITE, client, settings.maxUnappliedBytes());
+        report(Cause.UNAPPLIED_BYTES, connection, sessionId, settings.maxUnappliedBytes());
     }
 
     void onZxidAhead(Client client, long sessionId, long lastZxidSeen, long lastZxid) {

@@ -102,7 +102,7 @@ final class RequestExecutor {
             case Request.Write write -> acceptWrite(client, xid, request, write.command());
             case Request.WriteMulti write -> acceptWrite(client, xid, request, write.multi());
             case Request.CloseSession close ->
-                queueWrite(client, xid, request, new Command.CloseSession(client.sessionId(), false));
+                pipeline.addWrite(xid, request, new Command.CloseSession(client.sessionId(), false));
             case Request.Sync sync -> pipeline.addSync(xid, sync);
             default -> pipeline.addLocal(xid, request);
         }
@@ -131,7 +131,7 @@ final class RequestExecutor {
             refusals.onReconfigDisabled(client);
             refuse(client, xid, request, RECONFIG_DISABLED);
         } else {
-            queueWrite(client, xid, request, command);
+            client.pipeline().addWrite(xid, request, command);
         }
     }
 
@@ -145,16 +145,6 @@ final class RequestExecutor {
             return command;
         }
         return TtlGate.withoutTtl(command);
-    }
-
-    private void queueWrite(Client client, int xid, Request request, Command command) {
-        // Submitted writes outlive their connection, so clients that write and reconnect could fill the heap.
-        if (forwarder.bytes() >= settings.maxUnappliedBytes()) {
-            refusals.onUnappliedBytesLimit(client);
-            closer.accept(client);
-        } else {
-            client.pipeline().addWrite(xid, request, command);
-        }
     }
 
     /** Queues the refusal in place of the request. */

@@ -25,8 +25,11 @@ public interface ClientListener {
     /** A read that has waited for the memory of its reply may be tried again. */
     void onDrained(ClientConnection connection);
 
-    /** The client counts as alive, although its socket is not read and so its pings do not arrive. */
+    /** The client waits for the member or makes progress. It counts as alive, although its pings may not arrive. */
     void onStillActive(ClientConnection connection);
+
+    /** Returns the part of the limit on all watches that is not in use. */
+    long freeWatchBytes();
 
     /** The connection has closed. Its session stays open. */
     void onDisconnected(ClientConnection connection);

@@ -20,20 +20,18 @@ public enum Cause {
     DESCRIPTORS(REFUSED_CONNECTION, Limit.OPEN_FILES, "{} (limit on open files: ulimit -n, or LimitNOFILE)"),
     CONNECTIONS_PER_ADDRESS(REFUSED_CONNECTION, Limit.CONNECTIONS_PER_ADDRESS, "{} (maxClientCnxns)"),
     REQUEST_SIZE(DISCONNECTED, Limit.REQUEST_BYTES, "{} (jute.maxbuffer)"),
-    QUEUED_OUTPUT(DISCONNECTED, Limit.QUEUED_REPLIES, "{} (quorate.clientQueueLimit)"),
-    SLOW_READER(DISCONNECTED, Limit.SLOW_READER, "{} (quorate.slowClientTimeoutMs)"),
-    SLOW_SENDER(DISCONNECTED, Limit.FIXED, "{} (fixed limit)"),
-    MOST_UNREAD_BYTES(DISCONNECTED, Limit.UNREAD_BYTES, "{} (quorate.unreadBytesLimit)"),
-    BLOCKS_OTHER_CLIENTS(
-            DISCONNECTED, Limit.OUTSTANDING_BYTES, "{} (globalOutstandingLimit or quorate.outstandingBytesLimit)"),
+    STALLED(DISCONNECTED, Limit.SLOW_READER, "{} (session timeout, or quorate.slowClientTimeoutMs)"),
+    UNSENT_EVENTS(DISCONNECTED, Limit.UNREAD_BYTES, "{} (quorate.unreadBytesLimit)"),
 
     // Limits of the member and the tree
     UNAPPLIED_WRITES(
             REFUSED_CONNECTION,
             Limit.UNAPPLIED_WRITES,
             "the limit of {} unapplied writes is reached (quorate.unappliedLimit)"),
-    UNAPPLIED_BYTES_AT_CONNECT(REFUSED_CONNECTION, Limit.OUTSTANDING_BYTES, Texts.UNAPPLIED_BYTES),
-    UNAPPLIED_BYTES_AT_WRITE(DISCONNECTED, Limit.OUTSTANDING_BYTES, Texts.UNAPPLIED_BYTES),
+    UNAPPLIED_BYTES(
+            REFUSED_CONNECTION,
+            Limit.OUTSTANDING_BYTES,
+            "the limit of {} bytes of unapplied writes is reached (derived from quorate.outstandingBytesLimit)"),
     IDENTITIES(
             DISCONNECTED,
             Limit.FIXED,
@@ -187,8 +185,6 @@ public enum Cause {
 
     /** The texts that two causes share. */
     private static final class Texts {
-        static final String UNAPPLIED_BYTES =
-                "the limit of {} bytes of unapplied writes is reached (derived from quorate.outstandingBytesLimit)";
         static final String WATCHES = "the watches of all sessions would exceed {} bytes (quorate.watchBytesLimit)";
         static final String SESSION_WATCHES =
                 "the watches of its session would exceed {} bytes (quorate.sessionWatchBytesLimit)";

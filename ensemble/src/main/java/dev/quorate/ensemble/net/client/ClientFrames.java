@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class ClientFrames extends LengthFieldBasedFrameDecoder {
     private static final int LENGTH_BYTES = 4;
     static final int MAX_CONNECT_BYTES = 1024;
-    private static final int LARGE_REQUEST_BYTES = ClientLimits.Sockets.LARGE_BYTES;
+    private static final int LARGE_REQUEST_BYTES = ClientLimits.Sockets.SMALL_BYTES;
 
     private final int maxPacketBytes;
     private boolean first = true;
@@ -23,7 +23,7 @@ final class ClientFrames extends LengthFieldBasedFrameDecoder {
     private @Nullable ByteBuf largeRequest;
 
     /** Tells the next handler that a large request has arrived in part. */
-    record Partial(int bytes, int receivedBytes) {}
+    record Partial(int bytes) {}
 
     ClientFrames(int maxPacketBytes) {
         super(Math.max(maxPacketBytes, MAX_CONNECT_BYTES) + LENGTH_BYTES, 0, LENGTH_BYTES, 0, LENGTH_BYTES);
@@ -87,7 +87,7 @@ final class ClientFrames extends LengthFieldBasedFrameDecoder {
     private @Nullable ByteBuf appendTo(ByteBuf request, ChannelHandlerContext context, ByteBuf in) {
         request.writeBytes(in, Math.min(in.readableBytes(), request.maxWritableBytes()));
         if (request.maxWritableBytes() > 0) {
-            context.fireChannelRead(new Partial(request.maxCapacity(), request.readableBytes()));
+            context.fireChannelRead(new Partial(request.maxCapacity()));
             return null;
         }
         largeRequest = null;

@@ -8,6 +8,8 @@ import dev.quorate.ensemble.member.refusal.Cause;
 import dev.quorate.ensemble.metrics.ConnectionStats;
 import dev.quorate.ensemble.net.tls.PortTls;
 import dev.quorate.ensemble.tree.model.Bytes;
+import dev.quorate.ensemble.tree.model.Response;
+import dev.quorate.ensemble.tree.model.WatchEvent;
 import dev.quorate.ensemble.wire.ClientCodec;
 import dev.quorate.ensemble.wire.ConnectResponse;
 import dev.quorate.ensemble.wire.MalformedPacketException;
@@ -40,6 +42,7 @@ import java.util.concurrent.TimeUnit;
 final class ClientHandler extends ChannelInboundHandlerAdapter {
     private static final int CHUNK_BYTES = 64 << 10;
     private static final int REPLY_HEADER_BYTES = 128;
+    private static final int LONG_QUEUE = 2_000;
 
     /** The state of the connection, which determines how a packet is interpreted. */
     private enum Phase {
@@ -58,7 +61,8 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
     private final LoopConnection connection;
     private final ConnectionMeter meter;
     private final ConnectionFlow flow;
-    private final ArrayDeque<Outgoing> outgoing = new ArrayDeque<>();
+    private final SendBuffer sendBuffer;
+    private ArrayDeque<Outgoing> outgoing = new ArrayDeque<>();
     private Phase phase = Phase.NEW;
     private boolean knownToLoop;
     private boolean withReadOnly;
@@ -68,6 +72,9 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
 
     /** The writes that the socket has not accepted yet. */
     private int unfinishedWrites;
+
+    /** Whether {@link #outgoing} has grown so much that it is replaced once it is empty. */
+    private boolean queueWasLong;
 
     /** True within {@link #drain}, where Netty reports the writes that complete at once. */
     private boolean draining;
@@ -80,7 +87,8 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
         this.channel = channel;
         this.flow = server.admission().open(new Decisions(), remoteAddress);
         this.connection = new LoopConnection(
-                this::deliver, flow, server.limits().sockets().largeBytes(), remoteAddress);
+                this::deliver, flow, server.limits().sockets().smallBytes(), remoteAddress);
+        this.sendBuffer = new SendBuffer(channel, flow, server.limits().sockets(), this::resume);
         this.meter = new ConnectionMeter(
                 server.traffic(),
                 new ConnectionStats(
@@ -127,7 +135,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
             return;
         }
         if (message instanceof ClientFrames.Partial partial) {
-            flow.onPartialRequest(partial.bytes(), partial.receivedBytes());
+            flow.onPartialRequest(partial.bytes());
             poll(0);
             return;
         }
@@ -156,8 +164,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext context) {
         if (channel.isWritable() && !draining) {
-            drain();
-            poll(0);
+            resume();
         }
     }
 
@@ -231,7 +238,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
 
     /** Passes the output of one batch to the channel's thread. Runs on the loop. */
     private void deliver(Outgoing.Batch output) {
-        onChannelThread(() -> acceptOrClose(output));
+        onChannelThread(() -> acceptOutput(output));
     }
 
     private void onChannelThread(Runnable task) {
@@ -275,6 +282,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
             meter.onReceived(decodedBytes);
             decodedBytes = 0;
         }
+        sendBuffer.report(unfinishedWrites > 0);
         submit(flow.poll(replies, outgoing.size(), unfinishedWrites > 0 || !outgoing.isEmpty()));
         boolean mayRead = flow.mayRead();
         if (channel.config().isAutoRead() != mayRead) {
@@ -294,48 +302,55 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
                         .onRequests(connection, requests, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - readNs)));
     }
 
-    private void acceptOrClose(Outgoing.Batch output) {
-        try {
-            acceptOutput(output);
-        } catch (Throwable failed) { // includes OutOfMemoryError, which this client's reply caused
-            closeOnError(failed);
-        }
-    }
-
     private void acceptOutput(Outgoing.Batch output) {
         if (phase != Phase.CLOSING) {
             outgoing.addAll(output.items());
+            queueWasLong |= outgoing.size() > LONG_QUEUE;
             drain();
         }
         poll(output.credit());
     }
 
-    /** Encodes and writes queued output in chunks while the channel is writable. */
+    private void resume() {
+        drain();
+        poll(0);
+    }
+
+    /** Encodes and writes queued output in chunks while the socket has room. */
     private void drain() {
         draining = true;
         try {
             while (!outgoing.isEmpty() && channel.isWritable() && phase != Phase.CLOSING) {
-                writeChunk();
+                if (!flow.isOutputScarce()) {
+                    writeChunk(CHUNK_BYTES);
+                } else if (unfinishedWrites == 0 && sendBuffer.isDrained()) {
+                    writeChunk(server.limits().sockets().smallBytes());
+                } else {
+                    break;
+                }
             }
+        } catch (Throwable failed) { // includes OutOfMemoryError, which this client's reply caused
+            closeOnError(failed);
         } finally {
             draining = false;
         }
+        if (queueWasLong && outgoing.isEmpty()) {
+            queueWasLong = false;
+            outgoing = new ArrayDeque<>();
+        }
     }
 
-    private void writeChunk() {
-        ByteBuf out = channel.alloc().ioBuffer(estimateChunkBytes());
+    private void writeChunk(int chunkBytes) {
+        ByteBuf out = channel.alloc().ioBuffer(estimateChunkBytes(chunkBytes));
         long bytes;
         try {
-            bytes = encodeChunk(out);
+            bytes = encodeChunk(out, chunkBytes);
         } catch (Throwable failed) {
             out.release();
             throw failed;
         }
         boolean last = phase == Phase.CLOSING;
-        // A large reply goes in slices, so that a slow reader shows progress.
-        while (out.readableBytes() > 2 * CHUNK_BYTES) {
-            channel.write(out.readRetainedSlice(CHUNK_BYTES)).addListener(done -> flow.onSent(0));
-        }
+        sendBuffer.onWriting(out.readableBytes());
         unfinishedWrites++;
         var written = channel.writeAndFlush(out).addListener(done -> onWritten(bytes));
         if (last) {
@@ -344,12 +359,12 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
     }
 
     /** A buffer that is too small would be replaced and copied. */
-    private int estimateChunkBytes() {
+    private int estimateChunkBytes(int chunkBytes) {
         long bytes = 0;
         for (Outgoing item : outgoing) {
             bytes += Math.max(item.bytes(), REPLY_HEADER_BYTES);
-            if (bytes >= CHUNK_BYTES) {
-                return CHUNK_BYTES;
+            if (bytes >= chunkBytes) {
+                return chunkBytes;
             }
         }
         return (int) bytes;
@@ -359,28 +374,28 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
         unfinishedWrites--;
         flow.onSent(bytes);
         if (!draining) {
-            poll(0);
+            resume();
         }
     }
 
     /** Returns the estimated size of the items that were encoded. */
-    private long encodeChunk(ByteBuf out) {
+    private long encodeChunk(ByteBuf out, int chunkBytes) {
         long nowNs = System.nanoTime();
         long bytes = 0;
-        while (!outgoing.isEmpty() && out.readableBytes() < CHUNK_BYTES && phase != Phase.CLOSING) {
+        while (!outgoing.isEmpty() && out.readableBytes() < chunkBytes && phase != Phase.CLOSING) {
             var next = outgoing.poll();
-            bytes += next.bytes();
-            if (next.bytes() > CHUNK_BYTES) {
+            if (next.bytes() > chunkBytes) {
                 // Growing by doubling could take twice the memory that the budget counts.
                 out.capacity(Math.max(out.capacity(), out.writerIndex() + (int) next.bytes() + REPLY_HEADER_BYTES));
             }
-            encode(next, out, nowNs);
+            bytes += encode(next, out, nowNs);
         }
         meter.recordReplies(nowNs);
         return bytes;
     }
 
-    private void encode(Outgoing item, ByteBuf out, long nowNs) {
+    /** Returns the size that the flow counts for the item. */
+    private long encode(Outgoing item, ByteBuf out, long nowNs) {
         int start = out.writerIndex();
         switch (item) {
             case Outgoing.Connected connected -> {
@@ -397,26 +412,35 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
                     sessionId = connected.sessionId();
                     meter.onSessionEstablished(
                             connected.sessionId(), connected.timeoutMs(), PortTls.isEncrypted(channel));
-                    flow.onSessionEstablished();
+                    flow.onSessionEstablished(connected.timeoutMs());
                 }
             }
             case Outgoing.Reply reply -> {
                 ClientCodec.encodeReply(reply.xid(), reply.zxid(), reply.response(), out);
                 meter.onReply(reply, out.writerIndex() - start, nowNs);
             }
-            case Outgoing.Event event -> {
-                ClientCodec.encodeEvent(event.event(), out);
+            case Outgoing.KeepAlive keepAlive ->
+                ClientCodec.encodeReply(ConnectionMeter.PING_XID, keepAlive.zxid(), Response.Done.DONE, out);
+            case Outgoing.Event next -> {
+                WatchEvent event = flow.takeEvent();
+                if (event == null) {
+                    phase = Phase.CLOSING; // no later reply may overtake the dropped event
+                    return 0;
+                }
+                ClientCodec.encodeEvent(event, out);
                 meter.onWatchEvent(out.writerIndex() - start);
+                return ConnectionFlow.sizeOf(event);
             }
             case Outgoing.Close close -> phase = Phase.CLOSING;
         }
+        return item.bytes();
     }
 
     /** Any thread may call these methods. */
     private final class Decisions implements ClientSocket {
         @Override
         public void pollLater() {
-            onChannelThread(() -> poll(0));
+            onChannelThread(ClientHandler.this::resume);
         }
 
         @Override

@@ -13,7 +13,6 @@ import dev.quorate.ensemble.net.ListeningPort;
 import dev.quorate.ensemble.net.Network;
 import dev.quorate.ensemble.net.tls.PortMode;
 import dev.quorate.ensemble.net.tls.PortTls;
-import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.WriteBufferWaterMark;
@@ -43,6 +42,7 @@ public final class ClientServer implements AutoCloseable {
     private final FourLetterWordHandler words;
     private final ClientPortCounters traffic;
     private final AdmissionControl admission;
+    private final ReceiveBuffers receiveBuffers;
     private final ClientPortLog log;
     private final WordAnswers wordAnswers;
     private final Map<InetAddress, Integer> perAddress = new ConcurrentHashMap<>();
@@ -103,7 +103,9 @@ public final class ClientServer implements AutoCloseable {
         this.loop = loop;
         this.clients = clients;
         this.words = words;
-        this.admission = new AdmissionControl(limits, (delayMs, task) -> schedule(network, delayMs, task));
+        this.admission = new AdmissionControl(
+                limits, clients::freeWatchBytes, (delayMs, task) -> schedule(network, delayMs, task));
+        this.receiveBuffers = new ReceiveBuffers(limits.connections().maxTotalUnreadBytes());
         this.port = newPort(network, "clients", tls);
         this.securePort = newPort(network, "TLS clients", tls.withMode(PortMode.TLS));
     }
@@ -116,16 +118,13 @@ public final class ClientServer implements AutoCloseable {
     }
 
     private ListeningPort newPort(Network network, String audience, PortTls tls) {
-        ClientLimits.Sockets sockets = limits.sockets();
         return new ListeningPort(
                 audience,
-                network.limitUnsentBytes(new ServerBootstrap(), sockets.sendBytes())
+                network.limitUnsentBytes(
+                                receiveBuffers.newListener(), limits.sockets().sendBytes())
                         .group(network.clients())
                         .channel(network.serverChannel())
                         .option(ChannelOption.SO_BACKLOG, BACKLOG)
-                        // Accepted sockets inherit the size, which Linux doubles. Without it, each could grow to
-                        // megabytes.
-                        .option(ChannelOption.SO_RCVBUF, sockets.receiveBytes() / 2)
                         .handler(descriptors)
                         .childOption(ChannelOption.TCP_NODELAY, true)
                         .childOption(ChannelOption.SO_KEEPALIVE, true)
@@ -262,6 +261,7 @@ public final class ClientServer implements AutoCloseable {
                 return;
             }
             channel.closeFuture().addListener(closed -> release(from));
+            receiveBuffers.addTo(channel);
             tls.accept(channel, reason -> log.warn(Cause.TLS_HANDSHAKE, withoutZone(from), 0, reason));
             var handler = new ClientHandler(ClientServer.this, channel, withoutZone(from));
             channel.pipeline().addLast(new ClientFrames(limits.requests().maxPacketBytes()), handler);

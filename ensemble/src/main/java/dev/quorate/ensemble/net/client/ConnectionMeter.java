@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Records the traffic of one connection, in its own statistics and in the port's. Runs on the channel's thread. */
 final class ConnectionMeter {
-    private static final int PING_XID = -2;
+    static final int PING_XID = -2;
 
     private final ClientPortCounters port;
     private final ClientMetrics metrics;

@@ -15,12 +15,12 @@ import java.util.function.Consumer;
  * passes it to the channel's thread in one step.
  */
 final class LoopConnection implements ClientConnection {
-    private static final long EVENT_BYTES = 64;
+    private static final Outgoing EVENT = new Outgoing.Event();
     private static final Outgoing CLOSE = new Outgoing.Close();
 
     private final Consumer<Outgoing.Batch> handler;
     private final ConnectionFlow flow;
-    private final int largeBytes;
+    private final int smallBytes;
     private final String remoteAddress;
     private List<Outgoing> queued = new ArrayList<>();
     /** The size of the queued output that the flow has not counted yet. */
@@ -31,10 +31,10 @@ final class LoopConnection implements ClientConnection {
     private volatile boolean acceptsReadOnly;
     private volatile List<X509Certificate> certificateChain = List.of();
 
-    LoopConnection(Consumer<Outgoing.Batch> handler, ConnectionFlow flow, int largeBytes, String remoteAddress) {
+    LoopConnection(Consumer<Outgoing.Batch> handler, ConnectionFlow flow, int smallBytes, String remoteAddress) {
         this.handler = handler;
         this.flow = flow;
-        this.largeBytes = largeBytes;
+        this.smallBytes = smallBytes;
         this.remoteAddress = remoteAddress;
     }
 
@@ -73,9 +73,14 @@ final class LoopConnection implements ClientConnection {
         long bytes = response.bytes();
         uncountedBytes += bytes;
         queued.add(new Outgoing.Reply(xid, zxid, response, bytes));
-        if (bytes >= largeBytes) {
+        if (bytes >= smallBytes) {
             countQueuedBytes(); // the next client in this batch must already see it
         }
+    }
+
+    @Override
+    public void sendKeepAlive(long zxid) {
+        queued.add(new Outgoing.KeepAlive(zxid));
     }
 
     @Override
@@ -106,9 +111,8 @@ final class LoopConnection implements ClientConnection {
 
     @Override
     public void sendWatchEvent(WatchEvent event) {
-        long bytes = EVENT_BYTES + event.path().length();
-        uncountedBytes += bytes;
-        queued.add(new Outgoing.Event(event, bytes));
+        flow.onEvent(event);
+        queued.add(EVENT);
     }
 
     @Override
@@ -124,8 +128,10 @@ final class LoopConnection implements ClientConnection {
     }
 
     private void countQueuedBytes() {
-        flow.onQueued(uncountedBytes);
-        uncountedBytes = 0;
+        if (uncountedBytes > 0) {
+            flow.onQueued(uncountedBytes);
+            uncountedBytes = 0;
+        }
     }
 
     /** Takes effect at the next {@link #flush}. */

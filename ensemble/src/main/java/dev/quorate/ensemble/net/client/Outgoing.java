@@ -1,7 +1,6 @@
 package dev.quorate.ensemble.net.client;
 
 import dev.quorate.ensemble.tree.model.Response;
-import dev.quorate.ensemble.tree.model.WatchEvent;
 import java.util.List;
 
 /** An item of output for a client. The channel's thread encodes it when the socket is writable. */
@@ -15,7 +14,10 @@ sealed interface Outgoing {
 
     record Reply(int xid, long zxid, Response response, long bytes) implements Outgoing {}
 
-    record Event(WatchEvent event, long bytes) implements Outgoing {}
+    record KeepAlive(long zxid) implements Outgoing {}
+
+    /** The place of the next event that the connection's flow keeps. */
+    record Event() implements Outgoing {}
 
     record Close() implements Outgoing {}
 

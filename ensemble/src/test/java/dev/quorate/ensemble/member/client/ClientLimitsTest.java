@@ -2,6 +2,7 @@ package dev.quorate.ensemble.member.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.ensemble.member.client.order.Wait;
 import dev.quorate.ensemble.member.port.ClientListener;
 import dev.quorate.ensemble.tree.model.Acl;
 import dev.quorate.ensemble.tree.model.AuthIdentity;
@@ -42,7 +43,30 @@ class ClientLimitsTest extends ClientRig {
         send(idle, new Request.Ping());
         assertThat(idle.closed).as("client that only pings").isFalse();
         send(idle, create("/b"));
-        assertThat(idle.closed).as("client that writes").isTrue();
+        assertThat(clients.waits(idle.sessionId)).containsExactly(Wait.WRITE_TURN);
+        while (forwarder.size() > 0) {
+            commitNext();
+            clients.serveWaiting();
+        }
+        clients.flush();
+        assertThat(idle.replies()).as("replies to the ping and the write").hasSize(2);
+        assertThat(idle.closed).isFalse();
+    }
+
+    @Test
+    void crowdCannotMakeLargeRepliesUnavoidable() {
+        send(connect(), create("/a"), set("/a", 500_000));
+        while (forwarder.size() > 0) {
+            commitNext();
+            clients.serveWaiting();
+        }
+        List<RecordedConnection> crowd =
+                Stream.generate(this::connect).limit(40).toList();
+        crowd.forEach(each -> send(each, set("/", 1), new Request.GetData("/a", false), set("/", 1)));
+        assertThat(crowd)
+                .filteredOn(each -> !clients.waits(each.sessionId).contains(Wait.EARLIER_REPLIES))
+                .as("clients whose replies fit into 8 MiB")
+                .hasSize(16);
     }
 
     /** Every read that is queued behind a write is estimated on arrival, so the estimate must be cheap. */

@@ -466,6 +466,25 @@ class ClientTableTest extends ClientRig {
     }
 
     @Test
+    void waitingClientGetsPingRepliesOnlyWithoutOtherRepliesAndWhileTheLeaseHolds() {
+        RecordedConnection silent = connect();
+        RecordedConnection served = connect();
+        for (int elapsedMs = 250; elapsedMs <= 2 * TIMEOUT_MS; elapsedMs += 250) {
+            clock.nowMs += 250;
+            send(served, new Request.Exists("/", false));
+            clients.onStillActive(silent);
+            clients.onStillActive(served);
+            clients.flush();
+            assertThat(silent.keepAlives > 0).isEqualTo(elapsedMs >= TIMEOUT_MS / 3);
+        }
+        assertThat(silent.keepAlives)
+                .as("one for each eighth of the timeout, until the lease lapses at two thirds")
+                .isEqualTo(3);
+        assertThat(silent.credit).isZero();
+        assertThat(served.keepAlives).isZero();
+    }
+
+    @Test
     void touchIsReportedOnceAndAgainAfterALeaderChange() {
         RecordedConnection connection = connect();
         assertThat(clients.takeLocalReport(clock.nowMs, session -> false)).containsExactly(connection.sessionId);

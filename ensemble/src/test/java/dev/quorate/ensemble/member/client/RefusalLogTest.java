@@ -120,8 +120,7 @@ class RefusalLogTest extends ClientRig {
         RecordedConnection connection = connect();
         Request large = new Request.Write(
                 new Command.SetData("/", new Bytes(new byte[(int) MAX_BYTES]), -1), Request.ReplyShape.PLAIN);
-        send(connection, large, large);
-        assertWarned(connection, "Disconnected", "quorate.outstandingBytesLimit)");
+        send(connection, large);
         assertWarned(tryConnect(), "Refused a connection from", "quorate.outstandingBytesLimit)");
     }
 

@@ -55,6 +55,7 @@ class ClientServerTest {
     private static final int PER_CONNECTION = 10;
     private static final int GLOBAL_LIMIT = 25;
     private static final long TOTAL_UNREAD_BYTES = 32 << 20;
+    private static final String STALLED = "session timeout, or quorate.slowClientTimeoutMs";
     private static final Response MEGABYTE =
             new Response.Data(new Bytes(new byte[1 << 20]), new Stat(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0));
 
@@ -337,8 +338,65 @@ class ClientServerTest {
         await().untilAsserted(() -> assertThat(clients.xids).hasSize(20 + PER_CONNECTION));
         clients.response = new Response.Done();
         assertOthersAreRead();
+        assertThat(kernelQueues().sendBytes()).isBetween(1L, 256L << 10);
+    }
+
+    /** Linux alone would let each socket take 256 KiB or more. */
+    @Test
+    @NeedsLinux
+    void kernelHoldsLittleForACrowdOfStalledWatchers() throws Exception {
+        listen(1000, 1000, 60_000);
+        for (int i = 0; i < 600; i++) {
+            assertThat(open(new RawClient(address, 4096)).handshake()).isPositive();
+        }
+        for (int zxid = 1; zxid <= 30; zxid++) {
+            WatchEvent event = longEvent(zxid);
+            loop.submit(() -> clients.connections.forEach(connection -> {
+                        connection.sendWatchEvent(event);
+                        connection.flush();
+                    }))
+                    .get();
+        }
+        assertOthersAreRead();
+        long countedBytes = server().admission().usage().outputBytes();
+        assertThat(countedBytes).isBetween(TOTAL_UNREAD_BYTES / 2, TOTAL_UNREAD_BYTES * 5 / 4);
+        assertThat(kernelQueues().sendBytes()).isLessThan(TOTAL_UNREAD_BYTES * 5 / 4);
+        assertThat(traffic().slowClosed()).isZero();
+    }
+
+    /** Linux alone would let each socket take 128 KiB, and more after the first round. */
+    @Test
+    @NeedsLinux
+    void kernelHoldsLittleForACrowdThatWaitsToBeRead() throws Exception {
+        listen(1000, 1000, 60_000);
+        var sessions = Stream.generate(this::session).limit(600).toList();
+        var request =
+                ByteBuffer.allocate(300_000).put(RawClient.request(7, EXISTS)).array();
+        for (var client : sessions) {
+            client.send(request);
+            assertThat(client.requireReply().xid()).isEqualTo(7);
+        }
+        clients.hold = true;
+        try (var senders = Executors.newVirtualThreadPerTaskExecutor()) {
+            var replies = sessions.stream()
+                    .map(client -> senders.submit(() -> {
+                        client.send(request);
+                        return client.requireReply().xid();
+                    }))
+                    .toList();
+            await().atMost(Duration.ofSeconds(60))
+                    .untilAsserted(() -> assertThat(clients.progressReports).hasValueGreaterThan(4 * 600));
+            long receivedBytes = kernelQueues().receiveBytes();
+            clients.hold = false;
+            loop.submit(clients::answerAll).get();
+            assertThat(receivedBytes).isBetween(600L << 10, TOTAL_UNREAD_BYTES + 600 * 4096);
+            assertThat(replies).allSatisfy(reply -> assertThat(reply.get()).isEqualTo(7));
+        }
+    }
+
+    private SocketQueues kernelQueues() throws IOException {
         String table = Files.readString(Path.of("/proc/net/tcp")) + Files.readString(Path.of("/proc/net/tcp6"));
-        assertThat(SocketQueues.of(table, address.getPort()).sendBytes()).isBetween(1L, 256L << 10);
+        return SocketQueues.of(table, address.getPort());
     }
 
     @Test
@@ -357,9 +415,8 @@ class ClientServerTest {
         assertThat(server().outstanding()).isZero();
     }
 
-    /** Pings are not read at twice the limit, so all other clients would lose their sessions. */
     @Test
-    void busiestClientIsDisconnectedWhenItBlocksAllOthers() throws IOException {
+    void clientsWaitAtTwiceTheLimitAndCountAsActive() throws Exception {
         clients.hold = true;
         listen(100, 100);
         for (int i = 0; i < 6; i++) {
@@ -369,31 +426,13 @@ class ClientServerTest {
         }
         var quiet = session();
         send(quiet, 1000, 1);
-        await().untilAsserted(() -> assertThat(clients.xids).contains(1000));
-        assertThat(clients.disconnected).hasValue(1);
-        assertWarned(
-                "Disconnected client 127.0.0.1 (session 0x", "globalOutstandingLimit or quorate.outstandingBytesLimit");
-    }
-
-    @Test
-    void clientWithTheMostBytesIsDisconnectedWhenBytesBlockAllOthers() throws Exception {
-        clients.hold = true;
-        outstandingBytesLimit = 200;
-        listen(100, 100);
-        var many = session();
-        send(many, 1, 5);
-        await().untilAsserted(() -> assertThat(clients.xids).hasSize(5));
-        session().send(Arrays.copyOf(RawClient.request(100, EXISTS), 600));
-        await().untilAsserted(() -> assertThat(clients.xids).contains(100));
-
-        send(session(), 1000, 1);
-
-        await().untilAsserted(() -> assertThat(clients.xids).contains(1000));
+        await().atMost(Duration.ofSeconds(60))
+                .untilAsserted(() -> assertThat(clients.progressReports).hasValueGreaterThan(60));
+        assertThat(clients.xids).doesNotContain(1000);
+        clients.hold = false;
         loop.submit(clients::answerAll).get();
-        assertThat(many.requireReply().xid()).isOne();
-        assertWarned(
-                "Disconnected client 127.0.0.1 (session 0x2): its 600 bytes of outstanding requests",
-                "globalOutstandingLimit or quorate.outstandingBytesLimit");
+        assertThat(quiet.requireReply().xid()).isEqualTo(1000);
+        assertThat(clients.disconnected).hasValue(0);
     }
 
     @Test
@@ -409,7 +448,7 @@ class ClientServerTest {
         await().untilAsserted(() -> assertThat(traffic().slowClosed()).isEqualTo(1));
         await().untilAsserted(() -> assertThat(clients.disconnected).hasPositiveValue());
         assertThat(server().outstanding()).isZero();
-        assertWarned("Disconnected client 127.0.0.1 (session 0x", "quorate.slowClientTimeoutMs");
+        assertWarned("Disconnected client 127.0.0.1 (session 0x", STALLED);
     }
 
     @Test
@@ -454,34 +493,15 @@ class ClientServerTest {
     }
 
     @Test
-    void stalledClientsAreDisconnectedEarlyWhenTheyBlockOthers() throws Exception {
-        listen(100, 100, 60_000);
-        clients.hold = true;
-        for (int i = 1; i <= 2 * GLOBAL_LIMIT / PER_CONNECTION; i++) {
-            var stalled = open(new RawClient(address, 4096));
-            assertThat(stalled.handshake()).isPositive();
-            send(stalled, 1, PER_CONNECTION);
-            int expected = i * PER_CONNECTION;
-            await().untilAsserted(() -> assertThat(clients.xids).hasSize(expected));
-        }
-        clients.hold = false;
-        loop.submit(() -> clients.connections.forEach(connection -> reply(connection, 10)))
-                .get();
-        assertOthersAreRead();
-        assertThat(traffic().slowClosed()).isPositive();
-    }
-
-    @Test
-    void clientWithTheMostUnreadOutputIsDisconnectedAtTheSharedLimit() throws Exception {
+    void clientsAboveTheSharedLimitGetAllTheirOutput() throws Exception {
         listen(100, 100, 60_000);
         session();
-        var stalled = open(new RawClient(address, 4096));
-        assertThat(stalled.handshake()).isPositive();
-        var other = open(new RawClient(address, 4096));
-        assertThat(other.handshake()).isPositive();
+        var slow = open(new RawClient(address, 4096));
+        assertThat(slow.handshake()).isPositive();
+        var other = session();
         var connections = clients.connections;
         loop.submit(() -> {
-                    reply(connections.get(1), 40);
+                    reply(connections.get(1), 100);
                     reply(connections.get(2), 8);
                     assertThat(connections.get(2).hasTooMuchOutput())
                             .as("client with unread output above the shared limit")
@@ -489,28 +509,24 @@ class ClientServerTest {
                     assertThat(connections.get(0).hasTooMuchOutput())
                             .as("client without unread output")
                             .isFalse();
-                    reply(connections.get(1), 40);
                 })
                 .get();
-        await().untilAsserted(() -> assertThat(traffic().slowClosed()).isEqualTo(1));
-        await().untilAsserted(() -> assertThat(clients.disconnected).hasValue(1));
-        assertThat(loop.submit(() -> connections.get(2).hasTooMuchOutput()).get())
-                .as("client below its own limit")
-                .isFalse();
         for (int xid = 1; xid <= 8; xid++) {
             assertThat(other.requireReply().xid()).isEqualTo(xid);
         }
-        await().untilAsserted(() ->
-                assertThat(server().admission().usage().bufferBytes()).isZero());
         await().untilAsserted(() -> assertThat(clients.drained).hasPositiveValue());
-        assertThat(traffic().slowClosed()).isEqualTo(1);
-        assertWarned("Disconnected client 127.0.0.1 (session 0x", "quorate.unreadBytesLimit");
+        for (int xid = 1; xid <= 100; xid++) {
+            assertThat(slow.requireReply().xid()).isEqualTo(xid);
+        }
+        await().untilAsserted(() ->
+                assertThat(server().admission().usage().outputBytes()).isZero());
+        assertThat(traffic().slowClosed()).isZero();
         assertWarned("Throttling client 127.0.0.1 (session 0x", "quorate.unreadBytesLimit");
     }
 
     @Test
     void largeRepliesCountAtOnceAndTheirClientsTakeTurns() throws Exception {
-        listen(100, 100, 60_000);
+        listen(100, 100);
         var stalled = open(new RawClient(address, 4096));
         assertThat(stalled.handshake()).isPositive();
         session();
@@ -528,16 +544,14 @@ class ClientServerTest {
                 .get();
         assertThat(full).isTrue();
 
-        // The stalled client is disconnected long before its timeout, because the others wait.
         await().atMost(Duration.ofSeconds(40))
                 .untilAsserted(() -> assertThat(clients.drained).hasValue(2));
         assertThat(traffic().slowClosed()).isEqualTo(1);
-        assertThat(log.lines()).anyMatch(line -> line.contains("while others wait for that memory"));
     }
 
     @Test
     void largeRequestWaitsUntilAStalledSenderIsDisconnected() throws Exception {
-        listen(100, 100);
+        listen(100, 100, 3_000);
         var packet = ByteBuffer.allocate(4 + 600_000)
                 .putInt(600_000)
                 .put(RawClient.request(1, EXISTS))
@@ -554,13 +568,13 @@ class ClientServerTest {
         assertThat(next.requireReply().xid()).isEqualTo(1);
         assertThat(traffic().slowClosed()).isEqualTo(1);
         assertThat(stalled.receive()).isNull();
-        assertWarned("Disconnected client 127.0.0.1 (session 0x1): ", "fixed limit");
+        assertWarned("Disconnected client 127.0.0.1 (session 0x1): ", STALLED);
     }
 
     @Test
     void largeRequestsStopAtTwiceTheOutstandingLimit() throws Exception {
         clients.hold = true;
-        listen(100, 100);
+        listen(100, 100, 60_000);
         var request =
                 ByteBuffer.allocate(600_000).put(RawClient.request(7, EXISTS)).array();
         var sessions = Stream.generate(this::session).limit(12).toList();
@@ -583,16 +597,16 @@ class ClientServerTest {
     @Test
     void burstOfEventsDisconnectsNoClientThatReads() throws Exception {
         listen(1000, 1000, 60_000);
-        var sessions = Stream.generate(this::session)
-                .limit(68)
-                .toList(); // the burst exceeds twice the limit until the sockets take their part
-        var event = new WatchEvent(1, EventType.DATA_CHANGED, "/" + "x".repeat(10_000), 5);
+        var sessions = Stream.generate(this::session).limit(80).toList();
         // The network thread is busy, as it is while it runs the loop.
         network.loop()
-                .submit(() -> loop.submit(() -> clients.connections.forEach(connection -> {
-                            IntStream.range(0, 100).forEach(i -> connection.sendWatchEvent(event));
-                            connection.flush();
-                        }))
+                .submit(() -> loop.submit(() -> {
+                            for (int zxid = 1; zxid <= 100; zxid++) {
+                                WatchEvent event = longEvent(zxid);
+                                clients.connections.forEach(connection -> connection.sendWatchEvent(event));
+                            }
+                            clients.connections.forEach(ClientConnection::flush);
+                        })
                         .get())
                 .get();
         for (int i = 0; i < 100; i++) {
@@ -605,7 +619,7 @@ class ClientServerTest {
 
     @Test
     void largeRequestsOfManyClientsAreAllAnswered() throws Exception {
-        listen(100, 100);
+        listen(100, 100, 60_000);
         var sessions = Stream.generate(this::session).limit(12).toList();
         var request =
                 ByteBuffer.allocate(600_000).put(RawClient.request(7, EXISTS)).array();
@@ -620,7 +634,7 @@ class ClientServerTest {
                     .toList());
             assertThat(replies).allSatisfy(reply -> assertThat(reply.get()).isEqualTo(14));
         }
-        assertThat(server().admission().usage().largeRequestBytes()).isZero();
+        assertThat(server().admission().usage().partialBytes()).isZero();
     }
 
     private static void reply(ClientConnection connection, int megabytes) {
@@ -630,21 +644,24 @@ class ClientServerTest {
         connection.flush();
     }
 
+    private static WatchEvent longEvent(long zxid) {
+        return new WatchEvent(1, EventType.DATA_CHANGED, "/" + "x".repeat(10_000), zxid);
+    }
+
     @Test
     void queuedEventsAreLimited() throws Exception {
-        listen(100, 100);
+        listen(100, 100, 60_000);
         var client = open(new RawClient(address, 4096));
         assertThat(client.handshake()).isPositive();
-        var event = new WatchEvent(1, EventType.DATA_CHANGED, "/" + "x".repeat(10_000), 5);
         loop.submit(() -> {
                     for (int i = 0; i < 5000; i++) {
-                        clients.connections.getFirst().sendWatchEvent(event);
+                        clients.connections.getFirst().sendWatchEvent(longEvent(i));
                     }
                     clients.connections.getFirst().flush();
                 })
                 .get();
         await().untilAsserted(() -> assertThat(traffic().slowClosed()).isEqualTo(1));
-        assertWarned("Disconnected client 127.0.0.1 (session 0x", "quorate.clientQueueLimit");
+        assertWarned("Disconnected client 127.0.0.1 (session 0x", "quorate.unreadBytesLimit");
     }
 
     @Test
@@ -801,9 +818,10 @@ class ClientServerTest {
         listen(perAddress, total, 300);
     }
 
-    private void listen(int perAddress, int total, int slowTimeoutMs) throws IOException {
+    private void listen(int perAddress, int total, int stallTimeoutMs) throws IOException {
         var limits = new ClientLimits(
-                new ClientLimits.Connections(perAddress, total, 300, slowTimeoutMs, 2000, 16 << 20, TOTAL_UNREAD_BYTES),
+                new ClientLimits.Connections(
+                        perAddress, total, 300, 15_000, stallTimeoutMs, 2000, 16 << 20, TOTAL_UNREAD_BYTES),
                 new ClientLimits.Requests(1_048_575, PER_CONNECTION, GLOBAL_LIMIT, outstandingBytesLimit, 1 << 20));
         server = new ClientServer(
                 network,

@@ -69,6 +69,11 @@ final class FakeClients implements ClientListener {
     }
 
     @Override
+    public long freeWatchBytes() {
+        return 0;
+    }
+
+    @Override
     public void onDisconnected(ClientConnection connection) {
         disconnected.incrementAndGet();
     }

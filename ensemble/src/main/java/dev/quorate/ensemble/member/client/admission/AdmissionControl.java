@@ -1,8 +1,12 @@
 package dev.quorate.ensemble.member.client.admission;
 
+import dev.quorate.ensemble.member.refusal.Cause;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.LongSupplier;
 
 /**
  * The memory that the clients of one member share, and their connections. Its monitor guards this whole package, so any
@@ -28,30 +32,34 @@ public final class AdmissionControl {
     /** The whole length of the large requests that have arrived in part. */
     final Pool largeRequests;
 
-    /** Unread replies and events, in this process and in the kernel. */
+    /** Likewise for the requests that are neither large nor small, so that they do not wait for large ones. */
+    final Pool mediumRequests;
+
+    /** Unread output, in this process and in the kernel. */
     final Pool output;
 
-    /** What paused clients have sent to the kernel. Nothing can wait for this memory, so only evictions bound it. */
-    final Pool receiveBuffers = new Pool(Long.MAX_VALUE);
+    final UnsentEvents events = new UnsentEvents();
 
     /** The connections that have unanswered requests. */
     int busyConnections;
 
     private final Set<ConnectionFlow> connections = new LinkedHashSet<>();
-    private final EvictionRules evictions;
+    private final LongSupplier freeWatchBytes;
     private final Timer timer;
     private final int checkIntervalMs;
     private boolean checkScheduled;
 
-    public AdmissionControl(ClientLimits limits, Timer timer) {
+    /** @param freeWatchBytes the part of the watches' memory that is not in use; only the loop calls it */
+    public AdmissionControl(ClientLimits limits, LongSupplier freeWatchBytes, Timer timer) {
         this.limits = limits;
+        this.freeWatchBytes = freeWatchBytes;
         this.timer = timer;
         this.checkIntervalMs = Math.min(CHECK_INTERVAL_MS, limits.connections().slowTimeoutMs());
         this.requests = new Pool(2L * limits.requests().total());
         this.requestBytes = new Pool(2 * limits.requests().totalBytes());
         this.largeRequests = new Pool(limits.requests().partialBytes());
+        this.mediumRequests = new Pool(limits.requests().partialBytes() / 2);
         this.output = new Pool(limits.connections().maxTotalUnreadBytes());
-        this.evictions = new EvictionRules(this);
     }
 
     /** @param address the client's IP address */
@@ -62,44 +70,48 @@ public final class AdmissionControl {
     }
 
     /** What all connections hold of each limit. */
-    public record Usage(long requests, long requestBytes, long largeRequestBytes, long bufferBytes) {}
+    public record Usage(long requests, long requestBytes, long partialBytes, long outputBytes, long eventBytes) {}
 
     public synchronized Usage usage() {
-        return new Usage(requests.total(), requestBytes.total(), largeRequests.total(), bufferBytes());
-    }
-
-    long bufferBytes() {
-        return output.total() + receiveBuffers.total();
-    }
-
-    Set<ConnectionFlow> connections() {
-        return connections;
+        return new Usage(
+                requests.total(),
+                requestBytes.total(),
+                largeRequests.total() + mediumRequests.total(),
+                output.total(),
+                events.totalBytes());
     }
 
     void remove(ConnectionFlow connection) {
         connections.remove(connection);
     }
 
-    void afterPoll(ConnectionFlow connection, int queuedMessages) {
-        if (!checkScheduled && connection.needsChecks()) {
-            scheduleCheck();
+    /**
+     * The one case in which a client that makes progress is closed: the writes that cause its events cannot be paused.
+     * Events also use the free memory of watches, so those of one-time watches fit into what these have freed.
+     */
+    void fitEvents() {
+        long limitBytes = limits.connections().maxTotalUnreadBytes();
+        while (events.totalBytes() > limitBytes && events.totalBytes() - limitBytes > freeWatchBytes.getAsLong()) {
+            ConnectionFlow last =
+                    Collections.max(connections, Comparator.comparingLong(ConnectionFlow::unsentEventBytes));
+            last.evict(
+                    Cause.UNSENT_EVENTS,
+                    "it is " + last.unsentEventBytes() + " bytes of watch events behind, and no more events fit");
         }
-        evictions.afterPoll(connection, queuedMessages);
     }
 
-    private void scheduleCheck() {
-        checkScheduled = true;
-        timer.after(checkIntervalMs, this::check);
+    void scheduleCheck() {
+        if (!checkScheduled) {
+            checkScheduled = true;
+            timer.after(checkIntervalMs, this::check);
+        }
     }
 
     /** Counts one interval however late it runs, so that a pause of this process is not blamed on the clients. */
     private synchronized void check() {
         checkScheduled = false;
-        List<ConnectionFlow> checked =
-                connections.stream().filter(ConnectionFlow::needsChecks).toList();
-        checked.forEach(connection -> connection.advance(checkIntervalMs));
-        evictions.check(checked, checkIntervalMs);
-        if (!checked.isEmpty()) {
+        List.copyOf(connections).forEach(connection -> connection.advance(checkIntervalMs));
+        if (connections.stream().anyMatch(ConnectionFlow::needsChecks)) {
             scheduleCheck();
         }
     }

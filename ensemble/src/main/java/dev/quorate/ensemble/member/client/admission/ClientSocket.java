@@ -7,7 +7,7 @@ import dev.quorate.ensemble.member.refusal.Cause;
  * from any thread and hold a lock. They must only queue the work, and not call the flow before they return.
  */
 public interface ClientSocket {
-    /** Calls {@link ConnectionFlow#poll} on the socket's thread. */
+    /** Writes what the socket takes, reports its send buffer, and calls {@link ConnectionFlow#poll}, all on its thread. */
     void pollLater();
 
     /** Calls {@link ClientListener#onDrained} on the loop. */

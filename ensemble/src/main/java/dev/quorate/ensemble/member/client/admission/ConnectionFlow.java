@@ -2,23 +2,29 @@ package dev.quorate.ensemble.member.client.admission;
 
 import dev.quorate.ensemble.member.port.ClientListener.ClientRequest;
 import dev.quorate.ensemble.member.refusal.Cause;
+import dev.quorate.ensemble.tree.model.Request;
+import dev.quorate.ensemble.tree.model.WatchEvent;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The flow control of one connection. It takes the events of the socket and of the loop, and decides which requests go to
- * the loop, whether the socket is read ({@link Pause}), and whether a read may be answered. {@link EvictionRules} decides
- * when a wait has lasted too long.
+ * the loop, whether the socket is read ({@link Pause}), and whether a read may be answered.
+ *
+ * <p>Memory is bounded by not granting it. A client that waits for the member, or makes any progress, stays connected.
+ * One that makes none for its session timeout is closed: see {@link #advance}.
  *
  * <p>The lock of the {@link AdmissionControl} guards all state. It is taken for each batch, and not for each request.
  */
 public final class ConnectionFlow {
     /** After this time at a limit on the number of requests, the socket is read ahead for the client's pings. */
     private static final int READ_AHEAD_AFTER_MS = 500;
+
+    /** So many requests are read from a client that has only logged in, whatever the limits. */
+    private static final int LOGIN_REQUESTS = 4;
 
     private enum Phase {
         NEW,
@@ -31,29 +37,32 @@ public final class ConnectionFlow {
     private final ClientSocket socket;
     private final String address;
 
-    final RequestIntake input;
-    final UnreadOutput output;
-
-    /** What the kernel's receive buffer probably holds while the socket is not read. */
-    final Pool.Account receiveBuffer;
+    private final RequestIntake input;
+    private final UnreadOutput output;
 
     /** Only the socket's thread assigns this field. */
-    @Nullable
-    LargeRequest largeRequest;
+    private @Nullable PartialRequest partial;
 
     private Phase phase = Phase.NEW;
     private Pool.Group group = Pool.Group.UNLIMITED;
     private Pause pause = Pause.NONE;
     private boolean readsAhead;
 
-    /** Whether the client sends much without waiting for replies, so that it probably fills a socket that is not read. */
-    private boolean sendsMuch;
-
     /** How long the connection has been paused. */
     private int pausedMs;
 
-    /** How long it has waited for the memory of its first request. */
-    private int starvedMs;
+    /** Whether it has sent anything but a login. Until then, kazoo fails on a ping reply. */
+    private volatile boolean pastLogin;
+
+    /** Whether a byte has arrived since the last check, or output that was backed up has reached the client. */
+    private boolean progressed;
+
+    private long deliveredBytes;
+
+    /** How long the member has waited for the client without any progress. */
+    private int stalledMs;
+
+    private int stallTimeoutMs;
 
     /** Whether the socket's thread has yet to run the poll that the last check asked for. */
     private boolean pollIsDue;
@@ -72,8 +81,7 @@ public final class ConnectionFlow {
         this.socket = socket;
         this.address = address;
         this.input = new RequestIntake(shared);
-        this.output = new UnreadOutput(shared.output, shared.limits);
-        this.receiveBuffer = shared.receiveBuffers.open(group);
+        this.output = new UnreadOutput(shared);
     }
 
     // Events of the socket, on its thread. A call of poll must follow them.
@@ -82,42 +90,78 @@ public final class ConnectionFlow {
         advancePhase(Phase.CONNECTING);
     }
 
-    public void onSessionEstablished() {
+    public void onSessionEstablished(int sessionTimeoutMs) {
+        int configuredMs = shared.limits.connections().stallTimeoutMs();
+        stallTimeoutMs = configuredMs > 0 ? configuredMs : sessionTimeoutMs;
         advancePhase(Phase.ESTABLISHED);
     }
 
     public void onDecoded(ClientRequest request, int bytes) {
         input.onDecoded(request, bytes);
-        if (largeRequest != null) {
+        if (!pastLogin && !(request.request() instanceof Request.Auth || request.request() instanceof Request.Sasl)) {
+            pastLogin = true;
+        }
+        if (partial != null) {
             synchronized (shared) {
-                endLargeRequest();
+                if (phase != Phase.CLOSED) {
+                    partial.memory().close();
+                }
+                partial = null;
             }
         }
     }
 
-    /** A request of {@link ClientLimits.Sockets#largeBytes} or more has arrived in part. */
-    public void onPartialRequest(int bytes, int receivedBytes) {
+    /** More of a request of {@link ClientLimits.Sockets#smallBytes} or more has arrived, but not all of it. */
+    public void onPartialRequest(int bytes) {
         synchronized (shared) {
-            if (phase == Phase.CLOSED) {
-                return;
+            progressed = true;
+            if (partial == null && phase != Phase.CLOSED) {
+                boolean isLarge = bytes >= shared.limits.sockets().largeBytes();
+                if (isLarge) {
+                    pastLogin = true;
+                }
+                Pool pool = isLarge ? shared.largeRequests : shared.mediumRequests;
+                partial = new PartialRequest(pool.open(partialRequestGroup()), bytes);
             }
-            if (largeRequest == null) {
-                largeRequest = new LargeRequest(shared.largeRequests.open(largeRequestGroup()), bytes);
-            }
-            largeRequest.onReceived(receivedBytes);
         }
     }
 
-    /** @param bytes the size of the messages that the socket has now accepted completely; 0 for a part of a large one */
+    /** Removes the oldest {@linkplain #onEvent event}, whose size then counts until {@link #onSent}. Null once closed. */
+    public @Nullable WatchEvent takeEvent() {
+        synchronized (shared) {
+            WatchEvent event = output.events.poll();
+            if (event != null) {
+                output.addQueued(sizeOf(event));
+            }
+            return event;
+        }
+    }
+
+    public static int sizeOf(WatchEvent event) {
+        return UnsentEvents.sizeOf(event);
+    }
+
+    /** @param bytes the size of the messages that the socket has now accepted completely */
     public void onSent(long bytes) {
         synchronized (shared) {
-            if (phase == Phase.CLOSED) {
-                return;
+            if (phase != Phase.CLOSED) {
+                output.addQueued(-bytes);
             }
-            output.onSent(bytes);
-            if (awaitsDrain && !output.isOverLimit(0)) {
-                awaitsDrain = false;
-                socket.retryReadsLater();
+        }
+    }
+
+    /**
+     * The kernel has reported the state of the send buffer.
+     *
+     * @param totalDeliveredBytes all that the client's host has acknowledged
+     */
+    public void onSendBuffer(long unsentBytes, long totalDeliveredBytes) {
+        synchronized (shared) {
+            if (phase != Phase.CLOSED) {
+                // The host of a frozen client accepts output too, until its buffer is full.
+                progressed |= output.isBackedUp() && totalDeliveredBytes != deliveredBytes;
+                output.setUnsent(unsentBytes);
+                deliveredBytes = totalDeliveredBytes;
             }
         }
     }
@@ -136,15 +180,17 @@ public final class ConnectionFlow {
             }
             pollIsDue = false;
             input.onAnswered(replies);
-            long readBytes = input.countDecoded();
-            if (readBytes > 0) {
-                sendsMuch = readBytes >= shared.limits.sockets().largeBytes() && input.size() > 1;
+            progressed |= input.countDecoded() > 0;
+            output.socketFull = socketFull;
+            if (awaitsDrain && !output.isOverLimit(0)) {
+                awaitsDrain = false;
+                socket.retryReadsLater();
             }
-            sendsMuch |= largeRequest != null && input.size() > 0;
-            output.setSocketFull(socketFull);
             List<ClientRequest> admitted = phase == Phase.ESTABLISHED ? admit(queuedMessages) : List.of();
             setPause(selectPause(queuedMessages));
-            shared.afterPoll(this, queuedMessages);
+            if (needsChecks()) {
+                shared.scheduleCheck();
+            }
             return admitted;
         }
     }
@@ -182,18 +228,27 @@ public final class ConnectionFlow {
             input.unanswered.moveTo(next);
             input.bytes.moveTo(next);
             output.memory.moveTo(next);
-            receiveBuffer.moveTo(next);
-            if (largeRequest != null) {
-                largeRequest.memory.moveTo(largeRequestGroup());
+            if (partial != null) {
+                partial.memory().moveTo(partialRequestGroup());
             }
         }
     }
 
-    /** Counts output that the loop has queued. It replaces the reservation for a large reply, if there is one. */
+    /** Keeps a watch event until {@link #takeEvent}. */
+    public void onEvent(WatchEvent event) {
+        synchronized (shared) {
+            if (phase != Phase.CLOSED) {
+                output.events.add(event);
+                shared.fitEvents();
+            }
+        }
+    }
+
+    /** Counts replies that the loop has queued. They replace the reservation, if there is one. */
     public void onQueued(long bytes) {
         synchronized (shared) {
             if (phase != Phase.CLOSED) {
-                output.onQueued(bytes);
+                output.addQueued(bytes);
                 output.releaseReservation();
             }
         }
@@ -218,14 +273,17 @@ public final class ConnectionFlow {
         }
     }
 
-    /** If this is false, {@link #tryReserveReply} succeeds, so the loop need not estimate the reply. */
+    /**
+     * If this is false, {@link #tryReserveReply} succeeds, so the loop need not estimate the reply. If it is true, the socket
+     * must get its output in small pieces, each after the kernel has sent the one before.
+     */
     public boolean isOutputScarce() {
         return !shared.output.hasPlentyOfRoom();
     }
 
     /** Returns false if a reply of this size must wait for memory. If so, the reads are retried in the client's turn. */
     public boolean tryReserveReply(long bytes) {
-        if (bytes < shared.limits.sockets().largeBytes()) {
+        if (bytes < shared.limits.sockets().smallBytes()) {
             return true;
         }
         synchronized (shared) {
@@ -243,11 +301,11 @@ public final class ConnectionFlow {
     // Decisions. The lock is held.
 
     private List<ClientRequest> admit(int queuedMessages) {
-        // Replies to writes cannot wait, so a long backlog would otherwise get its client evicted for unread output.
-        List<ClientRequest> admitted = isOutputBlocked(queuedMessages) ? List.of() : input.takeAdmitted();
-        if (!admitted.isEmpty()) {
-            starvedMs = 0;
+        // Replies to writes and pings cannot wait, so their requests must.
+        if (isOutputBlocked(queuedMessages)) {
+            return List.of();
         }
+        List<ClientRequest> admitted = input.takeAdmitted();
         List<ClientRequest> ping = mayPassPing ? input.takePing() : List.of();
         mayPassPing = false;
         return ping.isEmpty()
@@ -260,25 +318,27 @@ public final class ConnectionFlow {
         if (phase != Phase.ESTABLISHED) {
             return phase == Phase.NEW ? Pause.NONE : Pause.HANDSHAKE;
         }
-        if (isOutputBlocked(queuedMessages)) {
+        if (input.hasBacklog() && isOutputBlocked(queuedMessages)) {
             return Pause.UNREAD_OUTPUT;
         }
         Pause limit = input.pause();
         if (limit != Pause.NONE) {
             if (input.unanswered.held() == 0) { // no reply of its own will cause a poll
-                (limit == Pause.SHARED_REQUESTS ? input.unanswered : input.bytes).await(0, this::onRoomForRequests);
+                (limit == Pause.SHARED_REQUESTS ? input.unanswered : input.bytes).await(0, socket::pollLater);
             }
             reportLimit(limit);
-            return limit;
+            if (pastLogin || input.size() >= LOGIN_REQUESTS) {
+                return limit;
+            }
         }
-        return largeRequest == null || largeRequest.tryReserve(socket::pollLater) ? Pause.NONE : Pause.LARGE_REQUEST;
+        return partial == null || partial.tryReserve(socket::pollLater) ? Pause.NONE : Pause.PARTIAL_REQUEST;
     }
 
     /** A full socket alone is not enough: some clients read nothing until they have sent their whole request. */
     private boolean isOutputBlocked(int queuedMessages) {
-        return output.isSocketFull()
+        return output.socketFull
                 && (output.isOverLimit(0)
-                        || queuedMessages > shared.limits.connections().maxQueued() / 2);
+                        || queuedMessages > shared.limits.connections().maxQueued());
     }
 
     private void setPause(Pause next) {
@@ -288,66 +348,49 @@ public final class ConnectionFlow {
         }
         readsAhead = (next == Pause.OWN_REQUESTS || next == Pause.SHARED_REQUESTS)
                 && pausedMs >= READ_AHEAD_AFTER_MS
-                && largeRequest == null
+                && partial == null
                 && input.hasRoomToReadAhead();
-        long bufferedBytes = mayRead() ? 0 : estimateReceiveBufferBytes();
-        if (bufferedBytes != receiveBuffer.held()) {
-            receiveBuffer.add(bufferedBytes - receiveBuffer.held());
-        }
     }
 
-    /** A client that sends one request at a time leaves only the rest of that request in a socket that is not read. */
-    private int estimateReceiveBufferBytes() {
-        int fullBytes = shared.limits.sockets().receiveBytes();
-        if (sendsMuch) {
-            return fullBytes;
-        }
-        return largeRequest == null ? 0 : Math.min(fullBytes, largeRequest.missingBytes());
-    }
-
-    private void onRoomForRequests() {
-        starvedMs = 0;
-        socket.pollLater();
-    }
-
-    /** Whether the connection is in a state that lasts only for a limited time, or in which its pings are not read. */
+    /** Whether the member waits for the client, or the client for the member. */
     boolean needsChecks() {
-        return isThrottled() || output.isSocketFull() || largeRequest != null;
+        return isThrottled() || output.isBackedUp() || partial != null;
     }
 
-    /** Lets time pass for a connection that {@link #needsChecks}, and keeps its session alive. */
+    /** Lets time pass. A client that {@link #needsChecks} is closed if it stalls, and otherwise counts as active. */
     void advance(int elapsedMs) {
-        // A client can neither read nor send while the thread of its socket is stalled.
-        if (!pollIsDue) {
-            output.advance(elapsedMs);
-            if (largeRequest != null) {
-                largeRequest.advance(elapsedMs, pause == Pause.NONE || pause == Pause.UNREAD_OUTPUT);
-            }
-            pollIsDue = true;
-            socket.pollLater();
+        if (progressed || !(output.isBackedUp() || (partial != null && pause == Pause.NONE))) {
+            stalledMs = 0;
+        } else if (!pollIsDue) { // no client makes progress while the thread of its socket is stalled
+            stalledMs += elapsedMs;
         }
-        starvedMs = starvedAccount() == null ? 0 : starvedMs + elapsedMs;
+        progressed = false;
+        if (phase != Phase.ESTABLISHED || !needsChecks()) {
+            return;
+        }
+        if (stalledMs > stallTimeoutMs) {
+            String what = output.isBackedUp() ? "read nothing" : "not continued its request";
+            evict(Cause.STALLED, "it has " + what + " for " + stalledMs + " ms");
+            return;
+        }
         if (isThrottled()) {
             pausedMs = Math.min(pausedMs + elapsedMs, READ_AHEAD_AFTER_MS);
             mayPassPing = true;
-            // The member cannot see the client's pings, so it takes the client for alive unless that has stopped
-            // reading.
-            if (output.stalledMs() == 0) {
-                socket.reportActivityLater();
-            }
+        }
+        if (stalledMs == 0 && pastLogin) {
+            socket.reportActivityLater(); // its pings may wait behind its requests
+        }
+        if (!pollIsDue) {
+            pollIsDue = true;
+            socket.pollLater();
         }
     }
 
-    /** Returns the account in which this connection waits although it has no unanswered request, or null. */
-    Pool.@Nullable Account starvedAccount() {
-        return input.unanswered.isQueued() ? input.unanswered : input.bytes.isQueued() ? input.bytes : null;
+    long unsentEventBytes() {
+        return output.events.bytes();
     }
 
-    int starvedMs() {
-        return starvedMs;
-    }
-
-    /** Frees the memory at once, so that the next rule does not evict another client for it. */
+    /** Frees the memory at once, so that no other client is evicted for it. */
     void evict(Cause cause, String reason) {
         release();
         socket.report(cause, reason);
@@ -366,15 +409,8 @@ public final class ConnectionFlow {
         }
     }
 
-    private Pool.Group largeRequestGroup() {
+    private Pool.Group partialRequestGroup() {
         return group.kind() == Pool.Group.Kind.TENANT ? group : new Pool.Group(Pool.Group.Kind.ADDRESS, address);
-    }
-
-    private void endLargeRequest() {
-        if (phase != Phase.CLOSED) {
-            Objects.requireNonNull(largeRequest).memory.close();
-        }
-        largeRequest = null;
     }
 
     private void release() {
@@ -384,10 +420,9 @@ public final class ConnectionFlow {
         phase = Phase.CLOSED;
         shared.remove(this);
         input.close();
-        output.memory.close();
-        receiveBuffer.close();
-        if (largeRequest != null) {
-            largeRequest.memory.close();
+        output.close();
+        if (partial != null) {
+            partial.memory().close();
         }
     }
 

@@ -27,6 +27,6 @@ public enum Pause {
     /** As {@link #SHARED_REQUESTS}, for {@code quorate.outstandingBytesLimit}. */
     SHARED_REQUEST_BYTES,
 
-    /** A large request has arrived in part, and there is no memory for the rest. It ends when another one is complete. */
-    LARGE_REQUEST
+    /** A request has arrived in part, and there is no memory for the rest. It ends when another one is complete. */
+    PARTIAL_REQUEST
 }

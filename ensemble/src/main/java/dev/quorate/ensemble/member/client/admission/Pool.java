@@ -31,6 +31,12 @@ final class Pool {
         }
     }
 
+    /** A tenant gets the limit divided by this even if others have exceeded the limit. */
+    private static final int GUARANTEE_DIVISOR = 32;
+
+    /** So many guarantees can be in use at a time. */
+    private static final int GUARANTEES = 8;
+
     /** What one group holds. */
     private final class Share extends FairQueue.User {
         final Group group;
@@ -43,16 +49,17 @@ final class Pool {
         }
 
         boolean hasRoom() {
-            return hasRoomWithout(0);
+            return switch (group.kind()) {
+                case UNLIMITED -> !isFull();
+                case TENANT ->
+                    (!isFull() && TenantReserve.admits(held, total, limit)) || (held < guarantee && hasGuarantees());
+                case ADDRESS -> !isFull() && held < limit / 2;
+            };
         }
 
-        boolean hasRoomWithout(long freed) {
-            return total - freed < limit
-                    && switch (group.kind()) {
-                        case UNLIMITED -> true;
-                        case TENANT -> TenantReserve.admits(held - freed, total - freed, limit);
-                        case ADDRESS -> held - freed < limit / 2;
-                    };
+        void add(long amount) {
+            guaranteedTotal += Math.min(held + amount, guarantee) - Math.min(held, guarantee);
+            held += amount;
         }
     }
 
@@ -71,33 +78,14 @@ final class Pool {
             return held;
         }
 
-        long heldByGroup() {
-            return share.held;
-        }
-
         boolean hasRoom() {
             return share.hasRoom();
-        }
-
-        /** Whether the other account would get room if this one held less. Another tenant's own excess does not count. */
-        boolean competesWith(Account other) {
-            return isFull() || share == other.share;
-        }
-
-        /** Whether an account with which this one {@linkplain #competesWith competes} waits. */
-        boolean keepsOthersWaiting() {
-            return isFull() ? !waitingShares.isEmpty() : !share.waiting.isEmpty();
-        }
-
-        /** Whether freeing this much would lift the limit at which it {@linkplain #keepsOthersWaiting keeps others waiting}. */
-        boolean isShortOfAtMost(long amount) {
-            return isFull() ? total - amount < limit : share.hasRoomWithout(amount);
         }
 
         /** Adds a positive or negative amount, whether or not there is room. */
         void add(long amount) {
             held += amount;
-            share.held += amount;
+            share.add(amount);
             total += amount;
             publishRoom();
             if (amount < 0 && !waitingShares.isEmpty()) {
@@ -122,7 +110,7 @@ final class Pool {
             Runnable granted = isQueued() ? onGranted : null;
             leave();
             share = join(group);
-            share.held += held;
+            share.add(held);
             if (granted != null) {
                 await(wanted, granted);
             }
@@ -139,7 +127,7 @@ final class Pool {
         }
 
         private void leave() {
-            share.held -= held;
+            share.add(-held);
             share.waiting.remove(this);
             if (share.waiting.isEmpty()) {
                 waitingShares.remove(share);
@@ -156,11 +144,17 @@ final class Pool {
     /** Exactly the shares in which an account waits. */
     private final FairQueue<Share> waitingShares = new FairQueue<>();
 
+    private final long guarantee;
     private long total;
+
+    /** The sum of what each share holds, up to its {@link #guarantee}. */
+    private long guaranteedTotal;
+
     private volatile boolean hasPlentyOfRoom = true;
 
     Pool(long limit) {
         this.limit = limit;
+        this.guarantee = limit / GUARANTEE_DIVISOR;
     }
 
     Account open(Group group) {
@@ -173,6 +167,10 @@ final class Pool {
 
     boolean isFull() {
         return total >= limit;
+    }
+
+    private boolean hasGuarantees() {
+        return guaranteedTotal < GUARANTEES * guarantee;
     }
 
     /** Whether even a tenant that holds everything has room. Unlike all other methods, this one needs no lock. */
@@ -195,7 +193,7 @@ final class Pool {
     }
 
     private void grant() {
-        while (!isFull()) {
+        while (!isFull() || hasGuarantees()) {
             Share share = waitingShares.takeNext(Share::hasRoom);
             if (share == null) {
                 return;

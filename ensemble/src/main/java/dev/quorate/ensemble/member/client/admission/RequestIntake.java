@@ -77,6 +77,10 @@ final class RequestIntake {
         return unanswered.held() + backlog.size();
     }
 
+    boolean hasBacklog() {
+        return !backlog.isEmpty();
+    }
+
     /** Removes and returns as many requests of the backlog as the limits allow. */
     List<ClientRequest> takeAdmitted() {
         int count = backlog.isEmpty() ? 0 : (int) Math.min(backlog.size(), allowance());
@@ -154,7 +158,7 @@ final class RequestIntake {
             return 0;
         }
         long share = Math.ceilDiv(2 * limit - pool.total(), (long) SHARE_DIVISOR * Math.max(1, shared.busyConnections));
-        return Math.max(limit - pool.total(), share - account.held());
+        return Math.max(limit - pool.total(), Math.max(1, share) - account.held());
     }
 
     private void countUnanswered(int count) {

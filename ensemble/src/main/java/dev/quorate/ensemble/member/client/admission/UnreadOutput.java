@@ -1,60 +1,53 @@
 package dev.quorate.ensemble.member.client.admission;
 
 /**
- * The replies and events that one client has not read. It decides whether the client's next read may be answered.
- * Replies to writes and watch events cannot wait, so they are only counted.
+ * The output that one client has not read. It decides whether the client's next read may be answered. Replies to
+ * writes and watch events cannot wait, so they are only counted.
  */
 final class UnreadOutput {
     private final Pool pool;
     private final ClientLimits limits;
 
-    /** The queued output, the reservation for a large reply, and the kernel's send buffer while it is full. */
+    /** The sum of the queued output, the unsent output, and the reservation for a reply. */
     final Pool.Account memory;
 
-    /** The output that the socket has not accepted. The loop reads this without the lock. */
+    final UnsentEvents.Queue events;
+
+    /** The replies, and the encoded events, that the socket has not accepted. The loop reads this without the lock. */
     private volatile long queuedBytes;
 
-    private boolean socketFull;
-    private boolean progressed;
+    /** What the socket has accepted and the kernel has not sent. */
+    private long unsentBytes;
 
-    /** How long the socket has been full without accepting a byte. */
-    private int stalledMs;
+    /** Whether any output waits for the socket. */
+    boolean socketFull;
 
-    /** How long the socket has been full without completing a reply. */
-    private int blockedMs;
-
-    UnreadOutput(Pool pool, ClientLimits limits) {
-        this.pool = pool;
-        this.limits = limits;
+    UnreadOutput(AdmissionControl shared) {
+        this.pool = shared.output;
+        this.limits = shared.limits;
         this.memory = pool.open(Pool.Group.UNLIMITED);
+        this.events = shared.events.open();
     }
 
-    void onQueued(long bytes) {
+    void addQueued(long bytes) {
         queuedBytes = queuedBytes() + bytes;
         memory.add(bytes);
     }
 
-    /** @param bytes the size of the messages that are now complete; 0 for a part of a large one */
-    void onSent(long bytes) {
-        progressed = true;
-        if (bytes > 0) {
-            blockedMs = 0;
-            onQueued(-bytes);
-        }
+    void setUnsent(long bytes) {
+        memory.add(bytes - unsentBytes);
+        unsentBytes = bytes;
     }
 
-    void setSocketFull(boolean full) {
-        if (full != socketFull) {
-            socketFull = full;
-            stalledMs = 0;
-            blockedMs = 0;
-            memory.add(full ? limits.sockets().sendBytes() : -limits.sockets().sendBytes());
-        }
+    /** Whether output waits for the client or for its line. */
+    boolean isBackedUp() {
+        return socketFull || unsentBytes > 0;
     }
 
     /** Whether {@link #isOverLimit} is certainly false. Needs no lock. */
     boolean isFarFromLimits(long batchBytes) {
-        return queuedBytes + batchBytes <= limits.connections().maxUnreadBytes() && pool.hasPlentyOfRoom();
+        return queuedBytes + events.bytes() + batchBytes <= limits.connections().maxUnreadBytes()
+                && pool.hasPlentyOfRoom();
     }
 
     /**
@@ -63,13 +56,18 @@ final class UnreadOutput {
      * @param batchBytes further output that the loop has not handed over yet
      */
     boolean isOverLimit(long batchBytes) {
-        return queuedBytes + batchBytes
-                > (memory.hasRoom() ? limits.connections().maxUnreadBytes() : 0);
+        long bytes = queuedBytes + events.bytes() + batchBytes;
+        return memory.hasRoom() ? bytes > limits.connections().maxUnreadBytes() : bytes + unsentBytes > 0;
     }
 
-    /** Returns false if a large reply must wait for its memory. The reservation lasts until {@link #releaseReservation}. */
+    /**
+     * Returns false if a reply must wait for its memory. One that is not large may exceed the limit by half, so a crowd
+     * of large replies does not delay it. The reservation lasts until {@link #releaseReservation}.
+     */
     boolean tryReserve(long replyBytes, Runnable onReserved) {
-        if (reservedBytes() > 0 || memory.hasRoom()) {
+        boolean mayExceed = replyBytes < limits.sockets().largeBytes()
+                && pool.total() < limits.connections().maxTotalUnreadBytes() * 3 / 2;
+        if (reservedBytes() > 0 || memory.hasRoom() || mayExceed) {
             return true;
         }
         memory.await(replyBytes, onReserved);
@@ -80,31 +78,16 @@ final class UnreadOutput {
         memory.add(-reservedBytes());
     }
 
-    void advance(int elapsedMs) {
-        if (socketFull) {
-            stalledMs = progressed ? 0 : stalledMs + elapsedMs;
-            blockedMs += elapsedMs;
-        }
-        progressed = false;
+    void close() {
+        memory.close();
+        events.clear();
     }
 
-    long queuedBytes() {
+    private long queuedBytes() {
         return queuedBytes;
     }
 
-    boolean isSocketFull() {
-        return socketFull;
-    }
-
-    int stalledMs() {
-        return stalledMs;
-    }
-
-    int blockedMs() {
-        return blockedMs;
-    }
-
     private long reservedBytes() {
-        return memory.held() - queuedBytes - (socketFull ? limits.sockets().sendBytes() : 0);
+        return memory.held() - queuedBytes - unsentBytes;
     }
 }

@@ -16,6 +16,8 @@ public final class WriteScheduler {
     private static final long SOLE_WRITER_AFTER_MS = 1_000;
 
     private final TurnLimits limits;
+    private final Forwarder forwarder;
+    private final long maxUnappliedBytes;
     private final WriteWindow window;
     private final Turns turns;
     private long lastWriter;
@@ -28,14 +30,20 @@ public final class WriteScheduler {
 
     private boolean recentlyShared;
 
-    public WriteScheduler(TurnLimits limits, Forwarder forwarder) {
+    /** @param maxUnappliedBytes from this size of the writes in flight, which outlive their connections, all clients wait */
+    public WriteScheduler(TurnLimits limits, Forwarder forwarder, long maxUnappliedBytes) {
         this.limits = limits;
+        this.forwarder = forwarder;
+        this.maxUnappliedBytes = maxUnappliedBytes;
         this.window = new WriteWindow(forwarder, limits.minWindowWork());
         this.turns = new Turns(limits.writeTurnWork());
     }
 
     /** Returns false if the client must wait. It is then resumed in its turn. */
     public boolean tryAdmit(Turns.Ticket client, long sessionId, Command write, int unansweredRequests) {
+        if (forwarder.bytes() >= maxUnappliedBytes) {
+            return turns.tryEnter(client, false);
+        }
         return (unansweredRequests <= limits.lightRequests() && WriteWork.estimate(write) < limits.writeTurnWork())
                 || turns.tryEnter(client, window.isOpen() || fitsSoleWriter(sessionId));
     }

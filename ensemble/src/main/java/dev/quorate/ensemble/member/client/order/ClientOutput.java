@@ -15,9 +15,9 @@ public final class ClientOutput {
     public static final class Batch {
         private final List<ClientOutput> outputs = new ArrayList<>();
 
-        public void flush() {
+        public void flush(long nowMs) {
             for (ClientOutput output : outputs) {
-                output.flush();
+                output.flush(nowMs);
             }
             outputs.clear();
         }
@@ -29,8 +29,12 @@ public final class ClientOutput {
     private boolean inBatch;
 
     private int repliesInBatch;
+    private long lastReplyMs;
+    private long lastKeepAliveMs;
 
-    public ClientOutput(ClientConnection connection, Batch batch) {
+    public ClientOutput(ClientConnection connection, Batch batch, long nowMs) {
+        this.lastReplyMs = nowMs;
+        this.lastKeepAliveMs = nowMs;
         this.connection = connection;
         this.batch = batch;
     }
@@ -44,6 +48,21 @@ public final class ClientOutput {
         connection.reply(xid, zxid, response);
         repliesInBatch++;
         joinBatch();
+    }
+
+    public void sendKeepAlive(long zxid, long nowMs) {
+        connection.sendKeepAlive(zxid);
+        lastKeepAliveMs = nowMs;
+        joinBatch();
+    }
+
+    /** Returns when the client last got a reply to a request, or else when it connected. */
+    public long lastReplyMs() {
+        return lastReplyMs;
+    }
+
+    public long lastKeepAliveMs() {
+        return lastKeepAliveMs;
     }
 
     public void sendWatchEvent(WatchEvent event) {
@@ -64,10 +83,11 @@ public final class ClientOutput {
         }
     }
 
-    private void flush() {
+    private void flush(long nowMs) {
         inBatch = false;
         if (repliesInBatch > 0) {
             connection.credit(repliesInBatch);
+            lastReplyMs = nowMs;
         }
         repliesInBatch = 0;
         connection.flush();

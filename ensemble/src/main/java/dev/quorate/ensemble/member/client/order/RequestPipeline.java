@@ -34,8 +34,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Pings, auth requests and SASL requests bypass the pipeline.
  */
 public final class RequestPipeline {
-    private static final long MAX_REPLY_BYTES_BEFORE_WRITE = 1 << 20;
-
     /** Identities are copied into each write, so small requests could otherwise use a hundred times their size. */
     private static final long MAX_IDENTITY_BYTES_IN_FLIGHT = 1 << 20;
 
@@ -78,7 +76,8 @@ public final class RequestPipeline {
             WriteScheduler writes,
             SyncRequests syncs,
             FreshReads freshReads,
-            ReadScheduler reads) {}
+            ReadScheduler reads,
+            PromisedReplies promised) {}
 
     /** A queued request. It receives the outcome of a write, or the release of a sync or a read. */
     private final class Pending extends TimedRequest
@@ -308,6 +307,7 @@ public final class RequestPipeline {
             executor.onAbandoned(oldest);
         }
         closed = true;
+        addReplyBytes(-queuedReplyBytes);
         queue.clear();
         held.clear();
         stages.reads().leave(readTicket);
@@ -380,7 +380,7 @@ public final class RequestPipeline {
                 && (answerWait != Wait.FRESH_STATE || unestimatedReads > 0)) {
             return Wait.EARLIER_READ;
         }
-        if (queuedReplyBytes > MAX_REPLY_BYTES_BEFORE_WRITE) {
+        if (!stages.promised().admitsWrite(queuedReplyBytes, connection)) {
             return Wait.EARLIER_REPLIES;
         }
         if ((long) writesInFlight * executor.identityBytes() > MAX_IDENTITY_BYTES_IN_FLIGHT) {
@@ -428,9 +428,14 @@ public final class RequestPipeline {
     private void estimateReply(Pending pending, Request.Read read) {
         if (pending.replyBytes == 0) {
             pending.replyBytes = Math.max(1, replica.tree().estimateReplyBytes(read, pending.caller));
-            queuedReplyBytes += pending.replyBytes;
+            addReplyBytes(pending.replyBytes);
             unestimatedReads--;
         }
+    }
+
+    private void addReplyBytes(long bytes) {
+        queuedReplyBytes += bytes;
+        stages.promised().add(bytes);
     }
 
     // Answering
@@ -491,7 +496,7 @@ public final class RequestPipeline {
 
     private void answer(Pending pending) {
         queue.remove();
-        queuedReplyBytes -= pending.replyBytes;
+        addReplyBytes(-pending.replyBytes);
         if (pending.replyBytes == 0 && pending.request() instanceof Request.Read) {
             unestimatedReads--;
         }

@@ -1,11 +1,14 @@
 package dev.quorate.ensemble.member.client.admission;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.ensemble.member.port.ClientListener.ClientRequest;
 import dev.quorate.ensemble.member.refusal.Cause;
 import dev.quorate.ensemble.tree.model.Bytes;
+import dev.quorate.ensemble.tree.model.EventType;
 import dev.quorate.ensemble.tree.model.Request;
+import dev.quorate.ensemble.tree.model.WatchEvent;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,18 +23,26 @@ class AdmissionControlTest {
     private static final int REQUEST_BYTES = 80_000;
     private static final int UNREAD_BYTES = 90_000;
     private static final int SOCKET_BYTES = 1_000;
+    private static final int SMALL_BYTES = 50;
     private static final int LARGE_BYTES = 100;
+    private static final int TIMEOUT_MS = 10_000;
     private static final Request READ = new Request.Exists("/", false);
     private static final Request PING = new Request.Ping();
 
     private final ArrayDeque<Runnable> timers = new ArrayDeque<>();
     private final List<Socket> sockets = new ArrayList<>();
-    private final AdmissionControl admission = new AdmissionControl(
-            new ClientLimits(
-                    new ClientLimits.Connections(0, 0, 10_000, 15_000, 1_000, 50_000, UNREAD_BYTES),
-                    new ClientLimits.Requests(1 << 20, OWN_REQUESTS, REQUESTS, REQUEST_BYTES, 1_000),
-                    new ClientLimits.Sockets(SOCKET_BYTES, SOCKET_BYTES, LARGE_BYTES)),
-            (delayMs, task) -> timers.add(task));
+    private long freeWatchBytes;
+    private AdmissionControl admission = newAdmission(0);
+
+    private AdmissionControl newAdmission(int stallTimeoutMs) {
+        return new AdmissionControl(
+                new ClientLimits(
+                        new ClientLimits.Connections(0, 0, 10_000, 15_000, stallTimeoutMs, 500, 50_000, UNREAD_BYTES),
+                        new ClientLimits.Requests(1 << 20, OWN_REQUESTS, REQUESTS, REQUEST_BYTES, 1_000),
+                        new ClientLimits.Sockets(SOCKET_BYTES, SMALL_BYTES, LARGE_BYTES)),
+                () -> freeWatchBytes,
+                (delayMs, task) -> timers.add(task));
+    }
 
     private final class Socket implements ClientSocket {
         final ConnectionFlow flow;
@@ -44,11 +55,12 @@ class AdmissionControlTest {
         int polls;
         int retries;
         int activity;
+        long deliveredBytes;
 
         Socket(String address, @Nullable String tenant) {
             flow = admission.open(this, address);
             flow.onConnectRequest();
-            flow.onSessionEstablished();
+            flow.onSessionEstablished(TIMEOUT_MS);
             flow.setTenant(tenant);
             sockets.add(this);
         }
@@ -66,13 +78,18 @@ class AdmissionControlTest {
         }
 
         Socket sendPartOf(int bytes) {
-            flow.onPartialRequest(bytes, 1);
+            flow.onPartialRequest(bytes);
             return poll(0);
         }
 
         Socket stallWith(int bytes) {
             flow.onQueued(bytes);
             full = true;
+            return readByte();
+        }
+
+        Socket readByte() {
+            flow.onSendBuffer(SOCKET_BYTES, ++deliveredBytes);
             return poll(0);
         }
 
@@ -110,7 +127,7 @@ class AdmissionControlTest {
         client.flow.onSent(10_000);
         client.poll(OWN_REQUESTS - 1);
         assertThat(timers).isEmpty();
-        assertThat(admission.usage()).isEqualTo(new AdmissionControl.Usage(0, 0, 0, 0));
+        assertThat(admission.usage()).isEqualTo(new AdmissionControl.Usage(0, 0, 0, 0, 0));
     }
 
     @Test
@@ -152,52 +169,93 @@ class AdmissionControlTest {
     }
 
     @Test
-    void fullSendBuffersCountAsUnreadOutput() {
+    void sendBuffersCountAsUnreadOutputUntilTheirClientsTimeOut() {
         Socket reader = open();
         for (int i = 0; i < UNREAD_BYTES / SOCKET_BYTES; i++) {
             assertThat(reader.flow.tryReserveReply(LARGE_BYTES)).isTrue();
-            open().stallWith(1);
+            open().readByte();
         }
         assertThat(reader.flow.tryReserveReply(LARGE_BYTES)).isFalse();
-        assertThat(reader.flow.tryReserveReply(LARGE_BYTES - 1)).isTrue();
-        pass(2_250);
+        pass(TIMEOUT_MS);
+        assertThat(sockets).noneMatch(each -> each.evicted);
+        pass(250);
         assertThat(reader.retries).isOne();
         assertThat(reader.flow.tryReserveReply(LARGE_BYTES)).isTrue();
     }
 
     @Test
-    void fullReceiveBuffersAreBoundedAtTwiceTheLimit() {
-        int fitting = 2 * UNREAD_BYTES / SOCKET_BYTES;
+    void smallerRepliesWaitLater() {
+        open().stallWith(UNREAD_BYTES);
+        assertThat(open().flow.tryReserveReply(LARGE_BYTES - 1)).isTrue();
+        open().stallWith(UNREAD_BYTES / 2);
+        assertThat(open().flow.tryReserveReply(LARGE_BYTES - 1)).isFalse();
+        assertThat(open().flow.tryReserveReply(SMALL_BYTES - 1)).isTrue();
+    }
+
+    @Test
+    void clientsThatWaitOrMoveAByteStayConnectedAndActive() {
+        Socket reader = open().send(1, READ, 1).stallWith(10 * UNREAD_BYTES);
+        Socket sender = open().sendPartOf(500);
+        Stream.generate(() -> open().sendPartOf(500)).limit(300).forEach(each -> {});
+        Stream.generate(() -> open().send(2 * OWN_REQUESTS, READ, 1_000))
+                .limit(300)
+                .forEach(each -> {});
+        for (int round = 0; round < 5; round++) {
+            sockets.forEach(each -> each.activity = 0);
+            pass(TIMEOUT_MS - 250);
+            assertThat(sockets).allMatch(each -> each.activity > 0 && !each.evicted);
+            reader.readByte();
+            sender.sendPartOf(500);
+        }
+    }
+
+    @Test
+    void stalledClientsAreNotActiveAndAreClosedAfterTheirSessionTimeout() {
+        open().send(1, READ, 1).stallWith(1);
         open().sendPartOf(500);
-        List<Socket> waiting = Stream.generate(() -> open().sendPartOf(2 * SOCKET_BYTES))
-                .limit(fitting + 10)
-                .toList();
-        pass(750);
-        assertThat(waiting).noneMatch(each -> each.evicted);
         pass(250);
-        assertThat(waiting).filteredOn(each -> each.evicted).hasSize(10);
+        sockets.forEach(each -> each.activity = 0);
+        pass(TIMEOUT_MS);
+        assertThat(sockets).allMatch(each -> each.activity == 0 && !each.evicted);
+        pass(250);
+        assertThat(sockets).allMatch(each -> each.reports.equals(List.of(Cause.STALLED)));
+        assertThat(admission.usage()).isEqualTo(new AdmissionControl.Usage(0, 0, 0, 0, 0));
     }
 
     @Test
-    void waitingRequestCountsOnlyItsOwnSizeAsReceiveBuffer() {
-        open().sendPartOf(500);
-        List<Socket> waiting = Stream.generate(() -> open().sendPartOf(LARGE_BYTES))
-                .limit(4 * UNREAD_BYTES / SOCKET_BYTES)
-                .toList();
-        pass(1_500);
-        assertThat(waiting).noneMatch(each -> each.evicted);
+    void configuredTimeoutReplacesTheSessionTimeout() {
+        admission = newAdmission(2 * TIMEOUT_MS);
+        Socket stalled = open().stallWith(1);
+        pass(2 * TIMEOUT_MS);
+        assertThat(stalled.evicted).isFalse();
+        pass(250);
+        assertThat(stalled.evicted).isTrue();
     }
 
     @Test
-    void receiveBufferCountsAsFullOnlyIfTheClientSendsWithoutWaitingForReplies() {
-        Socket single = open().send(1, READ, REQUEST_BYTES);
-        assertThat(single.flow.pause()).isEqualTo(Pause.SHARED_REQUEST_BYTES);
-        assertThat(admission.usage().bufferBytes()).isZero();
+    void pingsAreNotReadFromAClientThatHoldsTooMuchOutput() {
+        Socket client = open().stallWith(UNREAD_BYTES);
+        assertThat(client.flow.mayRead())
+                .as("kazoo reads nothing while it sends")
+                .isTrue();
+        client.send(1, PING, 1);
+        pass(TIMEOUT_MS);
+        assertThat(client.passed).isEmpty();
+        assertThat(client.flow.mayRead()).isFalse();
+    }
 
-        single.sendPartOf(LARGE_BYTES);
-        assertThat(admission.usage().bufferBytes()).isEqualTo(SOCKET_BYTES);
-        open().send(2, READ, REQUEST_BYTES / 4);
-        assertThat(admission.usage().bufferBytes()).isEqualTo(2 * SOCKET_BYTES);
+    /** kazoo fails if a ping reply precedes the reply to its login. */
+    @Test
+    void waitingClientCountsAsActiveOnlyAfterItsLogin() {
+        open().send(1, READ, 2 * REQUEST_BYTES);
+        Socket client = open().send(1, new Request.Auth(0, "digest", null), 1);
+        pass(1_000);
+        assertThat(client.activity).isZero();
+        assertThat(client.flow.mayRead()).isTrue();
+        client.send(1, PING, 1);
+        pass(250);
+        assertThat(client.flow.mayRead()).isFalse();
+        assertThat(client.activity).isOne();
     }
 
     @Test
@@ -210,7 +268,7 @@ class AdmissionControlTest {
             queued += replies;
             client.flow.poll(replies, queued, true).forEach(each -> client.passed.add(each.request()));
         }
-        assertThat(client.reports).doesNotContain(Cause.QUEUED_OUTPUT);
+        assertThat(client.reports).noneMatch(Cause::isRefusal);
         assertThat(client.flow.pause()).isEqualTo(Pause.UNREAD_OUTPUT);
 
         client.poll(0);
@@ -218,11 +276,67 @@ class AdmissionControlTest {
     }
 
     @Test
-    void buffersNeverExceedThreeTimesTheLimit() {
-        Socket small = open().stallWith(UNREAD_BYTES);
-        Socket large = open().stallWith(2 * UNREAD_BYTES);
-        assertThat(large.reports).containsExactly(Cause.MOST_UNREAD_BYTES);
-        assertThat(small.evicted).isFalse();
+    void sharedEventCountsOnce() {
+        List<Socket> watchers = Stream.generate(this::open).limit(100).toList();
+        for (int zxid = 1; zxid <= 10; zxid++) {
+            WatchEvent event = event(zxid);
+            watchers.forEach(each -> each.flow.onEvent(event));
+        }
+        assertThat(admission.usage().eventBytes()).isBetween(10L * 5_000, 13L * 5_000);
+        for (Socket watcher : watchers) {
+            for (int zxid = 1; zxid <= 10; zxid++) {
+                assertThat(watcher.flow.takeEvent()).isEqualTo(event(zxid));
+            }
+        }
+        assertThat(admission.usage().eventBytes()).isZero();
+    }
+
+    @Test
+    void watcherThatIsFurthestBehindIsClosedWhenEventsNoLongerFit() {
+        freeWatchBytes = UNREAD_BYTES;
+        Socket healthy = open();
+        Socket behind = open();
+        int zxid = 0;
+        while (!behind.evicted) {
+            zxid++;
+            healthy.flow.onEvent(event(zxid));
+            behind.flow.onEvent(event(zxid));
+            assertThat(healthy.flow.takeEvent()).isEqualTo(event(zxid));
+        }
+        assertThat(zxid).isEqualTo(2 * UNREAD_BYTES / 5_000);
+        assertThat(behind.reports).containsExactly(Cause.UNSENT_EVENTS);
+        assertThat(admission.usage().eventBytes()).isZero();
+    }
+
+    /** Otherwise it could set one-time watches again and again. */
+    @Test
+    void unsentEventsDelayTheReadsOfTheirClient() {
+        Socket client = open();
+        for (int zxid = 1; zxid <= 11; zxid++) {
+            client.flow.onEvent(event(zxid));
+        }
+        assertThat(client.flow.hasTooMuchOutput(0)).isTrue();
+        client.flow.onSent(ConnectionFlow.sizeOf(requireNonNull(client.flow.takeEvent())));
+        assertThat(client.poll(0).retries).isOne();
+    }
+
+    private static WatchEvent event(long zxid) {
+        return new WatchEvent(1, EventType.DELETED, "/" + "x".repeat(4_903), zxid);
+    }
+
+    @Test
+    void stalledTenantsThatExceedEveryLimitDoNotStopAnother() {
+        for (String tenant : List.of("a", "b", "c")) {
+            open(tenant).stallWith(2 * UNREAD_BYTES);
+            open(tenant).sendPartOf(5_000);
+            Stream.generate(() -> open(tenant).send(OWN_REQUESTS, READ, REQUEST_BYTES / OWN_REQUESTS))
+                    .limit(100)
+                    .forEach(each -> {});
+        }
+        Socket other = open("d");
+        assertThat(other.send(1, READ, 10).passed).hasSize(1);
+        assertThat(other.flow.tryReserveReply(LARGE_BYTES)).isTrue();
+        assertThat(other.poll(1).sendPartOf(LARGE_BYTES).flow.pause()).isEqualTo(Pause.NONE);
     }
 
     @Test
@@ -233,9 +347,6 @@ class AdmissionControlTest {
         Socket slow = open("b").stallWith(1_000);
         assertThat(slow.flow.hasTooMuchOutput(0)).isFalse();
         assertThat(slow.flow.tryReserveReply(LARGE_BYTES)).isTrue();
-        pass(2_250);
-        assertThat(greedy.evicted).isTrue();
-        assertThat(slow.evicted).isFalse();
     }
 
     @Test
@@ -252,9 +363,8 @@ class AdmissionControlTest {
         assertThat(greedy.getLast().flow.pause()).isEqualTo(Pause.SHARED_REQUESTS);
         Socket other = open("b").send(10, READ, 10);
         assertThat(other.passed).hasSize(10);
-        pass(2_000);
-        assertThat(greedy).filteredOn(each -> each.evicted).hasSize(1);
-        assertThat(other.evicted).isFalse();
+        pass(2 * TIMEOUT_MS);
+        assertThat(sockets).noneMatch(each -> each.evicted);
     }
 
     @Test
@@ -270,7 +380,7 @@ class AdmissionControlTest {
     void oneAddressGetsHalfOfTheMemoryForLargeRequests() {
         Socket first = open().sendPartOf(500);
         Socket second = open().sendPartOf(300);
-        assertThat(second.flow.pause()).isEqualTo(Pause.LARGE_REQUEST);
+        assertThat(second.flow.pause()).isEqualTo(Pause.PARTIAL_REQUEST);
         assertThat(new Socket("other", null).sendPartOf(300).flow.mayRead()).isTrue();
         first.send(1, READ, 500);
         assertThat(second.polls).isOne();
@@ -287,32 +397,12 @@ class AdmissionControlTest {
         assertThat(next.poll(0).flow.mayRead()).isTrue();
     }
 
-    /** TCP backs off while a request waits, so the rest of it may arrive long after its turn. */
     @Test
-    void lateSenderStaysIfItsMemoryWouldLetNoOtherClientIn() {
-        Socket first = open().sendPartOf(600);
-        Socket late = open().sendPartOf(LARGE_BYTES);
-        List<Socket> stalled =
-                Stream.generate(() -> open().sendPartOf(600)).limit(4).toList();
-        pass(2_250);
-        assertThat(first.evicted).isTrue();
-        assertThat(late.flow.mayRead()).isTrue();
-
-        pass(3 * 2_250);
-        assertThat(stalled).filteredOn(each -> each.evicted).hasSize(3);
-        assertThat(late.evicted).isFalse();
-    }
-
-    @Test
-    void smallStalledRequestsAreEvictedIfTogetherTheyKeepOthersWaiting() {
-        List<Socket> stalled =
-                Stream.generate(() -> open().sendPartOf(LARGE_BYTES)).limit(4).toList();
-        pass(1_000);
-        open().sendPartOf(450);
-        Socket waiting = open().sendPartOf(450);
-        pass(1_250);
-        assertThat(stalled).allMatch(each -> each.evicted);
-        assertThat(waiting.flow.mayRead()).isTrue();
+    void mediumRequestsHaveMemoryOfTheirOwn() {
+        open().sendPartOf(5_000);
+        List<Socket> medium =
+                Stream.generate(() -> open().sendPartOf(SMALL_BYTES)).limit(10).toList();
+        assertThat(medium).filteredOn(each -> each.flow.mayRead()).hasSize(5);
     }
 
     @Test
@@ -325,28 +415,8 @@ class AdmissionControlTest {
         assertThat(clients).noneMatch(each -> each.evicted);
 
         clients.forEach(each -> each.threadStalled = false);
-        pass(2_250);
+        pass(TIMEOUT_MS + 500);
         assertThat(clients).allMatch(each -> each.evicted);
-    }
-
-    @Test
-    void waitingRequestIsNotEvictedForABurstOfOutputToOthers() {
-        open().sendPartOf(500);
-        Socket waiting = open().sendPartOf(LARGE_BYTES);
-        open().flow.onQueued(3 * UNREAD_BYTES);
-        waiting.poll(0);
-        pass(1_500);
-        assertThat(waiting.evicted).isFalse();
-    }
-
-    @Test
-    void fullSocketIsNotEvictedForABurstOfOutputToOthers() {
-        Socket greedy = open();
-        greedy.flow.onQueued(3 * UNREAD_BYTES);
-        Socket modest = open().stallWith(100);
-        greedy.stallWith(0);
-        assertThat(modest.evicted).isFalse();
-        assertThat(greedy.evicted).isTrue();
     }
 
     private Socket open() {
