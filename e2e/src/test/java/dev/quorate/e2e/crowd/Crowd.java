@@ -1,0 +1,156 @@
+package dev.quorate.e2e.crowd;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+
+import dev.quorate.e2e.process.EnsembleProcesses;
+import dev.quorate.e2e.process.MemberProcess;
+import dev.quorate.testkit.Durations;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.zookeeper.AsyncCallback.DataCallback;
+import org.apache.zookeeper.AsyncCallback.StatCallback;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.WatchedEvent;
+import org.apache.zookeeper.Watcher.Event.EventType;
+import org.apache.zookeeper.Watcher.Event.KeeperState;
+import org.apache.zookeeper.ZooDefs.Ids;
+import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.client.ZKClientConfig;
+
+/** The unmodified Java clients of one row on one server, and what happens to them. */
+final class Crowd implements AutoCloseable {
+    private static final int SESSION_TIMEOUT_MS = 15_000;
+    private static final int LIMIT_SECONDS = 60;
+
+    /** @param missing the replies and events that failed or did not arrive */
+    record Outcome(int disconnects, int missing, Duration time) {}
+
+    private final EnsembleProcesses ensemble;
+    private final MemberProcess server;
+    private final int port;
+    private final ZKClientConfig config;
+    private final Line line;
+    private final List<ZooKeeper> clients = new ArrayList<>();
+    private final Semaphore connected = new Semaphore(0);
+    private final Semaphore ended = new Semaphore(0);
+    private final AtomicInteger disconnects = new AtomicInteger();
+    private final AtomicInteger missing = new AtomicInteger();
+    private Duration time = Duration.ZERO;
+
+    Crowd(EnsembleProcesses ensemble, int securePort, ZKClientConfig config, Line line) throws InterruptedException {
+        this.ensemble = ensemble;
+        this.server = ensemble.awaitLeader(Duration.ofSeconds(LIMIT_SECONDS));
+        this.port = securePort == 0 ? server.clientPort() : securePort;
+        this.config = config;
+        this.line = line;
+    }
+
+    List<ZooKeeper> near(int count) throws IOException, InterruptedException {
+        return connect("127.0.0.1", count);
+    }
+
+    /** Connects clients that share one line. */
+    List<ZooKeeper> distant(int count, int roundTripMs, int megabitsPerSecond)
+            throws IOException, InterruptedException {
+        line.shape(port, roundTripMs, megabitsPerSecond);
+        return connect(Line.FAR_HOST, count);
+    }
+
+    private List<ZooKeeper> connect(String host, int count) throws IOException, InterruptedException {
+        List<ZooKeeper> added = new ArrayList<>();
+        while (added.size() < count) {
+            added.add(new ZooKeeper(host + ":" + port, SESSION_TIMEOUT_MS, this::onStateChange, config));
+        }
+        clients.addAll(added);
+        awaitConnected(count);
+        return added;
+    }
+
+    private void awaitConnected(int count) throws InterruptedException {
+        if (!connected.tryAcquire(count, LIMIT_SECONDS, SECONDS)) {
+            missing.addAndGet(count - connected.drainPermits());
+        }
+    }
+
+    private void onStateChange(WatchedEvent event) {
+        if (event.getState() == KeeperState.SyncConnected) {
+            connected.release();
+        } else if (event.getState() != KeeperState.Closed) {
+            disconnects.incrementAndGet();
+        }
+    }
+
+    /** Makes all clients drop their connections, and waits until they have resumed their sessions. */
+    void reconnect() throws IOException, InterruptedException {
+        for (ZooKeeper client : clients) {
+            client.getTestable().closeSocket();
+        }
+        awaitConnected(clients.size());
+        disconnects.addAndGet(-clients.size());
+    }
+
+    /** Returns a client whose disconnects do not count, because one can be reported when it closes. */
+    ZooKeeper closing() throws IOException, InterruptedException {
+        ZooKeeper client = near(1).getFirst();
+        client.register(event -> {});
+        return client;
+    }
+
+    List<MemberProcess> followers() {
+        return ensemble.members().stream().filter(each -> each != server).toList();
+    }
+
+    /** Creates a new znode, and returns its path. */
+    String znode(int bytes) throws IOException, InterruptedException, KeeperException {
+        return near(1).getFirst().create("/z", new byte[bytes], Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT_SEQUENTIAL);
+    }
+
+    void write(ZooKeeper client, String path, byte[] data) {
+        client.setData(path, data, -1, (StatCallback) (code, unused, context, stat) -> onReply(code), null);
+    }
+
+    void read(ZooKeeper client, String path) {
+        client.getData(path, false, (DataCallback) (code, unused, context, data, stat) -> onReply(code), null);
+    }
+
+    void onEvent(WatchedEvent event) {
+        if (event.getType() != EventType.None) {
+            ended.release();
+        }
+    }
+
+    private void onReply(int code) {
+        missing.addAndGet(code == 0 ? 0 : 1);
+        ended.release();
+    }
+
+    /** Runs the work, and waits for this many replies and events. The last call gives the row's time. */
+    void time(int expected, Durations.Work<Exception> work) throws Exception {
+        time = Durations.time(() -> {
+            work.run();
+            if (!ended.tryAcquire(expected, LIMIT_SECONDS, SECONDS)) {
+                missing.addAndGet(expected - ended.drainPermits());
+            }
+        });
+    }
+
+    Outcome outcome() {
+        return new Outcome(disconnects.get(), missing.get(), time);
+    }
+
+    /** Each client takes 100 ms to close. */
+    @Override
+    public void close() {
+        try (var threads = Executors.newFixedThreadPool(200)) {
+            for (ZooKeeper client : clients) {
+                var unused = threads.submit(() -> client.close(LIMIT_SECONDS * 1_000));
+            }
+        }
+    }
+}
