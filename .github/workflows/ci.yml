@@ -8,6 +8,8 @@ permissions:
 concurrency:
   group: ci-${{ github.ref }}
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+env:
+  QUORATE_ALLOW_SUDO: true
 jobs:
   test:
     runs-on: ubuntu-24.04

@@ -5,6 +5,8 @@ on:
   workflow_dispatch:
 permissions:
   contents: read
+env:
+  QUORATE_ALLOW_SUDO: true
 jobs:
   parts:
     runs-on: ubuntu-24.04

@@ -64,6 +64,13 @@ class StartScriptTest {
     }
 
     @Test
+    void environmentFileIsBashAndItsValuesStayText() throws Exception {
+        String value = "-Da=$HOME`id`\\n\" * é";
+        Files.writeString(folder.resolve("my conf/java.env"), "flags=('" + value + "')\nJVMFLAGS=${flags[0]}\n");
+        assertThat(run(Map.of()).lines()).contains("JVMFLAGS=" + value);
+    }
+
+    @Test
     void userFlagsOverrideTheCompilerFlags() throws Exception {
         assertThat(run(Map.of("QUORATE_JVM_FLAGS", "-XX:FreqInlineSize=325")).lines())
                 .containsSubsequence(
@@ -166,7 +173,7 @@ class StartScriptTest {
 
     private Result run(Map<String, String> environment, String... arguments) throws Exception {
         var builder = new ProcessBuilder(
-                        "bash", folder.resolve("bin/quorate-server").toString())
+                        "sh", folder.resolve("bin/quorate-server").toString())
                 .directory(folder.toFile())
                 .redirectErrorStream(true);
         builder.command().addAll(List.of(arguments));
