@@ -57,11 +57,14 @@
     <archunit.version>1.5.0</archunit.version>
     <jazzer.version>0.30.0</jazzer.version>
     <kerby.version>2.1.2</kerby.version>
+    <!-- The release that the tests and the benchmark compare with, and the client in the command-line tool. -->
     <zookeeper.version>3.9.5</zookeeper.version>
+    <zookeeper.client.version>3.9.6</zookeeper.client.version>
     <zookeeper.metrics.version>4.1.12.1</zookeeper.metrics.version>
     <zookeeper.cli.version>1.5.0</zookeeper.cli.version>
-    <zookeeper.snappy.version>1.1.10.5</zookeeper.snappy.version>
+    <zookeeper.snappy.version>1.1.10.12</zookeeper.snappy.version>
     <curator.version>5.9.0</curator.version>
+    <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <cel.version>0.14.0</cel.version>
     <testcontainers.version>2.0.5</testcontainers.version>
     <bouncycastle.version>1.87</bouncycastle.version>
@@ -325,6 +328,11 @@
         <groupId>com.marcnuri.helm-java</groupId>
         <artifactId>helm-java</artifactId>
         <version>${helm.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.networknt</groupId>
+        <artifactId>json-schema-validator</artifactId>
+        <version>${json-schema-validator.version}</version>
       </dependency>
       <dependency>
         <groupId>dev.cel</groupId>

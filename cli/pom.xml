@@ -43,6 +43,7 @@
     <dependency>
       <groupId>org.apache.zookeeper</groupId>
       <artifactId>zookeeper</artifactId>
+      <version>${zookeeper.client.version}</version>
       <exclusions>
         <exclusion>
           <groupId>io.netty</groupId>
@@ -235,7 +236,7 @@
             </configuration>
           </execution>
           <execution>
-            <!-- The older servers whose files ZooKeeperReleasesTest imports. -->
+            <!-- The other releases, whose files ZooKeeperReleasesTest imports. -->
             <id>zookeeper-releases</id>
             <phase>generate-test-resources</phase>
             <goals><goal>copy</goal></goals>
@@ -286,6 +287,16 @@
                   <groupId>org.apache.zookeeper</groupId>
                   <artifactId>zookeeper-jute</artifactId>
                   <version>3.8.4</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.zookeeper</groupId>
+                  <artifactId>zookeeper</artifactId>
+                  <version>3.10.0</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.zookeeper</groupId>
+                  <artifactId>zookeeper-jute</artifactId>
+                  <version>3.10.0</version>
                 </artifactItem>
               </artifactItems>
             </configuration>

@@ -107,7 +107,7 @@
                 <artifactItem>
                   <groupId>org.jline</groupId>
                   <artifactId>jline</artifactId>
-                  <version>3.29.0</version>
+                  <version>3.30.17</version>
                 </artifactItem>
               </artifactItems>
             </configuration>

@@ -124,7 +124,8 @@ record DropInFiles(Path root) {
         releases("apache-zookeeper-3.6.%d-bin", 0, 4).forEach(folders::add);
         releases("apache-zookeeper-3.7.%d-bin", 0, 2).forEach(folders::add);
         releases("apache-zookeeper-3.8.%d-bin", 0, 7).forEach(folders::add);
-        releases("apache-zookeeper-3.9.%d-bin", 0, 6).forEach(folders::add);
+        releases("apache-zookeeper-3.9.%d-bin", 0, 7).forEach(folders::add);
+        folders.add("apache-zookeeper-3.10.0-bin");
         return folders;
     }
 

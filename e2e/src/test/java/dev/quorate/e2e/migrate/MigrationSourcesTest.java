@@ -56,7 +56,7 @@ class MigrationSourcesTest {
 
     static Stream<String> releases() {
         return Boolean.getBoolean("quorate.full")
-                ? Stream.of("3.4.14", "3.5.10", "3.6.4", "3.7.2", "3.8.4")
+                ? Stream.of("3.4.14", "3.5.10", "3.6.4", "3.7.2", "3.8.4", "3.10.0")
                 : Stream.of("3.4.14");
     }
 
