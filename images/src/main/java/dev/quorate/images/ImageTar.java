@@ -1,7 +1,6 @@
 package dev.quorate.images;
 
 import com.google.cloud.tools.jib.api.Containerizer;
-import com.google.cloud.tools.jib.api.Jib;
 import com.google.cloud.tools.jib.api.JibContainer;
 import com.google.cloud.tools.jib.api.JibContainerBuilder;
 import com.google.cloud.tools.jib.api.TarImage;
@@ -24,17 +23,18 @@ import java.util.stream.Stream;
 /**
  * Writes a staged image as a tar file for {@code docker load} or {@code ctr images import}.
  *
- * @param base the base image: a name in a registry, {@code docker://NAME} of a local engine, or {@code tar://FILE}
+ * @param base the image to build on
  * @param name the name and tag of the image
  * @param architecture the architecture of the runtime and of the base image
  * @param time the timestamp of the image and of every file in it
  * @param labels the OCI annotations
  */
-record ImageTar(String base, String name, Architecture architecture, Instant time, Map<String, String> labels) {
+record ImageTar(BaseImage base, String name, Architecture architecture, Instant time, Map<String, String> labels) {
     /** A non-root user that no base image defines. Kubernetes needs a numeric id to verify {@code runAsNonRoot}. */
     private static final String USER = "10001:10001";
 
     private static final String ROOT = "0:0";
+    private static final Path LOCALE = Path.of("/usr/lib/locale/C.utf8");
 
     /** @return the digest of the image */
     String write(Staged staged, Product product, Path tar, Path cache) throws Exception {
@@ -45,6 +45,9 @@ record ImageTar(String base, String name, Architecture architecture, Instant tim
             }
         }
         var image = withProgram(staged, product)
+                .addFileEntriesLayer(locale())
+                // The default base has a folder that only its own user may enter.
+                .setWorkingDirectory(AbsoluteUnixPath.get("/"))
                 .addFileEntriesLayer(layer("data", staged.root(), owned, USER))
                 .setEntrypoint(staged.entryPoint(product))
                 .setProgramArguments(product.arguments())
@@ -88,7 +91,7 @@ record ImageTar(String base, String name, Architecture architecture, Instant tim
         if (Files.exists(health)) {
             application.add(health);
         }
-        return Jib.from(base)
+        return base.open()
                 .addFileEntriesLayer(layer("java", staged.root(), runtime, ROOT))
                 .addFileEntriesLayer(layer("quorate", staged.root(), application, ROOT))
                 .setEnvironment(Map.of("LANG", "C.UTF-8"))
@@ -105,6 +108,16 @@ record ImageTar(String base, String name, Architecture architecture, Instant tim
                         .setApplicationLayersCache(cache)
                         .setBaseImageLayersCache(cache));
         return built.getDigest().toString();
+    }
+
+    /** Without the locale that {@code LANG} names, the JVM decodes arguments as ASCII. The default base has none. */
+    private FileEntriesLayer locale() throws IOException {
+        if (!Files.isDirectory(LOCALE)) {
+            System.err.println("WARNING: this machine lacks " + LOCALE + ", so the images take only ASCII arguments"
+                    + " unless their base has it. Build with bin/release --docker.");
+            return FileEntriesLayer.builder().build();
+        }
+        return layer("locale", LOCALE.getRoot(), walkSorted(LOCALE), ROOT);
     }
 
     private FileEntriesLayer layer(String layerName, Path root, List<Path> files, String owner) {

@@ -31,6 +31,8 @@ final class JavaRuntime {
                 String.join(",", modules),
                 "--no-header-files",
                 "--no-man-pages",
+                // --strip-debug would need objcopy.
+                "--strip-java-debug-attributes",
                 // This plugin's output is not reproducible. The class archive holds equivalent classes.
                 "--disable-plugin",
                 "generate-jli-classes",
@@ -40,11 +42,8 @@ final class JavaRuntime {
                 String.join(" ", options),
                 "--output",
                 folder.toString()));
-        if (jmods == null) {
-            arguments.add("--strip-debug");
-        } else {
-            // This machine's objcopy cannot strip the native libraries of another architecture.
-            arguments.addAll(List.of("--module-path", jmods.toString(), "--strip-java-debug-attributes"));
+        if (jmods != null) {
+            arguments.addAll(List.of("--module-path", jmods.toString()));
         }
         int code = jlink.run(System.out, System.err, arguments.toArray(String[]::new));
         if (code != 0) {

@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +29,10 @@ public final class Main {
 
     /** Writes the tar file and the digest of each image into the output folder. */
     public static void main(String[] args) throws Exception {
+        if (!System.getProperty("os.name").equals("Linux")) {
+            throw new IllegalStateException("The images hold this JDK, so they need Linux: run bin/release --docker");
+        }
+        BaseImage.useProxy(System.getenv());
         // ZooKeeper's client would log every session of a training run.
         System.setProperty("slf4j.provider", "org.slf4j.helpers.NOP_FallbackServiceProvider");
         System.setProperty("slf4j.internal.verbosity", "WARN");
@@ -142,7 +146,8 @@ public final class Main {
         var name = get("registry") + "/" + id + ":" + get("version");
         var tar = target.output().resolve(id + ".tar");
         var time = Instant.parse(get("timestamp"));
-        var digest = writer.write(new ImageTar(base, name, target.architecture(), time, labels(id, title, base)), tar);
+        var from = new BaseImage(base);
+        var digest = writer.write(new ImageTar(from, name, target.architecture(), time, labels(id, title, from)), tar);
         Files.writeString(target.output().resolve(id + ".digest"), digest + "\n", StandardCharsets.UTF_8);
         System.out.println(name + " " + digest + " in " + tar);
     }
@@ -163,7 +168,7 @@ public final class Main {
         return file;
     }
 
-    private Map<String, String> labels(String id, String title, String base) throws IOException, InterruptedException {
+    private Map<String, String> labels(String id, String title, BaseImage base) throws IOException {
         var labels = new TreeMap<String, String>();
         labels.put("org.opencontainers.image.title", "quorate-" + id);
         labels.put("org.opencontainers.image.description", title);
@@ -171,7 +176,7 @@ public final class Main {
         labels.put("org.opencontainers.image.vendor", "quorate.dev");
         labels.put("org.opencontainers.image.version", get("version"));
         labels.put("org.opencontainers.image.created", get("timestamp"));
-        labels.put("org.opencontainers.image.base.name", base.replaceFirst("^[a-z]+://", ""));
+        labels.put("org.opencontainers.image.base.name", base.name());
         var revision = revision();
         if (!revision.isEmpty()) {
             labels.put("org.opencontainers.image.revision", revision);
@@ -179,20 +184,14 @@ public final class Main {
         return labels;
     }
 
-    /** Returns the current Git commit, or an empty string outside a Git checkout. */
-    private String revision() throws IOException, InterruptedException {
-        try {
-            var git = new ProcessBuilder("git", "rev-parse", "HEAD")
-                    .directory(path("root").toFile())
-                    .redirectError(ProcessBuilder.Redirect.DISCARD)
-                    .start();
-            try (var answer = git.inputReader(StandardCharsets.UTF_8)) {
-                var line = answer.readLine();
-                return git.waitFor(10, TimeUnit.SECONDS) && git.exitValue() == 0 && line != null ? line : "";
-            }
-        } catch (IOException noGit) {
-            return "";
+    /** Returns the commit that Maven has recorded, or an empty string outside a Git checkout. */
+    private String revision() throws IOException {
+        var commit = new Properties();
+        try (var file =
+                Files.newBufferedReader(path("root").resolve("target/commit/dev/quorate/admin/commit.properties"))) {
+            commit.load(file);
         }
+        return commit.getProperty("commit", "");
     }
 
     private Path path(String key) {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Runs the server's image that was just built as a user first does: with {@code docker run} and no configuration. */
+/** Runs the images that were just built as a user first does: with {@code docker run} and no configuration. */
 @Tag("images")
 @Tag("smoke")
 class ContainerTest {
@@ -47,6 +47,24 @@ class ContainerTest {
         } finally {
             client.close();
         }
+    }
+
+    @Test
+    void toolTakesArgumentsThatAreNotAscii() throws Exception {
+        String tools = IMAGE.replace("/ensemble:", "/tools:");
+        docker.run(List.of("load", "-i", "target/tools.tar"));
+        assertThat(docker.run(List.of("inspect", "--format={{.Config.WorkingDir}}", tools)))
+                .isEqualTo("/");
+        var result = docker.attempt(List.of(
+                "run",
+                "--name",
+                name,
+                "--network=none",
+                "--entrypoint=/opt/java/bin/java",
+                tools,
+                "-XshowSettings:properties",
+                "-version"));
+        assertThat(result.output()).contains("sun.jnu.encoding = UTF-8");
     }
 
     private boolean isRunning() throws Exception {
