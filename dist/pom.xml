@@ -16,6 +16,15 @@
       <groupId>com.marcnuri.helm-java</groupId>
       <artifactId>helm-java</artifactId>
     </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.dataformat</groupId>
+      <artifactId>jackson-dataformat-yaml</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.networknt</groupId>
+      <artifactId>json-schema-validator</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- These dependencies only make Maven build the contents first. -->
     <dependency>
       <groupId>dev.quorate</groupId>

@@ -5,6 +5,8 @@ on:
     tags: ["v*"]
 permissions:
   contents: write
+env:
+  QUORATE_ALLOW_SUDO: true
 jobs:
   release:
     runs-on: ubuntu-24.04
@@ -48,4 +50,4 @@ jobs:
         run: |
           tar -cf release.tar -C dist/target release
           gh release create "$GITHUB_REF_NAME" --verify-tag --notes "See CHANGELOG.md." \
-            release.tar dist/target/release/{SHA256SUMS*,install.yaml,*.tgz,*.tar.gz}
+            release.tar dist/target/release/{SHA256SUMS*,install.yaml,*.tgz,*.tar.gz,schemas/*}

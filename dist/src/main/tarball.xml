@@ -28,6 +28,7 @@
       <excludes>
         <exclude>bin/lib/build*</exclude>
         <exclude>bin/lib/package-managers</exclude>
+        <exclude>bin/lib/trial*</exclude>
       </excludes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>

@@ -12,7 +12,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Collects the images, the chart, {@code install.yaml}, the tarball, SBOMs and checksums in one folder. */
+/** Collects the images, the chart, {@code install.yaml}, JSON schemas, the tarball, SBOMs and checksums in one folder. */
 public final class Release {
     private static final List<String> IMAGES = List.of("ensemble", "drop-in", "operator", "tools");
 
@@ -32,6 +32,7 @@ public final class Release {
         delete(release.folder);
         release.addImages();
         release.addChart(args[1]);
+        JsonSchemas.write(release.root.resolve("charts/quorate-operator/files"), release.folder.resolve("schemas"));
         release.addTarball();
         release.addChecksums();
     }

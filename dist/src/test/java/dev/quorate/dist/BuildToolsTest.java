@@ -14,7 +14,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -37,8 +36,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(300)
 class BuildToolsTest {
     private static final String BASIC_PROGRAMS =
-            "bash sh cat cp dirname env grep gzip ln mkdir mktemp mv readlink rm sed "
-                    + "sha256sum sha512sum sort tar tee tr uname";
+            "sh cat cp date dirname env grep gzip ln mkdir mktemp mv readlink rm sed "
+                    + "sha256sum sha512sum tar tee tr uname";
+    private static final String SCRIPTS = "maven release lib/find-java lib/package-managers lib/build-tools lib/build "
+            + "lib/build-in-docker lib/build-proxy lib/build-push";
     private static final String APT_HELPER = "/usr/lib/apt/apt-helper";
     private static final String ASSETS = "/v3/assets/latest/25/hotspot";
     private static final String MAVEN = "/maven/maven-3/3.9.16/binaries/apache-maven-3.9.16-bin.tar.gz";
@@ -64,7 +65,7 @@ class BuildToolsTest {
                     machine.resolve("path/" + program), installed(program).orElseThrow());
         }
         program("path/id", "case $1 in -u) echo \"${TEST_UID:-0}\" ;; *) echo root ;; esac");
-        for (String name : List.of("maven", "lib/find-java", "lib/package-managers", "lib/build-tools", "lib/build")) {
+        for (String name : SCRIPTS.split(" ", -1)) {
             // The scripts must not find the tools that run this test.
             executable(
                     "project/bin/" + name,
@@ -156,7 +157,29 @@ class BuildToolsTest {
     }
 
     @Test
-    void aptInstallsWhatItOffersAfterSayingSo() throws Exception {
+    void downloadIsPreferredToASystemPackage() throws Exception {
+        useAnyDownloader();
+        addApt();
+        assertThat(run("bin/maven verify").output())
+                .contains("mvn verify on " + tools + "/temurin")
+                .doesNotContain("Installing with apt");
+    }
+
+    @Test
+    void sudoRunsOnlyWithPermission() throws Exception {
+        published.clear();
+        addApt();
+        program("path/sudo", ": >\"$MACHINE/sudo-ran\"; exec \"$@\"");
+        assertThat(run("TEST_UID=1000 bin/maven verify").output()).contains("Not running 'sudo", "set JAVA_HOME");
+        assertThat(machine.resolve("sudo-ran")).doesNotExist();
+        assertThat(run("TEST_UID=1000 QUORATE_ALLOW_SUDO=true bin/maven verify").output())
+                .contains("mvn verify on " + machine + "/jvm/jdk");
+        assertThat(machine.resolve("sudo-ran")).exists();
+    }
+
+    @Test
+    void aptInstallsWhatCannotBeDownloadedAfterSayingSo() throws Exception {
+        published.clear();
         addApt();
         assertThat(run("bin/maven verify").output())
                 .containsSubsequence(
@@ -169,6 +192,7 @@ class BuildToolsTest {
     @Test
     void dnfInstallsTheJdkAndAnOldMavenIsPassedOver() throws Exception {
         useAnyDownloader();
+        published.remove(ASSETS);
         maven("path/mvn", "3.6.3");
         program("path/dnf", """
                 case "$2 $3" in
@@ -208,6 +232,26 @@ class BuildToolsTest {
                 .containsSubsequence("quickstart: [5/9] ensemble\n[ERROR] COMPILATION ERROR\n", "the build failed");
         assertThat(failed.exitCode()).isEqualTo(1);
         assertThat(run("export STATUS=0" + build).exitCode()).isZero();
+    }
+
+    @Test
+    void releaseOnAMacNeedsDockerAndDownloadsNothing() throws Exception {
+        Files.delete(machine.resolve("path/uname"));
+        program("path/uname", "echo Darwin");
+        assertThat(run("bin/release --registry localhost/quorate"))
+                .isEqualTo(
+                        new Result(2, "release: the build runs in a container here, but no Docker engine responds\n"));
+    }
+
+    @Test
+    void proxyVariablesBecomeMavenSettings() throws Exception {
+        String variables = "https_proxy='http://a&b:p%40@proxy.test:3128/' NO_PROXY='.a.test, b.test'";
+        assertThat(run(variables + "; . bin/lib/build-proxy; proxy_settings").output())
+                .contains(
+                        "<host>proxy.test</host>\n<port>3128</port>",
+                        "<username>a&amp;b</username>\n<password>p&#x40;</password>",
+                        "a.test|*.a.test|b.test|*.b.test");
+        assertThat(run(". bin/lib/build-proxy; proxy_settings")).isEqualTo(new Result(1, ""));
     }
 
     private void addApt() throws IOException {
