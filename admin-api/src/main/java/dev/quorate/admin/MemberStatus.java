@@ -114,14 +114,20 @@ public record MemberStatus(
     }
 
     /**
-     * A difference between the members' trees. All members report the same one.
+     * A difference between the members' trees. All members report the same one, except for {@code quarantined}.
      *
      * @param zxid where the difference was first seen
      * @param members the members that disagree with a majority, or with each other if there is no majority
      * @param outvoted those of them that a majority of their own release contradicts. They still vote, but serve no
      *     clients unless {@code quorate.onDivergence} is {@code alarm}
+     * @param quarantined whether this member has replaced its disputed history, and keeps it until an administrator
+     *     removes it; null before release 0.5.0
      */
-    public record Divergence(@HexNumber long zxid, List<Integer> members, List<Integer> outvoted) {}
+    public record Divergence(
+            @HexNumber long zxid,
+            List<Integer> members,
+            List<Integer> outvoted,
+            @MayBeAbsent @Nullable Boolean quarantined) {}
 
     /** The JVM's heap. {@code usedBytes} includes garbage that is not collected yet. */
     public record Heap(long usedBytes, long maxBytes) {}

@@ -217,11 +217,12 @@ class SimulationTest {
         assertThat(cuts).isGreaterThanOrEqualTo(4);
     }
 
-    /** Each corruption fails its run unless all members notice it, and stop exactly the member that they should. */
+    /** Each corruption fails its run unless all members notice it, stop no right member, and keep a right tree. */
     @Test
     @Tag("full")
     void corruptTreeIsNoticedInEveryRole() {
-        var missing = new TreeSet<>(List.of("leader", "follower", "observer", "no majority"));
+        var missing = new TreeSet<>(
+                List.of("leader", "follower", "observer", "no majority", "copied", "right tree only in quarantine"));
         for (long seed = 1; seed <= 200 && !missing.isEmpty(); seed++) {
             Simulation.Result result =
                     Simulation.run(new Schedule(seed, 1, only(Fault.DIVERGENCE).withClients(1)), null);

@@ -2,6 +2,7 @@ package dev.quorate.admin.diagnosis;
 
 import dev.quorate.admin.diagnosis.Problem.Code;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -58,10 +59,14 @@ final class ServiceProblems {
     private static Optional<Problem> divergence(List<Observation> members, Platform platform) {
         var named = new TreeSet<Integer>();
         var compared = new TreeSet<Integer>();
+        var quarantined = new TreeSet<Integer>();
         for (Observation member : members) {
             if (member.response() instanceof Observation.Answer answer) {
                 Vitals.Divergence divergence = answer.vitals().divergence();
                 named.addAll(divergence == null ? List.of() : divergence.members());
+                if (divergence != null && divergence.quarantined() && member.id() != null) {
+                    quarantined.add(member.id());
+                }
                 if (answer.differsFromLeader() && member.id() != null) {
                     compared.add(member.id());
                 }
@@ -77,13 +82,20 @@ final class ServiceProblems {
                 Code.TreesDiffer,
                 ids.size() == 1 ? ids.first() : null,
                 subject + " a different tree than " + (named.isEmpty() ? "the leader" : "other members")
-                        + " at the same zxid",
+                        + " at the same zxid" + describeQuarantine(quarantined),
                 "Delete nothing before you know which tree is right, and have copied the wrong one for a bug report."
                         + " Then "
                         + platform.choose(
                                 "restart that member with an empty data directory.",
                                 "replace that member with 'kubectl quorate replace'.")
                         + " See the runbook QuorateTreesDiffer."));
+    }
+
+    private static String describeQuarantine(Collection<Integer> ids) {
+        return ids.isEmpty()
+                ? ""
+                : ". The leader's tree has replaced that of " + (ids.size() == 1 ? "member " : "members ")
+                        + Words.list(ids) + ", which is kept in the folder 'disputed' and may be the right one";
     }
 
     static Problem noQuorum(Platform platform) {

@@ -38,8 +38,9 @@ public record Vitals(
     /**
      * @param members those that disagree with a majority, or with each other if there is none
      * @param stopped whether this member serves no clients because of its tree. It still votes
+     * @param quarantined whether this member keeps its earlier, disputed history
      */
-    public record Divergence(List<Integer> members, boolean stopped) {}
+    public record Divergence(List<Integer> members, boolean stopped, boolean quarantined) {}
 
     /** Accepts the status of any release. */
     public static Vitals of(MemberStatus status) {
@@ -58,10 +59,12 @@ public record Vitals(
     private static @Nullable Divergence divergence(MemberStatus status) {
         boolean stopped = "TreeDiverged".equals(status.stayOutCode());
         if (status.divergence() == null) {
-            return stopped ? new Divergence(List.of(status.id()), true) : null;
+            return stopped ? new Divergence(List.of(status.id()), true, false) : null;
         }
         return new Divergence(
-                status.divergence().members().stream().limit(MAX_MEMBERS).toList(), stopped);
+                status.divergence().members().stream().limit(MAX_MEMBERS).toList(),
+                stopped,
+                Boolean.TRUE.equals(status.divergence().quarantined()));
     }
 
     boolean isStoppedForItsTree() {

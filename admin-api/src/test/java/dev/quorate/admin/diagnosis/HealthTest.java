@@ -152,6 +152,14 @@ class HealthTest {
     }
 
     @Test
+    void quarantinedTreeIsNamed() {
+        Response keeper =
+                answer(3, "\"divergence\":{\"zxid\":\"0x1\",\"members\":[1],\"outvoted\":[],\"quarantined\":true},");
+        assertThat(only(diagnose(keeper, SERVING, SERVING)).message())
+                .contains("replaced that of member 1, which is kept in the folder 'disputed'");
+    }
+
+    @Test
     void tenantIsNamedWithItsLimit() {
         Response full = limit("bytes", (64 << 20) - 100, 64 << 20, false);
         Problem problem = only(diagnose(full, full, SERVING));

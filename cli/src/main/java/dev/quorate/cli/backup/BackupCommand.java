@@ -8,6 +8,7 @@ import dev.quorate.cli.backup.history.DirectoryHistory;
 import dev.quorate.cli.backup.history.EnsembleHistory;
 import dev.quorate.cli.backup.history.MigrationCommit;
 import dev.quorate.cli.backup.history.PointInTime;
+import dev.quorate.cli.backup.history.TreeSource;
 import dev.quorate.cli.backup.store.BackupStore;
 import dev.quorate.cli.backup.store.Location;
 import dev.quorate.cli.backup.store.S3Options;
@@ -82,6 +83,9 @@ public final class BackupCommand extends JobCommand {
     private boolean ifAbsent;
 
     @Mixin
+    private TreeSource source = new TreeSource();
+
+    @Mixin
     private KeyOption keyOption = new KeyOption();
 
     @Mixin
@@ -91,6 +95,9 @@ public final class BackupCommand extends JobCommand {
     Result execute() throws IOException {
         if (dataLogDir != null && dataDir == null) {
             throw CliException.usage("--data-log-dir needs --data-dir");
+        }
+        if (dataDir != null && source.isSelected()) {
+            throw CliException.usage("Use either --data-dir or --from-member");
         }
         BackupKey key = keyOption.read();
         try (Location location = Location.parse(destination, s3)) {
@@ -175,7 +182,7 @@ public final class BackupCommand extends JobCommand {
 
     private OfflineTree readTree() throws IOException {
         return dataDir == null
-                ? EnsembleHistory.replay(target().admin(), at.request(), terminal(), HistoryReplay.Listener.NONE)
+                ? EnsembleHistory.copy(target().admin(), source, at.request(), terminal())
                 : readFiles(dataDir);
     }
 
@@ -193,6 +200,9 @@ public final class BackupCommand extends JobCommand {
         OfflineDataDir files = DirectoryHistory.open(directory, dataLogDir);
         OfflineTree tree =
                 DirectoryHistory.replay(files, directory, at.request(), terminal(), HistoryReplay.Listener.NONE);
+        if (files.hasAlarm()) {
+            terminal().note("Warning: the members' trees differ. This is the tree in " + directory);
+        }
         long end = files.log().lastZxid();
         if (at.zxid() != null || tree.lastZxid() != end) {
             return tree;

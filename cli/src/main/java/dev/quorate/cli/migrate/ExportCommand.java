@@ -2,6 +2,7 @@ package dev.quorate.cli.migrate;
 
 import dev.quorate.cli.backup.KeyOption;
 import dev.quorate.cli.backup.StoredBackup;
+import dev.quorate.cli.backup.history.TreeSource;
 import dev.quorate.cli.backup.store.Location;
 import dev.quorate.cli.backup.store.S3Options;
 import dev.quorate.cli.command.CliCommand;
@@ -67,6 +68,9 @@ public final class ExportCommand extends CliCommand {
     private boolean reopen;
 
     @Mixin
+    private TreeSource member = new TreeSource();
+
+    @Mixin
     private ConfirmOption confirm = new ConfirmOption();
 
     @Mixin
@@ -90,6 +94,9 @@ public final class ExportCommand extends CliCommand {
         if (reopen || directory == null || live == (source != null)) {
             throw CliException.usage("Use --to with either --live or a backup, or use --reopen alone");
         }
+        if (!live && member.isSelected()) {
+            throw CliException.usage("--from-member needs --live");
+        }
         SnapshotExport.checkWritable(directory);
         Result result;
         try {
@@ -105,7 +112,7 @@ public final class ExportCommand extends CliCommand {
     }
 
     private LiveExport liveExport() {
-        return new LiveExport(target().admin(), terminal(), target().commandLine("export --reopen"));
+        return new LiveExport(target().admin(), member, terminal(), target().commandLine("export --reopen"));
     }
 
     private void reopen() {

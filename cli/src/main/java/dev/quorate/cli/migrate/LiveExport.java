@@ -5,12 +5,12 @@ import dev.quorate.admin.MigrationRequest.Action;
 import dev.quorate.admin.MigrationStatus;
 import dev.quorate.cli.backup.history.EnsembleHistory;
 import dev.quorate.cli.backup.history.PointInTime;
+import dev.quorate.cli.backup.history.TreeSource;
 import dev.quorate.cli.connect.Admin;
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Terminal;
 import dev.quorate.cli.terminal.Units;
-import dev.quorate.ensemble.offline.HistoryReplay;
 import dev.quorate.ensemble.offline.OfflineTree;
 import dev.quorate.ensemble.tree.model.FeatureLevel;
 import dev.quorate.ensemble.tree.model.Migration;
@@ -27,6 +27,7 @@ final class LiveExport {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     private final Admin admin;
+    private final TreeSource source;
     private final Terminal terminal;
     private final String reopenCommand;
 
@@ -36,8 +37,9 @@ final class LiveExport {
     }
 
     /** @param reopenCommand the command line that ends the fence, for messages */
-    LiveExport(Admin admin, Terminal terminal, String reopenCommand) {
+    LiveExport(Admin admin, TreeSource source, Terminal terminal, String reopenCommand) {
         this.admin = admin;
+        this.source = source;
         this.terminal = terminal;
         this.reopenCommand = reopenCommand;
     }
@@ -49,6 +51,7 @@ final class LiveExport {
      * @param allowSessionLoss whether to continue although some have not
      */
     <T> T run(Duration wait, boolean allowSessionLoss, Writer<T> writer) throws IOException, InterruptedException {
+        source.select(admin.serving()); // fails before any client is disturbed
         MigrationStatus prepared = step(Action.PREPARE_EXPORT);
         if (prepared.phase() == MigrationStatus.Phase.FENCED) {
             // ZooKeeper may already serve an earlier export, so a failure must not reopen the ensemble.
@@ -112,8 +115,7 @@ final class LiveExport {
     }
 
     private OfflineTree readFencedTree() {
-        OfflineTree tree =
-                EnsembleHistory.replay(admin, PointInTime.NOW.request(), terminal, HistoryReplay.Listener.NONE);
+        OfflineTree tree = EnsembleHistory.copy(admin, source, PointInTime.NOW.request(), terminal);
         if (tree.migrationPhase() != Migration.Phase.FENCED) {
             throw new CliException(ExitCode.CONFLICT, "Another command has reopened the ensemble during the export");
         }

@@ -11,6 +11,7 @@ import dev.quorate.ensemble.member.port.QuarantinedData;
 import dev.quorate.ensemble.zab.ConfigMember;
 import dev.quorate.ensemble.zab.MemberIds;
 import dev.quorate.ensemble.zab.MemberMessage.DigestVerdict;
+import dev.quorate.ensemble.zab.MemberMessage.Standing;
 import dev.quorate.ensemble.zab.PeerView;
 import java.util.List;
 import java.util.SortedMap;
@@ -108,15 +109,18 @@ final class StatusPage {
                 disk.isSlow(),
                 view.handedOverEpoch(),
                 view.limits().statuses(),
-                divergence(view.status().divergence()),
+                divergence(view.status().divergence(), view.status().standing()),
                 settings.get());
     }
 
-    private static MemberStatus.@Nullable Divergence divergence(DigestVerdict verdict) {
+    private static MemberStatus.@Nullable Divergence divergence(DigestVerdict verdict, Standing standing) {
         return verdict.differing().isEmpty()
                 ? null
                 : new MemberStatus.Divergence(
-                        verdict.zxid(), MemberIds.numbers(verdict.differing()), MemberIds.numbers(verdict.outvoted()));
+                        verdict.zxid(),
+                        MemberIds.numbers(verdict.differing()),
+                        MemberIds.numbers(verdict.outvoted()),
+                        standing == Standing.QUARANTINE);
     }
 
     private static MemberStatus.Heap heap() {

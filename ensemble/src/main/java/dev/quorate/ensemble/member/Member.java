@@ -286,7 +286,8 @@ public final class Member implements Loop.Handler {
                 disk,
                 context.storage().quarantinedData(),
                 clients.isReadOnly(),
-                digests.verdict());
+                digests.verdict(),
+                context.storage().standing());
     }
 
     /** Any thread may call this. */
@@ -320,5 +321,6 @@ public final class Member implements Loop.Handler {
                 context.random()::nextLong));
         context.transport().start(peerMessages, membership.localInfo());
         driver.start();
+        digests.start();
     }
 }

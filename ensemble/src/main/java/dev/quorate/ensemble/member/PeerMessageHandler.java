@@ -106,7 +106,7 @@ final class PeerMessageHandler implements Transport.Listener {
             case MemberMessage.SyncReply reply -> roles.onSyncReply(reply);
             case MemberMessage.SnapshotChunk chunk -> {
                 if (isLeaderLink(link)) {
-                    history.onChunkFromLeader(chunk);
+                    history.onChunkFromLeader(peer, chunk);
                 }
             }
         }

@@ -8,6 +8,7 @@ import dev.quorate.ensemble.tree.model.MigrationReport;
 import dev.quorate.ensemble.zab.ConfigMember;
 import dev.quorate.ensemble.zab.Configuration;
 import dev.quorate.ensemble.zab.MemberMessage.DigestVerdict;
+import dev.quorate.ensemble.zab.MemberMessage.Standing;
 import dev.quorate.ensemble.zab.PeerView;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param quarantinedData data that the member will not use without authorization; null if there is none
  * @param readOnly whether the member has no quorum and serves clients in read-only mode
  * @param divergence the members whose trees differ
+ * @param standing what this member's digest is worth in a comparison
  */
 public record Status(
         MemberInfo identity,
@@ -30,11 +32,12 @@ public record Status(
         Disk disk,
         @Nullable QuarantinedData quarantinedData,
         boolean readOnly,
-        DigestVerdict divergence) {
+        DigestVerdict divergence,
+        Standing standing) {
 
     /** Creates the status of a member that has no quarantined data and is not in read-only mode. */
     public Status(MemberInfo identity, PeerView peer, MembershipInfo membership, Tree tree, Work work, Disk disk) {
-        this(identity, peer, membership, tree, work, disk, null, false, DigestVerdict.NONE);
+        this(identity, peer, membership, tree, work, disk, null, false, DigestVerdict.NONE, Standing.WITNESS);
     }
 
     /**

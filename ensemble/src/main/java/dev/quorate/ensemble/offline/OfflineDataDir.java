@@ -67,6 +67,11 @@ public final class OfflineDataDir {
      */
     public record Log(long afterZxid, long lastZxid, int segments, boolean isComplete, boolean hasTornTail) {}
 
+    /** Whether the member knew that the members' trees differ. */
+    public boolean hasAlarm() {
+        return !state.comparison().verdict().differing().isEmpty();
+    }
+
     /** Returns the content of the epoch file, or null if there is none or a restore into the directory is unfinished. */
     static @Nullable DiskState readState(String dataDir) throws IOException {
         return DISK.list(dataDir).contains(DataDirImport.MARKER) ? null : new EpochFile(DISK, dataDir).peek();

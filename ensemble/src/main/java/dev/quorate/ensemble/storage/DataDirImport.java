@@ -136,7 +136,8 @@ public final class DataDirImport implements Closeable {
             var owner = new DiskState.Owner(
                     settings.clusterId(), voters, settings.memberId(), incarnation, settings.pvcUid(), null);
             long epoch = Zxid.epoch(zxid);
-            epochFile.write(new DiskState(owner, 0, epoch, epoch, HISTORY, log.newestHeader(), start));
+            epochFile.write(new DiskState(
+                    owner, 0, epoch, epoch, HISTORY, log.newestHeader(), start, DiskState.Comparison.NONE));
         }
         removeMarker();
     }

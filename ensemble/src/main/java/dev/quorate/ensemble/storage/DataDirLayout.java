@@ -23,10 +23,12 @@ import java.util.regex.Pattern;
  *     snapshot.tmp            a snapshot that is being written
  *     log-is-in-dataLogDir    present only with a separate dataLogDir
  *     epoch.0, epoch.1        present only in a quarantined history
+ *   disputed/                 see {@link DisputedHistory}; has the layout of a dataDir
  * dataLogDir/
  *   lock
  *   history-N/
  *     log-NUMBER              a log segment; 16 hex digits
+ *   disputed/
  * </pre>
  */
 public record DataDirLayout(Disk disk, String dataDir, String dataLogDir) {

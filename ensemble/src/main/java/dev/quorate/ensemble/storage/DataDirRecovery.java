@@ -205,10 +205,16 @@ final class DataDirRecovery {
         }
         DiskState opened = activate(state, result, recoveredLog, log);
         HistoryStore store = new HistoryStore(disk, settings, window, epochFile, opened, history, recoveredLog);
+        store.checkDisputedHistory();
         DiskState.Owner owner = opened.owner();
         String lost = owner.lossReason();
         return new RecoveredDataDir(
-                new Storage.DiskIdentity(owner.clusterId(), owner.incarnation(), opened.boot(), store.recovered()),
+                new Storage.DiskIdentity(
+                        owner.clusterId(),
+                        owner.incarnation(),
+                        opened.boot(),
+                        store.recovered(),
+                        opened.comparison().verdict()),
                 store,
                 locks,
                 lost == null ? null : new QuarantinedHistory(disk, layout).describe(lost, store));
@@ -239,6 +245,7 @@ final class DataDirRecovery {
             throws IOException {
         // After a data loss, keep the old histories for the administrator until a leader's history has arrived.
         if (state.owner().lossReason() == null || state.currentEpoch() > 0) {
+            new DisputedHistory(layout).completeMove(state.history());
             layout.deleteOthers(state.history());
         }
         layout.create(state.history());

@@ -11,6 +11,8 @@ import dev.quorate.ensemble.storage.log.TxnLog;
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.Hole;
 import dev.quorate.ensemble.zab.InitialMember;
+import dev.quorate.ensemble.zab.MemberMessage.DigestVerdict;
+import dev.quorate.ensemble.zab.MemberMessage.Standing;
 import dev.quorate.ensemble.zab.Payload;
 import dev.quorate.ensemble.zab.RecoveredState;
 import java.io.IOException;
@@ -124,6 +126,21 @@ public final class FileStorage implements Storage {
     }
 
     @Override
+    public Standing standing() {
+        return store().standing();
+    }
+
+    @Override
+    public void confirmCopy() {
+        submit("confirm the copied tree", () -> store().confirmCopy());
+    }
+
+    @Override
+    public void saveVerdict(DigestVerdict verdict) {
+        submit("save the verdict", () -> store().saveVerdict(verdict));
+    }
+
+    @Override
     public void load() {
         long load = ++latestLoad;
         submit("load", () -> {
@@ -219,6 +236,9 @@ public final class FileStorage implements Storage {
         if (freeSpaceCheckIsQueued.compareAndSet(false, true)) {
             submit("check the free space", () -> {
                 freeSpaceCheckIsQueued.set(false);
+                if (standing() == Standing.QUARANTINE) {
+                    store().checkDisputedHistory();
+                }
                 refreshFreeSpace();
             });
         }
@@ -384,10 +404,12 @@ public final class FileStorage implements Storage {
     }
 
     @Override
-    public void beginStaging(long zxid) {
+    public void beginStaging(long zxid, int sender) {
         submit("stage a snapshot", () -> {
-            reclaimSpace(); // this history is about to be replaced
-            store().beginStaging(zxid);
+            if (!store().isDisputed(sender)) {
+                reclaimSpace(); // this history is about to be deleted
+            }
+            store().beginStaging(zxid, sender);
         });
     }
 

@@ -15,6 +15,8 @@ import dev.quorate.ensemble.storage.snapshot.SnapshotWriter;
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.Hole;
 import dev.quorate.ensemble.zab.InitialMember;
+import dev.quorate.ensemble.zab.MemberMessage.DigestVerdict;
+import dev.quorate.ensemble.zab.MemberMessage.Standing;
 import dev.quorate.ensemble.zab.Payload;
 import dev.quorate.ensemble.zab.RecoveredState;
 import dev.quorate.ensemble.zab.Zxid;
@@ -23,6 +25,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Manages the writable state of an open data directory: it saves the epochs, truncates the log, and writes and purges
@@ -30,12 +34,15 @@ import org.jspecify.annotations.Nullable;
  * durable when a method returns, unless documented otherwise. Confined to the log thread.
  */
 final class HistoryStore implements Closeable {
+    private static final Logger LOG = LoggerFactory.getLogger(HistoryStore.class);
+
     private final Disk disk;
     private final StorageSettings settings;
     private final DataDirLayout layout;
     private final EpochFile epochFile;
     private final ReadWindow window;
     private final FreeSpace freeSpace;
+    private final DisputedHistory disputed;
     private final PurgeSummary purged = new PurgeSummary();
     private DiskState state;
     private StoredHistory current;
@@ -50,16 +57,21 @@ final class HistoryStore implements Closeable {
     private long snapshotTimeMs;
     private boolean snapshotDidNotFit;
 
+    private boolean keepsDisputedHistory;
+    private volatile Standing standing = Standing.COPY;
+
     /** A history that is being received from the leader. It gets a log once its snapshot is complete. */
     private static final class Staged {
         final long number;
+        final int sender;
         final SnapshotWriter snapshot;
 
         @Nullable
         StoredHistory history;
 
-        Staged(long number, SnapshotWriter snapshot) {
+        Staged(long number, int sender, SnapshotWriter snapshot) {
             this.number = number;
+            this.sender = sender;
             this.snapshot = snapshot;
         }
     }
@@ -81,6 +93,7 @@ final class HistoryStore implements Closeable {
         this.recoveredLog = recoveredLog;
         layout = new DataDirLayout(disk, settings);
         freeSpace = new FreeSpace(disk, settings);
+        disputed = new DisputedHistory(layout);
         current.log().setSegmentListener(this::onSegmentCreated);
     }
 
@@ -131,6 +144,50 @@ final class HistoryStore implements Closeable {
     private void save(DiskState next) throws IOException {
         epochFile.write(next);
         state = next;
+        publishStanding();
+    }
+
+    /** Any thread may call this. */
+    Standing standing() {
+        return standing;
+    }
+
+    private void publishStanding() {
+        Standing ofTree = state.comparison().isCopy() ? Standing.COPY : Standing.WITNESS;
+        standing = keepsDisputedHistory ? Standing.QUARANTINE : ofTree;
+    }
+
+    /** Looks for a disputed history on the disk. An administrator may remove it at any time. */
+    void checkDisputedHistory() throws IOException {
+        boolean exists = disputed.exists();
+        if (exists && !keepsDisputedHistory) {
+            LOG.error(
+                    "Keeping a disputed history in {}. Its tree may be the right one. The alarm lasts until you remove"
+                            + " it: see the runbook QuorateTreesDiffer",
+                    disputed);
+        }
+        keepsDisputedHistory = exists;
+        publishStanding();
+    }
+
+    void confirmCopy() throws IOException {
+        if (state.comparison().isCopy()) {
+            save(state.withCopy(false));
+            LOG.info("The tree that this member copied equals the others, and counts in comparisons again");
+        }
+    }
+
+    void saveVerdict(DigestVerdict verdict) throws IOException {
+        save(state.withVerdict(verdict));
+    }
+
+    /**
+     * Whether the history must be quarantined if a snapshot of this sender replaces it. Only the first is, which bounds the
+     * disk space: the later ones are copies.
+     */
+    boolean isDisputed(int sender) {
+        List<Integer> differing = state.comparison().verdict().differing();
+        return !keepsDisputedHistory && (differing.contains(settings.memberId()) || differing.contains(sender));
     }
 
     /**
@@ -170,10 +227,13 @@ final class HistoryStore implements Closeable {
     void saveEpochs(long acceptedEpoch, long currentEpoch) throws IOException {
         boolean first = state.currentEpoch() == 0 && currentEpoch > 0;
         DiskState saved = state.withEpochs(acceptedEpoch, currentEpoch);
+        if (first && isDisputed(staged == null ? settings.memberId() : staged.sender)) {
+            disputed.announceLost(state);
+        }
         if (resync != null) {
             commitResync(saved, resync);
         } else if (staged != null && staged.history != null) {
-            commitStaged(saved, staged.history);
+            commitStaged(saved, staged.history, staged.sender);
         } else if (recoveredLog.isComplete()) {
             save(saved.withLog(
                     current.number(),
@@ -183,12 +243,22 @@ final class HistoryStore implements Closeable {
             save(saved);
         }
         if (first) {
+            moveDisputedHistory();
             layout.deleteOthers(current.number());
         }
     }
 
-    private void commitStaged(DiskState saved, StoredHistory next) throws IOException {
-        save(saved.withLog(next.number(), next.log().newestHeader(), next.log().end()));
+    private void moveDisputedHistory() throws IOException {
+        disputed.completeMove(current.number());
+        checkDisputedHistory();
+    }
+
+    private void commitStaged(DiskState saved, StoredHistory next, int sender) throws IOException {
+        if (state.currentEpoch() > 0 && isDisputed(sender)) {
+            disputed.announce(state);
+        }
+        save(saved.withLog(next.number(), next.log().newestHeader(), next.log().end())
+                .withCopy(true));
         abandonSnapshot();
         StoredHistory old = current;
         current = next;
@@ -196,6 +266,7 @@ final class HistoryStore implements Closeable {
         recoveredLog = RecoveredLog.complete(LogRun.empty(next.log().end()));
         next.log().setSegmentListener(this::onSegmentCreated);
         old.close();
+        moveDisputedHistory();
         layout.delete(old.number());
     }
 
@@ -313,12 +384,12 @@ final class HistoryStore implements Closeable {
     }
 
     /** Starts to receive a snapshot as a new history. Nothing is durable before {@link #endStaging}. */
-    void beginStaging(long zxid) throws IOException {
+    void beginStaging(long zxid, int sender) throws IOException {
         dropStaged();
         long number = current.number() + 1;
         layout.delete(number);
         layout.create(number);
-        staged = new Staged(number, new SnapshotWriter(disk, layout.snapshotDir(number), zxid));
+        staged = new Staged(number, sender, new SnapshotWriter(disk, layout.snapshotDir(number), zxid));
     }
 
     void writeStaged(Payload bytes) throws IOException {

@@ -47,7 +47,8 @@ final class QuarantinedHistory {
     }
 
     /** Returns the most recently quarantined state, or null if there is no readable one. */
-    private @Nullable DiskState saved() throws IOException {
+    @Nullable
+    DiskState saved() throws IOException {
         for (long number : layout.histories().descendingSet()) {
             try (EpochFile file = epochFile(number)) {
                 if (file.read() instanceof EpochFile.ReadResult.State found) {

@@ -3,6 +3,7 @@ package dev.quorate.ensemble.wire;
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.InitialMember;
 import dev.quorate.ensemble.zab.MemberMessage;
+import dev.quorate.ensemble.zab.MemberMessage.Standing;
 import dev.quorate.ensemble.zab.Message;
 import dev.quorate.ensemble.zab.Payload;
 import io.netty.buffer.ByteBuf;
@@ -52,6 +53,9 @@ import java.util.function.ToIntFunction;
  * 33 DIGEST_REQUEST      zxid
  * 34 DIGEST_REPLY        zxid, digest
  * 35 DIGEST_VERDICT      version, zxid, list of differing member ids 4, list of outvoted member ids 4
+ * 36 COPY_REPLY          as 34, from a member whose tree is a copy
+ * 37 QUARANTINE_REPLY    as 34, from a member that keeps a disputed history
+ * 38 CONFIRMING_REQUEST  as 33, and confirms the receiver's copy
  *
  * list    = count 4, elements
  * entry   = zxid, timeMs, payload
@@ -99,7 +103,10 @@ public final class PeerCodec {
         LEADER_ACK(32),
         DIGEST_REQUEST(33),
         DIGEST_REPLY(34),
-        DIGEST_VERDICT(35);
+        DIGEST_VERDICT(35),
+        COPY_REPLY(36),
+        QUARANTINE_REPLY(37),
+        CONFIRMING_REQUEST(38);
 
         private static final List<Kind> ALL = List.of(values());
 
@@ -216,8 +223,9 @@ public final class PeerCodec {
                 begin(Kind.TOUCH_ACK, out).writeLong(m.round()).writeBoolean(m.refusing());
             case MemberMessage.Capacity m -> begin(Kind.CAPACITY, out).writeLong(m.bytes());
             case MemberMessage.DigestRequest m ->
-                begin(Kind.DIGEST_REQUEST, out).writeLong(m.zxid());
-            case MemberMessage.DigestReply m -> writeLongs(Kind.DIGEST_REPLY, m.zxid(), m.digest(), out);
+                begin(m.confirmsCopy() ? Kind.CONFIRMING_REQUEST : Kind.DIGEST_REQUEST, out)
+                        .writeLong(m.zxid());
+            case MemberMessage.DigestReply m -> writeLongs(replyKind(m.standing()), m.zxid(), m.digest(), out);
             case MemberMessage.DigestVerdict m -> {
                 writeLongs(Kind.DIGEST_VERDICT, m.version(), m.zxid(), out);
                 writeIds(m.differing(), out);
@@ -230,6 +238,14 @@ public final class PeerCodec {
                 writePayload(m.bytes(), out);
             }
         }
+    }
+
+    private static Kind replyKind(Standing standing) {
+        return switch (standing) {
+            case WITNESS -> Kind.DIGEST_REPLY;
+            case COPY -> Kind.COPY_REPLY;
+            case QUARANTINE -> Kind.QUARANTINE_REPLY;
+        };
     }
 
     private static ByteBuf begin(Kind kind, ByteBuf out) {
@@ -317,8 +333,11 @@ public final class PeerCodec {
             case TOUCH -> new MemberMessage.Touch(in.i64(), in.bool(), in.longs());
             case TOUCH_ACK -> new MemberMessage.TouchAck(in.i64(), in.bool());
             case CAPACITY -> new MemberMessage.Capacity(in.i64());
-            case DIGEST_REQUEST -> new MemberMessage.DigestRequest(in.i64());
-            case DIGEST_REPLY -> new MemberMessage.DigestReply(in.i64(), in.i64());
+            case DIGEST_REQUEST -> new MemberMessage.DigestRequest(in.i64(), false);
+            case CONFIRMING_REQUEST -> new MemberMessage.DigestRequest(in.i64(), true);
+            case DIGEST_REPLY -> new MemberMessage.DigestReply(in.i64(), in.i64(), Standing.WITNESS);
+            case COPY_REPLY -> new MemberMessage.DigestReply(in.i64(), in.i64(), Standing.COPY);
+            case QUARANTINE_REPLY -> new MemberMessage.DigestReply(in.i64(), in.i64(), Standing.QUARANTINE);
             case DIGEST_VERDICT -> new MemberMessage.DigestVerdict(in.i64(), in.i64(), ids(in), ids(in));
             case SYNC_REQUEST -> new MemberMessage.SyncRequest(in.i64());
             case SYNC_REPLY -> new MemberMessage.SyncReply(in.i64(), in.i64());

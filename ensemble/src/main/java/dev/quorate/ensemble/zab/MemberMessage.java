@@ -42,11 +42,27 @@ public sealed interface MemberMessage extends Message {
     /** To any peer that supports feature level 2, when the link comes up: how large a tree the sender can hold. */
     record Capacity(long bytes) implements MemberMessage {}
 
-    /** Leader to a learner that names its release: report the tree's digest after the transaction with this zxid. */
-    record DigestRequest(long zxid) implements MemberMessage {}
+    /**
+     * Leader to a learner that names its release: report the tree's digest after the transaction with this zxid.
+     *
+     * @param confirmsCopy whether the last round has confirmed the tree that the learner reported as a copy
+     */
+    record DigestRequest(long zxid, boolean confirmsCopy) implements MemberMessage {}
 
     /** Learner to leader: answers a {@link DigestRequest}. */
-    record DigestReply(long zxid, long digest) implements MemberMessage {}
+    record DigestReply(long zxid, long digest, Standing standing) implements MemberMessage {}
+
+    /** What a member's digest is worth in a comparison. */
+    enum Standing {
+        /** The member has built its tree from the log, or its copy was confirmed. */
+        WITNESS,
+
+        /** Its tree comes from another member's snapshot, and shares any fault that the snapshot had. */
+        COPY,
+
+        /** It keeps a disputed history in quarantine. It is no witness, and stays in the verdict. */
+        QUARANTINE
+    }
 
     /**
      * To any peer that names its release: the members whose trees differ.

@@ -8,10 +8,12 @@ package dev.quorate.ensemble.zab;
  * @param bootstrapped whether it durably holds the initial members (see {@link RecoveredState})
  * @param level the highest feature level that its build supports
  * @param release identifies its build; empty before release 0.4.0
+ * @param knowsCopies whether it decodes a digest that is marked as a copy; false before release 0.5.0
  */
-public record PeerInfo(long incarnation, long boot, boolean bootstrapped, int level, String release) {
+public record PeerInfo(
+        long incarnation, long boot, boolean bootstrapped, int level, String release, boolean knowsCopies) {
     /** Describes a peer that does not name its release. */
     public PeerInfo(long incarnation, long boot, boolean bootstrapped, int level) {
-        this(incarnation, boot, bootstrapped, level, "");
+        this(incarnation, boot, bootstrapped, level, "", false);
     }
 }

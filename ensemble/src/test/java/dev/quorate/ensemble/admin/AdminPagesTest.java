@@ -19,6 +19,7 @@ import dev.quorate.ensemble.zab.ConfigMember;
 import dev.quorate.ensemble.zab.Configuration;
 import dev.quorate.ensemble.zab.Exclusion;
 import dev.quorate.ensemble.zab.MemberMessage.DigestVerdict;
+import dev.quorate.ensemble.zab.MemberMessage.Standing;
 import dev.quorate.ensemble.zab.PeerView;
 import dev.quorate.ensemble.zab.PeerView.LearnerView;
 import dev.quorate.ensemble.zab.PeerView.RoleName;
@@ -98,7 +99,8 @@ class AdminPagesTest {
                 status.disk(),
                 new QuarantinedData("it is a copy", 2, 0x200000003L, null),
                 false,
-                DigestVerdict.NONE);
+                DigestVerdict.NONE,
+                Standing.WITNESS);
         assertThat(get(Runnable::run, quarantined, "/v1/status"))
                 .contains("\"setAside\":{\"reason\":\"it is a copy\","
                         + "\"epoch\":2,\"lastZxid\":\"0x200000003\",\"damage\":null},");

@@ -235,8 +235,21 @@ final class FakeDisk implements Disk {
     @Override
     public void rename(String from, String to) throws IOException {
         step();
+        if (!list(from).isEmpty()) {
+            moveDirectory(names, from, to);
+            moveDirectory(durableNames, from, to);
+            return;
+        }
         names.put(to, content(from));
         names.remove(from);
+    }
+
+    private static void moveDirectory(Map<String, Content> among, String from, String to) {
+        for (String name : List.copyOf(among.keySet())) {
+            if (name.equals(from) || isIn(from, name)) {
+                among.put(to + name.substring(from.length()), among.remove(name));
+            }
+        }
     }
 
     @Override

@@ -84,7 +84,7 @@ class FreeSpaceTest {
     @Test
     void stagingASnapshotPurgesOlderOnes() {
         rig.appendEach(entries(1, 1, 30)).takeSnapshot(Zxid.of(1, 10), "first").takeSnapshot(Zxid.of(1, 25), "second");
-        rig.storage.beginStaging(Zxid.of(3, 1));
+        rig.storage.beginStaging(Zxid.of(3, 1), StorageRig.LEADER);
         rig.run();
         assertThat(snapshots()).as("one, and the one that is being written").isEqualTo(2);
     }

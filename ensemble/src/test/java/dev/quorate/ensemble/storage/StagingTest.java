@@ -122,7 +122,7 @@ class StagingTest {
     @Test
     void fenceDropsAPartlyReceivedSnapshot() {
         StorageRig rig = withOldHistory(new FakeDisk());
-        rig.storage.beginStaging(Zxid.of(3, 40));
+        rig.storage.beginStaging(Zxid.of(3, 40), StorageRig.LEADER);
         rig.storage.writeStaged(StorageRig.payload("half"));
         rig.storage.fence(1);
         assertThat(rig.run().fencedZxid).isEqualTo(Zxid.of(1, 20));

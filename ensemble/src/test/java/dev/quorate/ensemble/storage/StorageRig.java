@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * A {@link FileStorage} on a {@link FakeDisk} that records its callbacks. Its log thread and loop run only on demand.
  */
 final class StorageRig implements Storage.Listener {
+    static final int LEADER = 2;
     static final StorageSettings.Limits SMALL = new StorageSettings.Limits(4096, 2048, 512, 64 << 10, 2, 0, 0);
 
     final FakeDisk disk;
@@ -152,7 +153,7 @@ final class StorageRig implements Storage.Listener {
     }
 
     StorageRig stage(long zxid, String content) {
-        storage.beginStaging(zxid);
+        storage.beginStaging(zxid, LEADER);
         storage.writeStaged(payload(content));
         storage.endStaging(1, 55);
         return run();

@@ -50,8 +50,11 @@ class PeerCodecTest {
             new Message.Records(5, List.of(new Entry(6, 2, PAYLOAD))),
             new MemberMessage.Forward(4, List.of(PAYLOAD, PAYLOAD)),
             new MemberMessage.Capacity(1L << 33),
-            new MemberMessage.DigestRequest(7),
-            new MemberMessage.DigestReply(7, -3),
+            new MemberMessage.DigestRequest(7, false),
+            new MemberMessage.DigestRequest(7, true),
+            new MemberMessage.DigestReply(7, -3, MemberMessage.Standing.WITNESS),
+            new MemberMessage.DigestReply(7, -3, MemberMessage.Standing.COPY),
+            new MemberMessage.DigestReply(7, -3, MemberMessage.Standing.QUARANTINE),
             new MemberMessage.DigestVerdict(9, 7, List.of(1, 2), List.of(2)),
             new MemberMessage.TouchAck(3, true),
             new MemberMessage.SyncRequest(2),
@@ -85,8 +88,9 @@ class PeerCodecTest {
         kinds.addAll(List.of(Message.Repairing.class.getPermittedSubclasses()));
         kinds.addAll(List.of(MemberMessage.class.getPermittedSubclasses()));
         kinds.remove(MemberMessage.Touch.class);
-        assertThat(MESSAGES)
-                .extracting(Message::getClass)
+        assertThat(MESSAGES.stream()
+                        .<Class<? extends Message>>map(Message::getClass)
+                        .distinct())
                 .containsExactlyInAnyOrderElementsOf(List.copyOf(kinds).stream()
                         .<Class<? extends Message>>map(c -> c.asSubclass(Message.class))
                         .toList());

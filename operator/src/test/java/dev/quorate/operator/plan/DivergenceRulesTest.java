@@ -71,6 +71,39 @@ class DivergenceRulesTest {
         assertThat(cluster.pvcs).containsOnlyKeys(1, 2, 3);
     }
 
+    /** No member reports the alarm until one has started again. */
+    @Test
+    void holdOutlastsTheLossOfAllPods() {
+        outvote(follower);
+        cluster.spec = Specs.with(cluster.spec, 3600, new HealSpec(600), null);
+        cluster.reconcile();
+        cluster.unschedulable.addAll(List.of(1, 2, 3));
+        List.of(1, 2, 3).forEach(cluster::podDeleted);
+        for (int hour = 0; hour < 3; hour++) {
+            cluster.reconcile();
+            cluster.nowMs += 3_600_000;
+        }
+        cluster.unschedulable.retainAll(List.of(follower));
+        for (int hour = 0; hour < 3; hour++) {
+            cluster.reconcile();
+            cluster.nowMs += 3_600_000;
+        }
+        assertThat(cluster.pvcs).containsOnlyKeys(1, 2, 3);
+        assertThat(cluster.members()).containsExactly(1, 2, 3);
+    }
+
+    /** A new member copies a disputed tree, so the alarm names it too. */
+    @Test
+    void withoutAMajorityTheAnnotationReplacesAllButTheLeader() {
+        int leader = cluster.leader;
+        cluster.differing.addAll(List.of(1, 2, 3, 4, 5));
+        for (int id : List.of(follower, 6 - leader - follower)) {
+            cluster.replace.add(id);
+            cluster.reconcile();
+        }
+        assertThat(cluster.members()).containsExactly(leader, 4, 5);
+    }
+
     @Test
     void scalingWaits() {
         cluster.differing.add(follower);

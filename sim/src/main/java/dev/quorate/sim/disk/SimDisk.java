@@ -7,7 +7,9 @@ import dev.quorate.sim.kernel.SimRandom;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -34,6 +36,9 @@ public final class SimDisk implements Disk {
     /** Deleted directories that may reappear after a crash. */
     private final TreeMap<String, SimDirectory> deleted = new TreeMap<>();
 
+    /** The moves of directories that a crash may undo, the latest first. */
+    private final Deque<Move> moves = new ArrayDeque<>();
+
     private final Set<String> locked = new HashSet<>();
     /** Set while a background task runs. */
     private @Nullable SimRandom backgroundRandom;
@@ -43,6 +48,19 @@ public final class SimDisk implements Disk {
     private double slowdown = 1;
     private @Nullable Runnable atNextForce;
     private final DiskFaultState faults = new DiskFaultState();
+
+    private static final class Move {
+        final String from;
+        final String to;
+        final long startNs;
+        long durableNs = Long.MAX_VALUE;
+
+        Move(String from, String to, long startNs) {
+            this.from = from;
+            this.to = to;
+            this.startNs = startNs;
+        }
+    }
 
     /** A point-in-time copy of a disk, like a volume snapshot. */
     public static final class Backup {
@@ -105,7 +123,21 @@ public final class SimDisk implements Disk {
     public void wipe() {
         dirs.clear();
         deleted.clear();
+        moves.clear();
         faults.loseFiles();
+    }
+
+    /** Removes a directory with all that it contains, as an administrator does. */
+    public void removeTree(String dir) {
+        dirs.keySet().removeIf(path -> (path + "/").startsWith(dir + "/"));
+        moves.removeIf(move -> move.to.startsWith(dir + "/"));
+    }
+
+    /** Returns a disk with the same files, and a random stream of its own. */
+    public SimDisk copy() {
+        SimDisk copy = new SimDisk(scheduler, new SimRandom(0), options);
+        copy.rollBack(backUp());
+        return copy;
     }
 
     public Backup backUp() {
@@ -186,9 +218,18 @@ public final class SimDisk implements Disk {
         }
     }
 
-    /** Undoes directory creations and deletions that lie after the crash. A power loss may also undo a deletion. */
+    /**
+     * Undoes the creations, moves and deletions of directories that lie after the crash. A power loss may also undo a move
+     * or a deletion.
+     */
     private void cutDirs(boolean power) {
         long nowNs = scheduler.nowNs();
+        for (Move move : moves) {
+            if (move.startNs > nowNs || (power && move.durableNs > nowNs && random.chance(0.5))) {
+                dirs.put(move.from, dirs.remove(move.to));
+            }
+        }
+        moves.clear();
         dirs.values().removeIf(directory -> directory.createdNs() > nowNs);
         deleted.forEach((path, directory) -> {
             if (directory.survivesCrash(nowNs, power && random.chance(0.5))) {
@@ -255,6 +296,12 @@ public final class SimDisk implements Disk {
     @Override
     public void rename(String from, String to) throws IOException {
         spend(options.writeNs());
+        if (dirs.containsKey(from)) {
+            dirOf(to);
+            dirs.put(to, dirs.remove(from));
+            moves.push(new Move(from, to, taskNowNs()));
+            return;
+        }
         if (!parent(from).equals(parent(to))) {
             throw new IOException("Cannot rename across directories: " + from + " to " + to);
         }
@@ -296,6 +343,11 @@ public final class SimDisk implements Disk {
             throw new IOException("Input/output error");
         }
         directory.sync(scheduler.nowNs(), taskNowNs());
+        for (Move move : moves) {
+            if (parent(move.from).equals(dir)) {
+                move.durableNs = Math.min(move.durableNs, taskNowNs());
+            }
+        }
         deleted.forEach((path, gone) -> {
             if (parent(path).equals(dir)) {
                 gone.markDeletionDurable(taskNowNs());

@@ -4,6 +4,7 @@ import dev.quorate.ensemble.member.Status;
 import dev.quorate.ensemble.zab.Configuration;
 import dev.quorate.ensemble.zab.Exclusion;
 import dev.quorate.ensemble.zab.MemberMessage.DigestVerdict;
+import dev.quorate.ensemble.zab.MemberMessage.Standing;
 import dev.quorate.sim.check.InvariantViolation;
 import dev.quorate.sim.client.SimClient;
 import dev.quorate.sim.fault.Fault;
@@ -27,6 +28,8 @@ import java.util.function.Predicate;
  *   <li>a stopped member takes no snapshot and does not lead, but its vote still elects a leader;
  *   <li>after a restart it serves only if its disk has given it the right tree.
  * </ul>
+ *
+ * <p>Half of the runs with three or more voters continue as a {@link DisputeScenario} instead.
  */
 public final class DivergenceScenario {
     private static final long SECOND_NS = 1_000_000_000L;
@@ -54,7 +57,25 @@ public final class DivergenceScenario {
         if (configuration == null || ensemble.size() < 2 || !ensemble.stream().allMatch(this::isHealthy)) {
             return;
         }
+        context.invariants().divergence().begin();
+        await(
+                "every copy to become a witness",
+                SETTLE_LIMIT_NS,
+                () -> ensemble.stream().allMatch(member -> status(member).standing() == Standing.WITNESS));
         SimMember victim = random.pick(ensemble);
+        if (ensemble.stream().filter(SimMember::isCommittedVoter).count() >= 3 && random.chance(0.5)) {
+            new DisputeScenario(context, ensemble, clients, random).run(victim);
+        } else {
+            corruptOneOfAll(victim, ensemble, configuration);
+        }
+        clients.forEach(client -> client.paused(true));
+        await(
+                "an answer to every client",
+                SETTLE_LIMIT_NS,
+                () -> clients.stream().allMatch(SimClient::isIdle));
+    }
+
+    private void corruptOneOfAll(SimMember victim, List<SimMember> ensemble, Configuration configuration) {
         boolean hasMajority = ensemble.size() > 2 && configuration.isQuorum((voter, disk) -> voter != victim.id());
         boolean oneRelease = ensemble.stream().allMatch(member -> member.build() == victim.build());
         boolean idle = random.chance(0.5);
@@ -64,7 +85,6 @@ public final class DivergenceScenario {
         String role = leads(victim) ? "leader" : victim.isCommittedVoter() ? "follower" : "observer";
         String outcome = !hasMajority ? "no majority" : oneRelease ? role : "mixed releases";
         context.faultCounts().count(Fault.DIVERGENCE, outcome);
-        context.invariants().divergence().onCorrupted(victim.id());
         Objects.requireNonNull(victim.process()).corruptTree();
         await(
                 "the alarm",
@@ -77,11 +97,6 @@ public final class DivergenceScenario {
         } else {
             checkAlarmOnly(hasMajority ? List.of(victim) : ensemble);
         }
-        clients.forEach(client -> client.paused(true));
-        await(
-                "an answer to every client",
-                SETTLE_LIMIT_NS,
-                () -> clients.stream().allMatch(SimClient::isIdle));
     }
 
     private boolean isHealthy(SimMember member) {
@@ -149,6 +164,10 @@ public final class DivergenceScenario {
     }
 
     private void await(String what, long limitNs, BooleanSupplier condition) {
+        await(scheduler, what, limitNs, condition);
+    }
+
+    static void await(Scheduler scheduler, String what, long limitNs, BooleanSupplier condition) {
         long untilNs = scheduler.nowNs() + limitNs;
         while (!condition.getAsBoolean()) {
             InvariantViolation.unless(
@@ -161,15 +180,15 @@ public final class DivergenceScenario {
         return members.stream().filter(SimMember::isMember).toList();
     }
 
-    private static boolean isStopped(SimMember member) {
+    static boolean isStopped(SimMember member) {
         return !member.isInSync() && status(member).peer().exclusion() instanceof Exclusion.TreeDiverged;
     }
 
-    private static boolean leads(SimMember member) {
+    static boolean leads(SimMember member) {
         return member.isInSync() && status(member).peer().leader() == member.id();
     }
 
-    private static Status status(SimMember member) {
+    static Status status(SimMember member) {
         SimProcess process = member.process();
         return Objects.requireNonNull(process, () -> "Member " + member.id() + " is down")
                 .status();

@@ -4,6 +4,8 @@ import dev.quorate.ensemble.member.port.Storage;
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.Hole;
 import dev.quorate.ensemble.zab.InitialMember;
+import dev.quorate.ensemble.zab.MemberMessage.DigestVerdict;
+import dev.quorate.ensemble.zab.MemberMessage.Standing;
 import dev.quorate.ensemble.zab.Payload;
 import dev.quorate.ensemble.zab.RecoveredState;
 import dev.quorate.sim.check.ClockCheck;
@@ -39,6 +41,24 @@ final class CheckedStorage implements Storage {
     @Override
     public DiskIdentity identity() {
         return storage.identity();
+    }
+
+    @Override
+    public Standing standing() {
+        return storage.standing();
+    }
+
+    /** Until trees can differ, a copy stays one. The write would shift the disk's random stream in every seed. */
+    @Override
+    public void confirmCopy() {
+        if (context.invariants().divergence().hasBegun()) {
+            storage.confirmCopy();
+        }
+    }
+
+    @Override
+    public void saveVerdict(DigestVerdict verdict) {
+        storage.saveVerdict(verdict);
     }
 
     @Override
@@ -144,10 +164,10 @@ final class CheckedStorage implements Storage {
     }
 
     @Override
-    public void beginStaging(long zxid) {
+    public void beginStaging(long zxid, int sender) {
         ledger.beginStaging(zxid);
         process.onCatchUpStep(CatchUpStep.RECEIVING);
-        storage.beginStaging(zxid);
+        storage.beginStaging(zxid, sender);
     }
 
     @Override

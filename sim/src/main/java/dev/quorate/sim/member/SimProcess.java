@@ -62,7 +62,8 @@ public final class SimProcess implements NetworkHost {
     public static final String SUPER_CREDENTIALS = "super:sim";
 
     private static final String SUPER_DIGEST = "super:OQE4e2t0sFWx1D8wtuq5+F0J9nQ=";
-    private static final String DATA_DIR = "data";
+    static final String DATA_DIR = "data";
+    static final String LOG_DIR = "log";
     /** Counting the trees is slow. It also happens after each step of a catch-up. */
     private static final int BATCHES_PER_TREE_CHECK = 2_000;
 
@@ -190,7 +191,7 @@ public final class SimProcess implements NetworkHost {
         EnsembleSettings settings = context.settings();
         return new StorageSettings(
                 DATA_DIR,
-                "log",
+                LOG_DIR,
                 id(),
                 settings.clusterId(),
                 "",
@@ -266,6 +267,15 @@ public final class SimProcess implements NetworkHost {
 
     public void corruptTree() {
         post("corrupt tree", 0, null, () -> TreeCorruption.plant(started()));
+    }
+
+    /** Whether its tree has the corruption, be it planted here or copied from another member. */
+    public boolean hasCorruptTree() {
+        return TreeCorruption.isIn(started());
+    }
+
+    public void handOverTo(int successor) {
+        post("hand over", successor, null, () -> started().handOverTo(successor, "requested by an administrator"));
     }
 
     void handOver() {
@@ -460,6 +470,7 @@ public final class SimProcess implements NetworkHost {
         }
         flowCheck.afterBatch();
         Status status = running.status();
+        context.invariants().divergence().onTree(id(), this::hasCorruptTree);
         context.invariants().afterBatch(id(), status);
         context.sessions().afterBatch();
         if (--batchesUntilTreeCheck < 0) {

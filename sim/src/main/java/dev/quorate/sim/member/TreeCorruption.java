@@ -1,6 +1,8 @@
 package dev.quorate.sim.member;
 
 import dev.quorate.ensemble.member.Member;
+import dev.quorate.ensemble.member.replica.Replica;
+import dev.quorate.ensemble.tree.DataTree;
 import dev.quorate.ensemble.tree.model.Origin;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -15,14 +17,27 @@ final class TreeCorruption {
 
     private TreeCorruption() {}
 
-    static void plant(Member member) {
+    static boolean isIn(Member member) {
+        return isIn(((Replica) field(member, "replica")).tree());
+    }
+
+    static boolean isIn(DataTree tree) {
+        return tree.origin(NO_MEMBER.id()) != null;
+    }
+
+    private static Object field(Object owner, String name) {
         try {
-            Object origins = member;
-            for (String name : new String[] {"replica", "tree", "state", "origins"}) {
-                Field field = origins.getClass().getDeclaredField(name);
-                field.setAccessible(true);
-                origins = field.get(origins);
-            }
+            Field field = owner.getClass().getDeclaredField(name);
+            field.setAccessible(true);
+            return field.get(owner);
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("The server's field " + name + " has changed", e);
+        }
+    }
+
+    static void plant(Member member) {
+        Object origins = field(field(field(field(member, "replica"), "tree"), "state"), "origins");
+        try {
             Method admit = origins.getClass().getDeclaredMethod("admit", Origin.class, long.class);
             admit.setAccessible(true);
             admit.invoke(origins, NO_MEMBER, 1L);

@@ -19,6 +19,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Rebuilds a tree by replaying the snapshot and the log that a running member sends through its admin port. It asks
@@ -45,11 +46,45 @@ public final class EnsembleHistory {
                 .toList();
     }
 
-    /** @param listener sees transactions again if a member fails half way */
+    /** Returns a tree that is fit to be stored. It fails if the members' trees differ and none is selected. */
+    public static OfflineTree copy(Admin admin, TreeSource source, HistoryRequest request, Feedback feedback) {
+        String token = admin.token();
+        List<Admin.Member> serving = admin.serving(WITHOUT_QUORUM);
+        OfflineTree tree = replay(admin, token, source.select(serving), request, feedback, HistoryReplay.Listener.NONE);
+        if (source.isSelected()) {
+            source.warnIfTreesDiffer(serving, feedback);
+        } else {
+            source.select(askAgain(admin, serving)); // the alarm may have begun meanwhile
+        }
+        return tree;
+    }
+
+    /** Leaves out the members that no longer respond, which does not spoil a tree that has arrived. */
+    private static List<Admin.Member> askAgain(Admin admin, List<Admin.Member> members) {
+        return members.stream()
+                .flatMap(member -> Stream.ofNullable(admin.statusOrNull(member.endpoint()))
+                        .map(status -> new Admin.Member(member.endpoint(), status)))
+                .toList();
+    }
+
+    /**
+     * Replays the history of any member, even if the members' trees differ.
+     *
+     * @param listener sees transactions again if a member fails half way
+     */
     public static OfflineTree replay(
             Admin admin, HistoryRequest request, Feedback feedback, HistoryReplay.Listener listener) {
-        String token = admin.token();
-        var members = new ArrayDeque<>(inOrderOfAsking(admin.serving(WITHOUT_QUORUM)));
+        return replay(admin, admin.token(), admin.serving(WITHOUT_QUORUM), request, feedback, listener);
+    }
+
+    private static OfflineTree replay(
+            Admin admin,
+            String token,
+            List<Admin.Member> serving,
+            HistoryRequest request,
+            Feedback feedback,
+            HistoryReplay.Listener listener) {
+        var members = new ArrayDeque<>(inOrderOfAsking(serving));
         while (true) {
             Admin.Member member = members.remove();
             try {

@@ -2,6 +2,7 @@ package dev.quorate.cli.backup.restore;
 
 import dev.quorate.admin.HistoryRequest;
 import dev.quorate.cli.backup.history.EnsembleHistory;
+import dev.quorate.cli.backup.history.TreeSource;
 import dev.quorate.cli.connect.Admin;
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
@@ -83,6 +84,7 @@ public final class SubtreeUndo {
         if ((top + "/").startsWith(SubtreeRestore.SYSTEM_PATH + "/")) {
             throw CliException.usage(top + " belongs to the ensemble itself, and cannot be restored");
         }
+        TreeSource.requireEqualTrees(admin.serving(), "Repair that first: see the runbook QuorateTreesDiffer");
         OfflineTree past = EnsembleHistory.replay(
                 admin, new HistoryRequest(zxid, null, null), feedback, HistoryReplay.Listener.NONE);
         SnapshotRecord.Znode znode = past.find(top);

@@ -13,12 +13,15 @@ import dev.quorate.ensemble.zab.MemberIds;
 import dev.quorate.ensemble.zab.MemberMessage.DigestReply;
 import dev.quorate.ensemble.zab.MemberMessage.DigestRequest;
 import dev.quorate.ensemble.zab.MemberMessage.DigestVerdict;
+import dev.quorate.ensemble.zab.MemberMessage.Standing;
 import dev.quorate.ensemble.zab.Message;
 import dev.quorate.ensemble.zab.PeerInfo;
 import dev.quorate.ensemble.zab.PeerView;
 import dev.quorate.ensemble.zab.Zxid;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -29,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  * precedes later proposals on the link. Requests and replies leave in the same write as a heartbeat or its answer, so
  * the comparison wakes no member up.
  *
- * <p>Every member keeps the verdict with the highest version, and passes it on when it changes and when a link comes
- * up. It therefore survives a change of leader, and a restarted member learns it before it is in sync.
+ * <p>Every member stores the verdict with the highest version, and passes it on when it changes and when a link comes
+ * up. It therefore survives restarts and a change of leader, and a member learns it before it receives a snapshot.
  */
 public final class DigestMonitor {
     private static final long INTERVAL_MS = 1_000;
@@ -43,7 +46,7 @@ public final class DigestMonitor {
     private final Replica replica;
     private final Map<Integer, PeerLink> links = new TreeMap<>();
 
-    private DigestVerdict verdict = DigestVerdict.NONE;
+    private DigestVerdict verdict;
 
     /** The members that the protocol treats as outvoted. Empty if this member only raises the alarm. */
     private List<Integer> enforced = List.of();
@@ -52,6 +55,9 @@ public final class DigestMonitor {
     private @Nullable DigestRound round;
     private long roundEpoch;
     private long roundStartedMs = Long.MIN_VALUE / 2;
+
+    /** The learners whose copies the last round has confirmed. The next request tells them. */
+    private final Set<Integer> confirmed = new HashSet<>();
 
     /** The leader's request that this member has not answered yet. */
     private @Nullable Request request;
@@ -69,6 +75,13 @@ public final class DigestMonitor {
         this.context = context;
         this.driver = driver;
         this.replica = replica;
+        verdict = context.storage().identity().verdict();
+    }
+
+    /** Applies the stored verdict, so that an outvoted member serves no client after a restart. */
+    public void start() {
+        log(verdict);
+        enforce();
     }
 
     public DigestVerdict verdict() {
@@ -97,6 +110,7 @@ public final class DigestMonitor {
     }
 
     private void leaveRound(int peer) {
+        confirmed.remove(peer);
         if (round != null) {
             round.onLeft(peer);
         }
@@ -108,6 +122,8 @@ public final class DigestMonitor {
             leaderWorkDue = true;
         } else if (send.message() instanceof Message.HeartbeatAck) {
             replyIfApplied();
+        } else if (send.message() instanceof Message.Snap) {
+            leaveRound(send.peer()); // its answers so far say nothing about the tree that it is about to get
         }
     }
 
@@ -135,6 +151,9 @@ public final class DigestMonitor {
 
     public void onRequest(int peer, long link, DigestRequest message) {
         if (link == driver.view().leaderLink()) {
+            if (message.confirmsCopy()) {
+                context.storage().confirmCopy();
+            }
             request = new Request(peer, link, message.zxid());
             replica.digests().await(message.zxid(), replica.tree());
             replyIfApplied();
@@ -145,7 +164,12 @@ public final class DigestMonitor {
         Request open = request;
         if (open != null) {
             replica.digests().awaited().ifPresent(digest -> {
-                context.transport().send(open.leader(), open.link(), new DigestReply(open.zxid(), digest));
+                PeerLink link = links.get(open.leader());
+                // A leader of release 0.4.0 outvotes no member while this one is connected.
+                Standing standing = link != null && link.info().knowsCopies()
+                        ? context.storage().standing()
+                        : Standing.WITNESS;
+                context.transport().send(open.leader(), open.link(), new DigestReply(open.zxid(), digest, standing));
                 request = null;
             });
         }
@@ -155,7 +179,7 @@ public final class DigestMonitor {
 
     public void onReply(int peer, long link, DigestReply reply) {
         if (round != null && isCurrent(peer, link)) {
-            round.onDigest(peer, reply.zxid(), reply.digest());
+            round.onReply(peer, reply);
         }
     }
 
@@ -175,7 +199,10 @@ public final class DigestMonitor {
         } else {
             replica.digests()
                     .awaited()
-                    .ifPresent(digest -> open.onDigest(context.settings().id(), open.zxid(), digest));
+                    .ifPresent(digest -> open.onReply(
+                            context.settings().id(),
+                            new DigestReply(
+                                    open.zxid(), digest, context.storage().standing())));
             if (open.isComplete() || nowMs - roundStartedMs >= ROUND_LIMIT_MS) {
                 round = null;
                 judge(open, view);
@@ -195,9 +222,11 @@ public final class DigestMonitor {
                     && learner.inSync()
                     && view.configuration().member(learner.id()) != null) {
                 next.onAsked(learner.id(), learner.incarnation());
-                context.transport().send(learner.id(), link.id(), new DigestRequest(next.zxid()));
+                boolean confirmsCopy = view.epoch() == roundEpoch && confirmed.contains(learner.id());
+                context.transport().send(learner.id(), link.id(), new DigestRequest(next.zxid(), confirmsCopy));
             }
         }
+        confirmed.clear();
         round = next;
         roundEpoch = view.epoch();
         roundStartedMs = nowMs;
@@ -209,6 +238,10 @@ public final class DigestMonitor {
             context.log().info("Digests at zxid {}: {}", Zxid.text(done.zxid()), done.describeDigests());
             long version = Math.max(verdict.version(), Zxid.of(view.epoch(), 0)) + 1;
             onVerdict(new DigestVerdict(version, next.zxid(), next.differing(), next.outvoted()));
+        }
+        confirmed.addAll(done.confirmedCopies(next, view.configuration()));
+        if (confirmed.remove(context.settings().id())) {
+            context.storage().confirmCopy();
         }
     }
 
@@ -228,6 +261,7 @@ public final class DigestMonitor {
         }
         log(next);
         verdict = next;
+        context.storage().saveVerdict(next);
         links.forEach(this::sendVerdict); // before an outvoted leader hands over
         enforce();
     }

@@ -104,8 +104,8 @@ public final class LocalHistory implements Storage.Listener {
         }
     }
 
-    public void onChunkFromLeader(MemberMessage.SnapshotChunk chunk) {
-        snapshotReceiver.onChunk(chunk);
+    public void onChunkFromLeader(int leader, MemberMessage.SnapshotChunk chunk) {
+        snapshotReceiver.onChunk(leader, chunk);
     }
 
     @Override

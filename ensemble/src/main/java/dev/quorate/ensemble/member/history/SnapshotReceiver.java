@@ -59,13 +59,13 @@ final class SnapshotReceiver {
         transfer = null;
     }
 
-    void onChunk(MemberMessage.SnapshotChunk chunk) {
+    void onChunk(int leader, MemberMessage.SnapshotChunk chunk) {
         Transfer current = transfer;
         if (current == null || !current.accept(chunk)) {
             return;
         }
         if (chunk.offset() == 0) {
-            storage.beginStaging(chunk.zxid());
+            storage.beginStaging(chunk.zxid(), leader);
         }
         current.check.accept(chunk.bytes());
         storage.writeStaged(chunk.bytes());

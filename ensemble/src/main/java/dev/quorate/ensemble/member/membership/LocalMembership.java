@@ -113,7 +113,8 @@ public final class LocalMembership {
                 disk.boot(),
                 bootstrapped,
                 context.settings().levels().highest(),
-                context.settings().release());
+                context.settings().release(),
+                true);
         return new Transport.LocalInfo(context.settings().id(), clusterId, info);
     }
 }

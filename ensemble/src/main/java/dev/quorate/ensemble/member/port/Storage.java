@@ -3,6 +3,8 @@ package dev.quorate.ensemble.member.port;
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.Hole;
 import dev.quorate.ensemble.zab.InitialMember;
+import dev.quorate.ensemble.zab.MemberMessage.DigestVerdict;
+import dev.quorate.ensemble.zab.MemberMessage.Standing;
 import dev.quorate.ensemble.zab.Payload;
 import dev.quorate.ensemble.zab.RecoveredState;
 import java.util.List;
@@ -27,6 +29,15 @@ public interface Storage {
     default @Nullable QuarantinedData quarantinedData() {
         return null;
     }
+
+    /** Returns what the digest of the current history's tree is worth in a comparison. */
+    Standing standing();
+
+    /** Makes a copy a witness. */
+    void confirmCopy();
+
+    /** Stores the verdict. A history that it disputes is quarantined when it is replaced. */
+    void saveVerdict(DigestVerdict verdict);
 
     /**
      * Reads the newest intact snapshot and the log after it. Calls {@link Listener#onSnapshotChunkLoaded} for each
@@ -101,9 +112,11 @@ public interface Storage {
 
     /**
      * Starts to stage a history that begins with the leader's snapshot. Appends go to the staged history until {@link
-     * #saveEpochs} installs it or {@link #fence} discards it.
+     * #saveEpochs} installs it or {@link #fence} discards it. Once installed, it is a copy.
+     *
+     * @param sender the id of the leader
      */
-    void beginStaging(long zxid);
+    void beginStaging(long zxid, int sender);
 
     void writeStaged(Payload bytes);
 
@@ -139,8 +152,10 @@ public interface Storage {
      * @param incarnation the random number that identifies this disk
      * @param boot the number of starts on this disk, from 1
      * @param recovered the epochs, the bounds of the log and the initial members
+     * @param verdict the last one that was saved
      */
-    record DiskIdentity(String clusterId, long incarnation, long boot, RecoveredState recovered) {}
+    record DiskIdentity(
+            String clusterId, long incarnation, long boot, RecoveredState recovered, DigestVerdict verdict) {}
 
     /** Receives the results of storage operations on the loop. */
     interface Listener {

@@ -36,6 +36,7 @@ record PeerHello(LocalInfo member, DiskWatermark start, boolean authenticates, b
         writeText(member.clusterId(), out);
         out.writeBytes(nonce);
         writeText(member.info().release(), out); // every release ignores the bytes after the fields that it knows
+        out.writeBoolean(member.info().knowsCopies());
     }
 
     /** @throws CorruptedFrameException if the bytes are not a hello of this protocol version */
@@ -59,7 +60,9 @@ record PeerHello(LocalInfo member, DiskWatermark start, boolean authenticates, b
             String clusterId = readText(in);
             byte[] nonce = new byte[NONCE_BYTES];
             in.readBytes(nonce);
-            var info = new PeerInfo(incarnation, boot, bootstrapped, level, in.isReadable() ? readText(in) : "");
+            String release = in.isReadable() ? readText(in) : "";
+            boolean knowsCopies = in.isReadable() && in.readBoolean();
+            var info = new PeerInfo(incarnation, boot, bootstrapped, level, release, knowsCopies);
             return new PeerHello(new LocalInfo(id, clusterId, info), start, authenticates, nonce);
         } catch (IndexOutOfBoundsException tooShort) {
             throw new CorruptedFrameException("Truncated hello", tooShort);

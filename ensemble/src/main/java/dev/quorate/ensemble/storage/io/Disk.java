@@ -23,7 +23,10 @@ public interface Disk {
     /** Opens an existing file for reading and writing. */
     DiskFile open(String path) throws IOException;
 
-    /** Renames a file within a directory, atomically replacing an existing target. */
+    /**
+     * Renames a file within a directory, atomically replacing an existing target. It also moves a directory of files
+     * atomically to a new path.
+     */
     void rename(String from, String to) throws IOException;
 
     /** Deletes a file or an empty directory. Does nothing if it does not exist. */

@@ -4,6 +4,7 @@ import dev.quorate.ensemble.storage.io.StorageSettings;
 import dev.quorate.ensemble.storage.log.LogFormat;
 import dev.quorate.ensemble.storage.log.LogPoint;
 import dev.quorate.ensemble.zab.InitialMember;
+import dev.quorate.ensemble.zab.MemberMessage.DigestVerdict;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param newest a copy of the header of the newest segment that may hold acknowledged entries, in case that file is
  *     damaged; null if there is no segment
  * @param mark a point up to which the log was durable when this state was written; a log that ends earlier is damaged
+ * @param comparison what the member knows from comparing trees
  */
 public record DiskState(
         Owner owner,
@@ -25,7 +27,16 @@ public record DiskState(
         long currentEpoch,
         long history,
         LogFormat.@Nullable SegmentHeader newest,
-        LogPoint mark) {
+        LogPoint mark,
+        Comparison comparison) {
+
+    /**
+     * @param verdict the latest one that the member has seen
+     * @param isCopy whether the history began with another member's snapshot, and no comparison has confirmed it since
+     */
+    public record Comparison(DigestVerdict verdict, boolean isCopy) {
+        public static final Comparison NONE = new Comparison(DigestVerdict.NONE, false);
+    }
 
     /**
      * Identifies the disk and the member and ensemble that it belongs to.
@@ -61,13 +72,13 @@ public record DiskState(
     public static DiskState empty(StorageSettings settings, long incarnation) {
         Owner owner =
                 new Owner(settings.clusterId(), List.of(), settings.memberId(), incarnation, settings.pvcUid(), null);
-        return new DiskState(owner, 0, 0, 0, 1, null, LogPoint.START);
+        return new DiskState(owner, 0, 0, 0, 1, null, LogPoint.START, Comparison.NONE);
     }
 
     /** Returns the state after a data loss: a new incarnation, no epochs, and an empty history. */
     public DiskState reset(long incarnation, long historyNumber, String pvcUid, String lossReason) {
         Owner next = new Owner(owner.clusterId(), List.of(), owner.memberId(), incarnation, pvcUid, lossReason);
-        return new DiskState(next, 0, 0, 0, historyNumber, null, LogPoint.START);
+        return new DiskState(next, 0, 0, 0, historyNumber, null, LogPoint.START, comparison).withCopy(false);
     }
 
     /**
@@ -89,23 +100,36 @@ public record DiskState(
                 quarantined.currentEpoch,
                 quarantined.history,
                 quarantined.newest,
-                quarantined.mark);
+                quarantined.mark,
+                new Comparison(comparison.verdict, quarantined.comparison.isCopy));
     }
 
     public DiskState withOwner(Owner next) {
-        return new DiskState(next, boot, acceptedEpoch, currentEpoch, history, newest, mark);
+        return new DiskState(next, boot, acceptedEpoch, currentEpoch, history, newest, mark, comparison);
     }
 
     public DiskState withBoot(long next) {
-        return new DiskState(owner, next, acceptedEpoch, currentEpoch, history, newest, mark);
+        return new DiskState(owner, next, acceptedEpoch, currentEpoch, history, newest, mark, comparison);
     }
 
     public DiskState withEpochs(long accepted, long current) {
-        return new DiskState(owner, boot, accepted, current, history, newest, mark);
+        return new DiskState(owner, boot, accepted, current, history, newest, mark, comparison);
     }
 
     public DiskState withLog(long historyNumber, LogFormat.@Nullable SegmentHeader segment, LogPoint durable) {
-        return new DiskState(owner, boot, acceptedEpoch, currentEpoch, historyNumber, segment, durable);
+        return new DiskState(owner, boot, acceptedEpoch, currentEpoch, historyNumber, segment, durable, comparison);
+    }
+
+    public DiskState withVerdict(DigestVerdict verdict) {
+        return with(new Comparison(verdict, comparison.isCopy));
+    }
+
+    public DiskState withCopy(boolean isCopy) {
+        return with(new Comparison(comparison.verdict, isCopy));
+    }
+
+    private DiskState with(Comparison next) {
+        return new DiskState(owner, boot, acceptedEpoch, currentEpoch, history, newest, mark, next);
     }
 
     /** Returns true if the disk holds nothing that other members rely on. */

@@ -4,7 +4,9 @@ import dev.quorate.ensemble.storage.io.Checksum;
 import dev.quorate.ensemble.storage.io.Disk;
 import dev.quorate.ensemble.storage.io.DiskFile;
 import dev.quorate.ensemble.storage.log.LogFormat;
+import dev.quorate.ensemble.storage.log.LogPoint;
 import dev.quorate.ensemble.zab.InitialMember;
+import dev.quorate.ensemble.zab.MemberMessage.DigestVerdict;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -41,16 +43,22 @@ import org.slf4j.LoggerFactory;
  * hasNewest       1  0 or 1
  * newest          48 present only if hasNewest is 1: a "header" of {@link LogFormat}
  * mark            20 a "point" of {@link LogFormat}
+ * isCopy          1  0 or 1
+ * verdict         version 8, zxid 8, differing ids, outvoted ids
  *
  * string = length 4, UTF-8 bytes
+ * ids    = count 4, then each member id 4
  * </pre>
+ *
+ * <p>The fields after {@code mark} are absent if all are zero. Releases before 0.5.0 ignore them, and drop them with
+ * their next write.
  */
 public final class EpochFile implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(EpochFile.class);
     private static final int MAGIC = 0x5145_5031;
     private static final int LENGTH_AT = 4;
     private static final int CRC_AT = 8;
-    private static final int FIXED_BYTES = 192;
+    private static final int FIXED_BYTES = 224;
     private static final int MAX_BYTES = 64 << 10;
     private static final List<String> NAMES = List.of("epoch.0", "epoch.1");
 
@@ -218,8 +226,10 @@ public final class EpochFile implements Closeable {
         String lossReason = state.owner().lossReason();
         byte[] lost = lossReason == null ? new byte[0] : lossReason.getBytes(StandardCharsets.UTF_8);
         int initialMembersBytes = state.owner().initialMembers().size() * (Integer.BYTES + Long.BYTES);
-        ByteBuffer buffer =
-                ByteBuffer.allocate(FIXED_BYTES + clusterId.length + pvcUid.length + lost.length + initialMembersBytes);
+        DigestVerdict verdict = state.comparison().verdict();
+        int verdictBytes = (verdict.differing().size() + verdict.outvoted().size()) * Integer.BYTES;
+        ByteBuffer buffer = ByteBuffer.allocate(
+                FIXED_BYTES + clusterId.length + pvcUid.length + lost.length + initialMembersBytes + verdictBytes);
         buffer.putInt(MAGIC).putInt(0).putInt(0).putLong(copy.generation);
         buffer.putInt(clusterId.length).put(clusterId);
         buffer.putInt(state.owner().initialMembers().size());
@@ -237,6 +247,12 @@ public final class EpochFile implements Closeable {
             LogFormat.putHeader(buffer, newest);
         }
         LogFormat.putPoint(buffer, state.mark());
+        if (!state.comparison().equals(DiskState.Comparison.NONE)) {
+            buffer.put((byte) (state.comparison().isCopy() ? 1 : 0));
+            buffer.putLong(verdict.version()).putLong(verdict.zxid());
+            putIds(buffer, verdict.differing());
+            putIds(buffer, verdict.outvoted());
+        }
         buffer.flip().putInt(LENGTH_AT, buffer.limit());
         checksum.seal(buffer, 0, buffer.limit(), CRC_AT, 0);
         return buffer;
@@ -255,7 +271,7 @@ public final class EpochFile implements Closeable {
                 || !checksum.matches(buffer, 0, length, CRC_AT, 0)) {
             return null;
         }
-        buffer.position(CRC_AT + Integer.BYTES);
+        buffer.limit(length).position(CRC_AT + Integer.BYTES);
         return new Copy(buffer.getLong(), decode(buffer));
     }
 
@@ -277,7 +293,30 @@ public final class EpochFile implements Closeable {
         long currentEpoch = buffer.getLong();
         long history = buffer.getLong();
         LogFormat.SegmentHeader newest = buffer.get() == 0 ? null : LogFormat.header(buffer);
-        return new DiskState(owner, boot, acceptedEpoch, currentEpoch, history, newest, LogFormat.point(buffer));
+        LogPoint mark = LogFormat.point(buffer);
+        return new DiskState(owner, boot, acceptedEpoch, currentEpoch, history, newest, mark, comparison(buffer));
+    }
+
+    private static DiskState.Comparison comparison(ByteBuffer buffer) {
+        if (!buffer.hasRemaining()) {
+            return DiskState.Comparison.NONE;
+        }
+        boolean isCopy = buffer.get() != 0;
+        var verdict = new DigestVerdict(buffer.getLong(), buffer.getLong(), ids(buffer), ids(buffer));
+        return new DiskState.Comparison(verdict, isCopy);
+    }
+
+    private static void putIds(ByteBuffer buffer, List<Integer> ids) {
+        buffer.putInt(ids.size());
+        ids.forEach(buffer::putInt);
+    }
+
+    private static List<Integer> ids(ByteBuffer buffer) {
+        List<Integer> ids = new ArrayList<>();
+        for (int left = buffer.getInt(); left > 0; left--) {
+            ids.add(buffer.getInt());
+        }
+        return List.copyOf(ids);
     }
 
     private static String text(ByteBuffer buffer) {

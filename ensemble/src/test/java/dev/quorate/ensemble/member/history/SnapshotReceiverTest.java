@@ -57,7 +57,7 @@ class SnapshotReceiverTest {
     @Test
     void stagedSnapshotReportsTheConfigurationOfItsHeader() {
         receiver.begin(GENERATION);
-        receiver.onChunk(snapshot(3));
+        receiver.onChunk(2, snapshot(3));
         assertThat(calls).containsExactly("beginStaging", "writeStaged", "endStaging");
         assertThat(receiver.stagedEvent(GENERATION)).isInstanceOfSatisfying(Event.SnapshotStaged.class, staged -> {
             assertThat(staged.zxid()).isEqualTo(4);
@@ -71,7 +71,7 @@ class SnapshotReceiverTest {
         for (int length = 0; length < whole.length; length++) {
             var chunk = new MemberMessage.SnapshotChunk(4, 0, new Payload(Arrays.copyOf(whole, length)), true);
             receiver.begin(GENERATION);
-            assertThatThrownBy(() -> receiver.onChunk(chunk)).hasMessageContaining("keeps its own history");
+            assertThatThrownBy(() -> receiver.onChunk(2, chunk)).hasMessageContaining("keeps its own history");
         }
         assertThat(calls).doesNotContain("endStaging");
     }
