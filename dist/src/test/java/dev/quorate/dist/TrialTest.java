@@ -89,7 +89,7 @@ class TrialTest {
                 kubectl config set-context production --cluster=production
                 kubectl config use-context production""");
         String objects = """
-                cat kubeconfig
+                cksum kubeconfig
                 { kubectl --context kind-test get namespace,crd,clusterrole,clusterrolebinding,pv --output name
                   docker exec $CONTAINER ctr --namespace k8s.io images ls --quiet; } | { grep -E 'quorate|^persistentvolume' || true; }""";
         String before = shell.run(objects);
