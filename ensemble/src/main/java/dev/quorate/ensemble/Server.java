@@ -493,7 +493,7 @@ public final class Server implements AutoCloseable {
     }
 
     private PeerView peerView() {
-        return member.status().peer();
+        return member.view();
     }
 
     private void quarantine(Config config, String why) throws IOException {

@@ -449,7 +449,7 @@ public final class Simulation {
 
     /** After this much idle time, every acknowledged transaction is marked in both copies on disk. */
     private long settleNs() {
-        return Math.max(DiskFaults.SETTLE_NS, SECOND_NS + 10 * options.disk().forceMeanNs());
+        return DiskFaults.SETTLE_NS + 10 * options.disk().forceMeanNs();
     }
 
     /** Extra time that members need to repair scattered damage record by record. */

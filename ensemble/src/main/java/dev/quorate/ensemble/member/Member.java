@@ -145,7 +145,7 @@ public final class Member implements Loop.Handler {
         }
         long nowMs = context.clock().monotonicMs();
         driver.step(new Event.Tick());
-        history.tick();
+        history.tick(nowMs);
         health.tick(nowMs);
         digests.tick();
         roles.duties().tick(nowMs);

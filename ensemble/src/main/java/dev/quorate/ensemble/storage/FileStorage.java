@@ -8,6 +8,7 @@ import dev.quorate.ensemble.storage.io.LogExecutor;
 import dev.quorate.ensemble.storage.io.ReadWindow;
 import dev.quorate.ensemble.storage.io.StorageSettings;
 import dev.quorate.ensemble.storage.log.TxnLog;
+import dev.quorate.ensemble.zab.Deadline;
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.Hole;
 import dev.quorate.ensemble.zab.InitialMember;
@@ -27,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * thread and posts the result back to the loop.
  */
 public final class FileStorage implements Storage {
-    /** Under load, the end of the log is recorded in the epoch file at this interval, about once a second. */
-    private static final int TICKS_PER_MARK = 100;
+    /** The shortest time between two marks. A mark costs two fsyncs, which is twice what a write costs. */
+    static final long MARK_INTERVAL_MS = 1_000;
 
     private static final String MARK = "record the end of the log";
 
@@ -39,12 +40,13 @@ public final class FileStorage implements Storage {
     private final HistoryReader reader;
     private final WorkQueue work;
     private @Nullable Listener listener;
-    private boolean appendedSinceTick;
-    private boolean markRequested = true;
-    private int ticks;
+    /** Whether something was appended after the last mark was queued. Confined to the loop. */
+    private boolean hasUnmarkedAppends;
+
+    private long nextMarkMs = Deadline.NOW;
     /** The number of the latest load. Pieces of earlier loads are dropped. Confined to the loop. */
     private long latestLoad;
-    /** Set by the loop and cleared by the log thread. */
+    /** Makes the log thread mark the end of its next batch. */
     private volatile boolean markIsDue;
 
     private final AtomicBoolean freeSpaceCheckIsQueued = new AtomicBoolean();
@@ -196,8 +198,7 @@ public final class FileStorage implements Storage {
         if (entries.isEmpty()) {
             return;
         }
-        appendedSinceTick = true;
-        markRequested = false;
+        hasUnmarkedAppends = true;
         work.add(new WorkQueue.Work.Append(generation, entries));
     }
 
@@ -218,6 +219,9 @@ public final class FileStorage implements Storage {
         }
         if (markIsDue) {
             mark();
+        }
+        if (work.queuedBytes() == 0 && !store().freeSpace().isLow()) {
+            log.allocateAhead();
         }
     }
 
@@ -270,20 +274,22 @@ public final class FileStorage implements Storage {
      * durable, but without a mark the loss of the last batches would go unnoticed.
      */
     @Override
-    public void tick() {
-        if (!appendedSinceTick && !markRequested && work.hasNoPendingAppends()) {
-            markRequested = true;
-            submit(MARK, this::mark);
-        }
-        if (++ticks % TICKS_PER_MARK == 0) {
+    public void tick(long nowMs) {
+        if (hasUnmarkedAppends && nowMs >= nextMarkMs) {
+            nextMarkMs = nowMs + MARK_INTERVAL_MS;
             markIsDue = true;
         }
-        appendedSinceTick = false;
+        // A task between queued appends would split their batch, so they carry the mark themselves.
+        if (markIsDue && work.hasNoPendingAppends()) {
+            markIsDue = false;
+            hasUnmarkedAppends = false;
+            submit(MARK, this::mark);
+        }
     }
 
     @Override
-    public boolean needsTicks() {
-        return !markRequested;
+    public long nextTickMs() {
+        return hasUnmarkedAppends ? nextMarkMs : Deadline.NEVER;
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.quorate.ensemble.zab;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +31,19 @@ public final class Peer {
             long leaderLink,
             boolean inSync,
             long epoch,
-            @Nullable Exclusion exclusion) {}
+            @Nullable Exclusion exclusion) {
+
+        /** Runs after every step. A record's own {@code equals} is slow until it is fully compiled. */
+        boolean isSameAs(@Nullable Announced other) {
+            return other != null
+                    && role == other.role
+                    && leader == other.leader
+                    && leaderLink == other.leaderLink
+                    && inSync == other.inSync
+                    && epoch == other.epoch
+                    && Objects.equals(exclusion, other.exclusion);
+        }
+    }
 
     /**
      * Creates a peer that has not started yet.
@@ -87,7 +100,7 @@ public final class Peer {
 
     private List<Effect> finish() {
         Configuration configuration = context.configuration();
-        if (!configuration.equals(announcedConfiguration)) {
+        if (!Objects.equals(configuration, announcedConfiguration)) {
             announcedConfiguration = configuration;
             context.emit(new Effect.ConfigurationChanged(configuration));
         }
@@ -99,7 +112,7 @@ public final class Peer {
                 isServing(),
                 context.epochs().current(),
                 exclusion);
-        if (!now.equals(announced)) {
+        if (!now.isSameAs(announced)) {
             announced = now;
             context.emit(new Effect.RoleChanged(view()));
         }

@@ -54,10 +54,34 @@ class TickScheduleTest {
     }
 
     @Test
-    void inputBeforeTheDeadlineIsPrecededByATick() {
+    void inputAtTheDeadlineIsPrecededByATick() {
+        deadlineMs = clock.nowMs + 2 * INTERVAL_MS;
         batch();
+        clock.nowMs = deadlineMs;
+        assertThat(schedule.tickIfDue()).isTrue();
+    }
+
+    @Test
+    void inputBeforeTheDeadlineIsPrecededByATickOnlyAfterALongPause() {
+        batch();
+        clock.nowMs += TickSchedule.EARLY_TICK_INTERVALS * INTERVAL_MS - 1;
+        batch();
+        assertThat(ticks).isEqualTo(1);
         clock.nowMs += INTERVAL_MS;
         assertThat(schedule.tickIfDue()).isTrue();
+    }
+
+    @Test
+    void workThatEndsWithinAnIntervalCausesNoTick() {
+        batch();
+        long idleDeadlineMs = deadlineMs;
+        clock.nowMs += 3 * INTERVAL_MS;
+        deadlineMs = Deadline.NOW;
+        assertThat(batch()).isEqualTo(clock.nowMs + INTERVAL_MS);
+        clock.nowMs++;
+        deadlineMs = idleDeadlineMs;
+        assertThat(batch()).isEqualTo(idleDeadlineMs);
+        assertThat(ticks).isEqualTo(1);
     }
 
     @Test

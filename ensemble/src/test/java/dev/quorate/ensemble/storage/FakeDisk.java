@@ -29,6 +29,7 @@ final class FakeDisk implements Disk {
     private long stepsLeft = Long.MAX_VALUE;
     private boolean failing;
     private long steps;
+    private long forces;
     private long usableBytes = Long.MAX_VALUE;
     private String fullDir = "";
 
@@ -73,6 +74,11 @@ final class FakeDisk implements Disk {
     /** Returns the number of mutating steps so far. */
     long steps() {
         return steps;
+    }
+
+    /** Returns the number of fsyncs of files so far. */
+    long forces() {
+        return forces;
     }
 
     private void step() throws IOException {
@@ -339,6 +345,7 @@ final class FakeDisk implements Disk {
 
         @Override
         public void force() throws IOException {
+            forces++;
             try {
                 step();
             } catch (IOException failed) {

@@ -63,18 +63,31 @@ class LogTest {
     }
 
     @Test
+    void sparseWriteDoesNotWaitForZeros() {
+        var limits = new StorageSettings.Limits(1 << 20, 8 << 10, 512, 64 << 10, 2, 0, 0);
+        StorageRig rig = new StorageRig(new FakeDisk(), StorageRig.settings("cluster", "", false, limits));
+        String segment = "log/history-1/log-0000000000000001";
+        rig.append(StorageRig.entries(1, 1, 1));
+        for (int i = 2; i <= 40; i++) {
+            assertThat(rig.disk.bytes(segment).length)
+                    .as("the space for batch %d is there before it is written", i)
+                    .isGreaterThanOrEqualTo((i + 1) * 512);
+            rig.append(StorageRig.entries(1, i, i));
+        }
+        assertThat(rig.disk.bytes(segment)).hasSize(3 * (8 << 10));
+    }
+
+    @Test
     void marksDoNotSplitQueuedAppends() {
         StorageRig rig = StorageRig.open(new FakeDisk());
         for (Entry each : StorageRig.entries(1, 1, 20)) {
             rig.storage.append(3, List.of(each));
-            rig.storage.tick();
-            rig.storage.tick();
+            rig.tickAfter(FileStorage.MARK_INTERVAL_MS);
         }
+        byte[] before = rig.disk.bytes("data/epoch.1").clone();
         rig.run();
         assertThat(rig.callbacks).containsExactly("appended 3");
-        long before = rig.disk.steps();
-        rig.idle();
-        assertThat(rig.disk.steps()).as("the mark is written when idle").isGreaterThan(before);
+        assertThat(rig.disk.bytes("data/epoch.1")).as("the batch is marked").isNotEqualTo(before);
     }
 
     @Test
@@ -260,20 +273,20 @@ class LogTest {
     }
 
     @Test
-    void logIsMarkedEveryHundredTicksUnderLoad() {
+    void logIsMarkedOnceASecondUnderLoad() {
         StorageSettings.Limits limits = new StorageSettings.Limits(1 << 20, 2048, 512, 64 << 10, 2, 0, 0);
         StorageRig rig = new StorageRig(new FakeDisk(), StorageRig.settings("cluster", "", false, limits));
         List<Integer> marked = new ArrayList<>();
         for (int i = 1; i <= 250; i++) {
             byte[] before = rig.disk.bytes("data/epoch.1").clone();
             rig.storage.append(1, StorageRig.entries(1, i, i));
-            rig.storage.tick();
+            rig.tickAfter(10);
             rig.run();
             if (!Arrays.equals(rig.disk.bytes("data/epoch.1"), before)) {
                 marked.add(i);
             }
         }
-        assertThat(marked).containsExactly(100, 200);
+        assertThat(marked).containsExactly(1, 101, 201);
     }
 
     /** Other work can take long: seconds for a purge, minutes for a snapshot. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.ensemble.storage.io.StorageSettings;
 import dev.quorate.ensemble.storage.meta.DiskState;
 import dev.quorate.ensemble.storage.meta.EpochFile;
+import dev.quorate.ensemble.zab.Deadline;
 import dev.quorate.ensemble.zab.Zxid;
 import java.io.IOException;
 import java.util.Objects;
@@ -45,6 +46,37 @@ class MarkTest {
                 .as("only the latest mark, to both copies")
                 .isEqualTo(4);
         assertThat(stored().mark().zxid()).isEqualTo(Zxid.of(1, 120));
+    }
+
+    @Test
+    void sparseWritesCostOneFsyncEachAndOneMarkASecond() {
+        rig.append(StorageRig.entries(1, 1, 1)).idle();
+        long before = disk.forces();
+        for (int i = 2; i <= 101; i++) {
+            rig.append(StorageRig.entries(1, i, i));
+            for (int tick = 0; tick < 3; tick++) {
+                rig.tickAfter(10);
+                rig.run();
+            }
+        }
+        assertThat(disk.forces() - before)
+                .as("100 writes in 3 s, and two fsyncs for each mark")
+                .isEqualTo(100 + 3 * 2);
+    }
+
+    @Test
+    void lastWriteIsMarkedWithinASecondWithoutFurtherTicks() throws IOException {
+        assertThat(rig.storage.nextTickMs()).isEqualTo(Deadline.NEVER);
+        rig.append(StorageRig.entries(1, 1, 1)).tickAfter(10);
+        rig.run();
+        assertThat(stored().mark().zxid()).as("the first write after a pause").isEqualTo(Zxid.of(1, 1));
+
+        rig.append(StorageRig.entries(1, 2, 2));
+        assertThat(rig.storage.nextTickMs()).isEqualTo(rig.nowMs + 1_000);
+        rig.tickAfter(1_000);
+        rig.run();
+        assertThat(stored().mark().zxid()).isEqualTo(Zxid.of(1, 2));
+        assertThat(rig.storage.nextTickMs()).isEqualTo(Deadline.NEVER);
     }
 
     @Test

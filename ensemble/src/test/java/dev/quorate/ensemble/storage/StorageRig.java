@@ -41,6 +41,7 @@ final class StorageRig implements Storage.Listener {
     @Nullable
     RecoveredState whole;
 
+    long nowMs;
     long loadedZxid = -1;
     long appendedZxid;
     long fencedZxid = -1;
@@ -128,10 +129,15 @@ final class StorageRig implements Storage.Listener {
         return this;
     }
 
+    /** Lets enough time pass for a mark. */
     StorageRig idle() {
-        storage.tick();
-        storage.tick();
+        tickAfter(FileStorage.MARK_INTERVAL_MS);
         return run();
+    }
+
+    void tickAfter(long elapsedMs) {
+        nowMs += elapsedMs;
+        storage.tick(nowMs);
     }
 
     StorageRig load() {

@@ -28,8 +28,8 @@ import java.util.function.BiConsumer;
  */
 public final class DiskFaults {
     private static final long MS = 1_000_000;
-    /** After this much idle time, every acknowledged transaction is marked as such on disk. */
-    public static final long SETTLE_NS = 1_500 * MS;
+    /** After this much idle time, every member has asked its disk to mark the end of the log. */
+    public static final long SETTLE_NS = 2_000 * MS;
 
     public static final int MAX_SCATTERED = 50;
 

@@ -191,13 +191,13 @@ final class CheckedStorage implements Storage {
     }
 
     @Override
-    public void tick() {
-        storage.tick();
+    public void tick(long nowMs) {
+        storage.tick(nowMs);
     }
 
     @Override
-    public boolean needsTicks() {
-        return storage.needsTicks();
+    public long nextTickMs() {
+        return storage.nextTickMs();
     }
 
     @Override

@@ -47,9 +47,11 @@ public final class DiskHealth {
         }
     }
 
-    /** A slow disk needs no deadline, because an append in progress gets every tick. */
+    /** A leader needs every tick while it may have to hand over: it is low on space, or waits for its disk. */
     public long nextTickMs() {
-        return pressure.isLow() && driver.isLeader() ? Deadline.NOW : pressure.latestCheckMs();
+        return (pressure.isLow() || slowDisk.isWaiting()) && driver.isLeader()
+                ? Deadline.NOW
+                : pressure.latestCheckMs();
     }
 
     public void onRoleChanged(PeerView previous, PeerView next) {

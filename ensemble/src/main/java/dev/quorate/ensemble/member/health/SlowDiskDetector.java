@@ -83,6 +83,11 @@ public final class SlowDiskDetector {
         remove(unacknowledged, zxid);
     }
 
+    /** Whether an append is not durable yet. */
+    boolean isWaiting() {
+        return !pending.isEmpty();
+    }
+
     private void prolongSuspicion(long appendedMs, long nowMs) {
         if (!isSuspect(appendedMs) || nowMs - appendedMs <= suspectLimitMs) {
             stillSlowSinceMs = NEVER;

@@ -75,13 +75,15 @@ public final class LocalHistory implements Storage.Listener {
         loader.start(onLoaded);
     }
 
-    public void tick() {
-        context.storage().tick();
+    public void tick(long nowMs) {
+        context.storage().tick(nowMs);
         loader.tick();
     }
 
     public long nextTickMs() {
-        return Deadline.nowIf(context.storage().needsTicks() || replica.isLoading() || snapshots.isWalking());
+        return replica.isLoading() || snapshots.isWalking()
+                ? Deadline.NOW
+                : context.storage().nextTickMs();
     }
 
     public SnapshotTaker snapshots() {

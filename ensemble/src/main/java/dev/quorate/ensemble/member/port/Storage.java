@@ -133,14 +133,11 @@ public interface Storage {
     /** Measures the free space, then calls {@link Listener#onFreeSpace}. Heavy writing also triggers that call. */
     void checkFreeSpace();
 
-    /**
-     * Called on every tick of the loop. If nothing was appended since the last tick, the log records its durable
-     * position.
-     */
-    void tick();
+    /** Called on every tick of the loop. At most once a second, the log records its durable position. */
+    void tick(long nowMs);
 
-    /** Whether something was appended whose position {@link #tick} has yet to record. */
-    boolean needsTicks();
+    /** Returns the deadline at which {@link #tick} next has a position to record. */
+    long nextTickMs();
 
     /** Waits for all queued operations, then releases the disk. Called once, by the thread that shuts down. */
     void close();

@@ -116,8 +116,12 @@ final class PeerFrames extends LengthFieldBasedFrameDecoder {
 
     private static int crc(ByteBuf buffer, int index, int length) {
         var crc = new CRC32C();
-        for (var part : buffer.nioBuffers(index, length)) {
-            crc.update(part);
+        if (buffer.nioBufferCount() == 1) {
+            crc.update(buffer.internalNioBuffer(index, length)); // reuses the buffer's own view
+        } else {
+            for (var part : buffer.nioBuffers(index, length)) {
+                crc.update(part);
+            }
         }
         return (int) crc.getValue();
     }

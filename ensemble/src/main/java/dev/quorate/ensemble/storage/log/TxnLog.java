@@ -337,13 +337,29 @@ public final class TxnLog implements Closeable {
         if (needed <= allocatedBytes) {
             return;
         }
-        if (averageBatchBytes >= settings.limits().batchBytes() / LARGE_BATCH_DIVISOR) {
+        if (hasLargeBatches()) {
             allocatedBytes = needed;
             return;
         }
         long step = settings.limits().allocateBytes();
         allocatedBytes = (needed + step - 1) / step * step;
         open.preallocate(allocatedBytes);
+    }
+
+    private boolean hasLargeBatches() {
+        return averageBatchBytes >= settings.limits().batchBytes() / LARGE_BATCH_DIVISOR;
+    }
+
+    /** If the last batch has used up the preallocated space, takes the next step now, so that no write waits for it. */
+    public void allocateAhead() throws IOException {
+        Segment segment = segments.getLast();
+        if (segment.endPosition == allocatedBytes
+                && allocatedBytes < settings.limits().segmentBytes()
+                && !hasLargeBatches()) {
+            DiskFile open = open(segment);
+            allocate(open, allocatedBytes + 1);
+            open.force();
+        }
     }
 
     @Override
