@@ -19,7 +19,8 @@ import java.util.regex.Pattern;
 /**
  * The entry point of the image. JVM flags can size the heap only as a percentage, which either wastes a large container
  * or overfills a small one. So this JVM reads the container's limit, and replaces itself with one that has the heap of
- * the {@link MemoryBudget} and the member's ahead-of-time cache. If there is nothing to add, the member runs in this JVM.
+ * the {@link MemoryBudget}, the compiler flags for its CPUs and the member's ahead-of-time cache. If there is nothing to
+ * add, the member runs in this JVM.
  */
 public final class Launcher {
     private static final String IMAGE_HEAP_FLAG = "-XX:MaxRAMPercentage=" + MemoryBudget.BASE_HEAP_PERCENT;
@@ -35,6 +36,15 @@ public final class Launcher {
             "-XX:DumpLoadedClassList=",
             "-XX:ArchiveClassesAtExit=",
             "-XX:+RecordDynamicDumpInfo");
+
+    /** The image's runtime has this flag from bin/lib/compiler.options. */
+    static final String IMAGE_COMPILER_FLAG = "-XX:Tier4InvocationThreshold=20000";
+    /** The flags of bin/lib/eager-compiler.options. */
+    static final List<String> EAGER_COMPILER_FLAGS =
+            List.of("-XX:Tier4InvocationThreshold=600", "-XX:Tier3InvokeNotifyFreqLog=8");
+
+    private static final List<String> THRESHOLD_FLAGS =
+            List.of("-XX:Tier4InvocationThreshold=", "-XX:Tier3InvokeNotifyFreqLog=", "-XX:CompileThreshold");
 
     private static final Pattern HEAP_SIZE = Pattern.compile("-Xmx(\\d+)([kKmMgGtT]?)");
 
@@ -75,6 +85,7 @@ public final class Launcher {
         if (List.of(args).equals(List.of(Main.CONTAINER))) {
             flags.addAll(ContainerConfig.ofThisProcess().jmxFlags());
         }
+        flags.addAll(compilerFlags(jvmFlags, Runtime.getRuntime().availableProcessors()));
         cacheFlag(jvmFlags, Path.of(System.getProperty("java.home")).resolveSibling("quorate/member.aot"))
                 .ifPresent(flags::add);
         return flags;
@@ -105,11 +116,23 @@ public final class Launcher {
         return chosen || !Files.exists(cache) ? Optional.empty() : Optional.of("-XX:AOTCache=" + cache);
     }
 
+    /** A member with more than one CPU optimizes its code early, unless the user has chosen the thresholds. */
+    static List<String> compilerFlags(List<String> jvmFlags, int processors) {
+        return processors > 1 && hasOnly(IMAGE_COMPILER_FLAG, THRESHOLD_FLAGS, jvmFlags)
+                ? EAGER_COMPILER_FLAGS
+                : List.of();
+    }
+
     private static boolean hasDefaultHeap(List<String> jvmFlags) {
+        return hasOnly(IMAGE_HEAP_FLAG, HEAP_FLAGS, jvmFlags);
+    }
+
+    /** Returns whether the image's flag is the only one that begins with one of the prefixes. */
+    private static boolean hasOnly(String imageFlag, List<String> prefixes, List<String> jvmFlags) {
         return jvmFlags.stream()
-                .filter(flag -> HEAP_FLAGS.stream().anyMatch(flag::startsWith))
+                .filter(flag -> prefixes.stream().anyMatch(flag::startsWith))
                 .toList()
-                .equals(List.of(IMAGE_HEAP_FLAG));
+                .equals(List.of(imageFlag));
     }
 
     /** Returns the container's memory limit, or 0 if it may use the whole machine, which it shares with others. */

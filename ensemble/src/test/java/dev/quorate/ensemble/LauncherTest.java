@@ -75,6 +75,24 @@ class LauncherTest {
     }
 
     @Test
+    void onlyAMemberWithSeveralCpusOptimizesEarly() throws Exception {
+        var image = Files.readAllLines(Path.of("../bin/lib/compiler.options"));
+        var eager = Files.readAllLines(Path.of("../bin/lib/eager-compiler.options")).stream()
+                .filter(line -> line.startsWith("-"))
+                .toList();
+        assertThat(Launcher.compilerFlags(image, 2)).isNotEmpty().isEqualTo(eager);
+        assertThat(Launcher.compilerFlags(image, 1)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {Launcher.IMAGE_COMPILER_FLAG, "-XX:Tier4InvocationThreshold=1", "-XX:CompileThresholdScaling=2"})
+    void compilerThresholdThatTheUserChoseStays(String flag) {
+        assertThat(Launcher.compilerFlags(List.of(Launcher.IMAGE_COMPILER_FLAG, flag), 8))
+                .isEmpty();
+    }
+
+    @Test
     void nextJvmKeepsTheCommandLine() {
         var own = List.of("java", "-Xmx1g", "-cp", "a.jar", Launcher.class.getName(), "zoo.cfg");
         assertThat(Launcher.nextCommand(own, List.of("-Da=b")))

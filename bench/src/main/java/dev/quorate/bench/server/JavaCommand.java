@@ -1,7 +1,6 @@
 package dev.quorate.bench.server;
 
 import static java.util.Objects.requireNonNull;
-import static java.util.Objects.requireNonNullElse;
 
 import dev.quorate.testkit.Credential;
 import dev.quorate.testkit.Jvm;
@@ -65,13 +64,24 @@ final class JavaCommand {
         command.addAll(JVM_FLAGS);
         boolean ours = side.product() == Product.QUORATE;
         if (ours) {
-            command.add("@"
-                    + requireNonNullElse(side.compilerOptions(), Build.SOURCES.resolve("bin/lib/compiler.options")));
+            compilerOptions(side).forEach(file -> command.add("@" + file));
         }
         command.addAll(flags); // the later flag wins
         command.addAll(List.of("-cp", requireNonNull(side.code())));
         command.add(ours ? "dev.quorate.ensemble.Main" : "org.apache.zookeeper.server.quorum.QuorumPeerMain");
         return command;
+    }
+
+    /** Returns the side's own argument file, or those that {@code bin/quorate-server} chooses on this machine. */
+    private static List<Path> compilerOptions(Side side) {
+        Path own = side.compilerOptions();
+        if (own != null) {
+            return List.of(own);
+        }
+        Path common = Build.SOURCES.resolve("bin/lib/compiler.options");
+        return Runtime.getRuntime().availableProcessors() > 1
+                ? List.of(common, common.resolveSibling("eager-compiler.options"))
+                : List.of(common);
     }
 
     private static List<String> sharedConfig(

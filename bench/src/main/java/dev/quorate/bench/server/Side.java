@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param title the heading of the column
  * @param code the class path of a Java server, or the executable of another product; null if there is only an image
  * @param image what Quorate runs in a {@link Pod}, or null
- * @param compilerOptions a JVM argument file that replaces {@code bin/lib/compiler.options} outside Pods, or null
+ * @param compilerOptions a JVM argument file that replaces those in {@code bin/lib} outside Pods, or null
  */
 public record Side(
         String title,

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs bin/quorate-server with a {@code java} that prints its arguments and its environment. */
@@ -34,8 +35,13 @@ class StartScriptTest {
         for (var directory : List.of("bin/lib", "lib/ensemble", "jdk/bin", "jdk/lib", "my conf")) {
             Files.createDirectories(folder.resolve(directory));
         }
-        for (var script :
-                List.of("quorate-server", "lib/find-java", "lib/class-path", "lib/zookeeper-env", "lib/start-cache")) {
+        for (var script : List.of(
+                "quorate-server",
+                "lib/find-java",
+                "lib/class-path",
+                "lib/zookeeper-env",
+                "lib/start-cache",
+                "lib/cpu-limit")) {
             Files.copy(Path.of("..", "bin", script), folder.resolve("bin").resolve(script));
         }
         Files.writeString(folder.resolve("jdk/release"), "JAVA_VERSION=\"25\"\n");
@@ -75,6 +81,36 @@ class StartScriptTest {
         assertThat(run(Map.of("QUORATE_JVM_FLAGS", "-XX:FreqInlineSize=325")).lines())
                 .containsSubsequence(
                         "@" + folder.toRealPath().resolve("bin/lib/compiler.options"), "-XX:FreqInlineSize=325");
+    }
+
+    /** {@code nproc} prints the value of this variable. */
+    @Test
+    void memberWithOneCpuDoesNotOptimizeEarly() throws Exception {
+        assertThat(run(Map.of("OMP_NUM_THREADS", "1")).lines())
+                .contains("dev.quorate.ensemble.Main")
+                .noneMatch(line -> line.endsWith("eager-compiler.options"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "cpu.max, max 100000, 0",
+        "cpu.max, 150000 100000, 0",
+        "cpu.max, 100000 100000, 1",
+        "cpu/cpu.cfs_quota_us, -1, 0",
+        "cpu/cpu.cfs_quota_us, 50000, 1",
+        "no-controller, '', 0"
+    })
+    void cpuLimitOfTheControlGroupCounts(String file, String limit, int exitCode) throws Exception {
+        Files.writeString(Files.createDirectories(folder.resolve("cgroup/cpu")).resolve("cpu.cfs_period_us"), "100000");
+        Files.writeString(folder.resolve("cgroup").resolve(file), limit + "\n");
+        String script = "set -eu; . bin/lib/cpu-limit; nproc() { echo 8; }; sed() { echo /; }; "
+                + "has_several_cpus cgroup";
+        Process shell = new ProcessBuilder("sh", "-c", script)
+                .directory(folder.toFile())
+                .redirectErrorStream(true)
+                .start();
+        assertThat(shell.getInputStream()).isEmpty();
+        assertThat(shell.waitFor()).isEqualTo(exitCode);
     }
 
     @Test
