@@ -140,7 +140,12 @@ final class Crowd implements AutoCloseable {
         });
     }
 
-    Outcome outcome() {
+    Outcome run(Row row) throws Exception {
+        try {
+            row.load.run(this);
+        } catch (KeeperException.ConnectionLossException | KeeperException.SessionExpiredException lost) {
+            missing.incrementAndGet();
+        }
         return new Outcome(disconnects.get(), missing.get(), time);
     }
 

@@ -72,8 +72,7 @@ public final class CrowdRun {
 
     private void run(Row row, Server server) throws Exception {
         try (var crowd = new Crowd(server.ensemble(), server.securePort(), server.config(), line)) {
-            row.load.run(crowd);
-            Crowd.Outcome outcome = crowd.outcome();
+            Crowd.Outcome outcome = crowd.run(row);
             String result = "%s %s %d %d %s%n"
                     .formatted(row, server.kind(), outcome.disconnects(), outcome.missing(), outcome.time());
             Files.writeString(folder.resolve(RESULTS), result, CREATE, APPEND);

@@ -40,7 +40,7 @@ enum Row {
     DISTANT_PIPELINED_WRITES(crowd -> write(crowd, distant(crowd), 200, 50_000)),
     DISTANT_HUGE_WRITE(crowd -> write(crowd, distant(crowd), 1, 10_000_000)),
     DISTANT_WRITE_BESIDE_A_CROWD(crowd -> {
-        crowd.near(1_000);
+        crowd.near(2_000);
         write(crowd, distant(crowd), 1, 1_000_000);
     }),
     DISTANT_READ(crowd -> read(crowd, distant(crowd), 10, 1_000_000)),

@@ -309,7 +309,7 @@ public final class MetricsPage {
                 traffic.tooLarge()));
         families.add(counter(
                 "slow_clients_closed",
-                "Number of client connections closed because the client did not read its replies.",
+                "Number of client connections closed because the client stalled, or fell behind on its events.",
                 traffic.slowClosed()));
         families.add(gauge(
                 "min_latency", "Lowest request latency since the start, in milliseconds.", latency.min() / NS_PER_MS));

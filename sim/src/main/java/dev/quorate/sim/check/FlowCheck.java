@@ -71,12 +71,13 @@ public final class FlowCheck {
         open.forEach(each -> each.progress().beforeTimer());
     }
 
-    /** Only the client that is furthest behind may be closed for its events, and only if they do not fit. */
+    /** A client may be closed for its events only if they do not fit. Without tenants, it must have the most. */
     public void onEvictedForEvents(Holdings evicted) {
         long allBytes = open.stream().mapToLong(FlowCheck::eventBytes).sum();
         InvariantViolation.unless(
                 2 * allBytes > limits.connections().maxTotalUnreadBytes()
-                        && open.stream().allMatch(each -> eventBytes(each) <= eventBytes(evicted)),
+                        && open.stream().allMatch(each -> eventBytes(each) <= eventBytes(evicted) || !tenants.isEmpty())
+                        && eventBytes(evicted) > 0,
                 () -> "Member %d evicted the wrong client: it had %d of %d bytes of events"
                         .formatted(member, eventBytes(evicted), allBytes));
     }

@@ -271,8 +271,10 @@ final class SimClientConnection implements ClientConnection, SimSocket.Link {
 
     @Override
     public void sendKeepAlive(long zxid) {
-        context.sessions().onPing(process.id(), session, scheduler.nowNs());
-        socket().queue(0, false, () -> client.reply(this, PING_XID, zxid, Response.Done.DONE));
+        if (socket().flow().isPastLogin()) {
+            context.sessions().onPing(process.id(), session, scheduler.nowNs());
+            socket().queue(0, false, () -> client.reply(this, PING_XID, zxid, Response.Done.DONE));
+        }
     }
 
     @Override

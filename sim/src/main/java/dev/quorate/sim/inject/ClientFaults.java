@@ -137,6 +137,8 @@ public final class ClientFaults {
         int connections = quiet.connections();
         long endNs = scheduler.nowNs() + random.between(2_000, 8_000) * MS;
         long askedNs = scheduler.nowNs();
+        // Its pings wait behind a large request that waits for memory.
+        quiet.sendLargeRequests(endNs - askedNs, MS);
         while (scheduler.nowNs() < endNs || !quiet.isIdle()) {
             if (scheduler.nowNs() < endNs) {
                 clients.stream()

@@ -55,6 +55,8 @@ public final class ClientTable implements ClientListener {
 
     private static final long EXPORT_ROUND_MS = 100;
 
+    private static final long LONG_WAIT_NS = 100_000_000;
+
     /** Watches of disconnected clients that are purged in each batch. */
     private static final int WATCHES_PURGED_PER_BATCH = 500;
 
@@ -184,9 +186,12 @@ public final class ClientTable implements ClientListener {
         }
         liveness.touch(client);
         sampler.onRequests(client, requests);
-        client.pipeline()
-                .onArrival(time.set(clock.monotonicMs()) - waitedMs, clock.monotonicNs() - waitedMs * 1_000_000);
+        long arrivalNs = clock.monotonicNs() - waitedMs * 1_000_000;
+        client.pipeline().onArrival(time.set(clock.monotonicMs()) - waitedMs, arrivalNs);
         process(client, requests);
+        if (client.pipeline().oldestWaitNs(arrivalNs) >= LONG_WAIT_NS) {
+            liveness.keepAlive(client); // a client that keeps sending requests sends no pings
+        }
     }
 
     private void process(Client client, List<ClientRequest> requests) {

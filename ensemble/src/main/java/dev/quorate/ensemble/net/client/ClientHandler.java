@@ -3,6 +3,7 @@ package dev.quorate.ensemble.net.client;
 import dev.quorate.ensemble.logging.LogText;
 import dev.quorate.ensemble.member.client.admission.ClientSocket;
 import dev.quorate.ensemble.member.client.admission.ConnectionFlow;
+import dev.quorate.ensemble.member.client.admission.Pause;
 import dev.quorate.ensemble.member.port.ClientListener.ClientRequest;
 import dev.quorate.ensemble.member.refusal.Cause;
 import dev.quorate.ensemble.metrics.ConnectionStats;
@@ -440,7 +441,11 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
     private final class Decisions implements ClientSocket {
         @Override
         public void pollLater() {
-            onChannelThread(ClientHandler.this::resume);
+            onChannelThread(() -> {
+                TcpInfo info = flow.pause() == Pause.NONE ? null : TcpInfo.of(channel);
+                flow.onPausedSocket(info == null || info.retransmits() == 0, info == null || TcpInfo.hasInput(channel));
+                resume();
+            });
         }
 
         @Override

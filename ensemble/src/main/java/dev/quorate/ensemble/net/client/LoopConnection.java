@@ -80,7 +80,9 @@ final class LoopConnection implements ClientConnection {
 
     @Override
     public void sendKeepAlive(long zxid) {
-        queued.add(new Outgoing.KeepAlive(zxid));
+        if (flow.isPastLogin()) {
+            queued.add(new Outgoing.KeepAlive(zxid));
+        }
     }
 
     @Override

@@ -24,8 +24,8 @@ final class ReceiveBuffers {
     /** Every connection gets this much, outside the budget. */
     private static final int MIN_BYTES = 4 << 10;
 
-    /** While the budget is hardly used, a new connection gets enough for TCP's initial congestion window. */
-    private static final int START_BYTES = 32 << 10;
+    /** A new connection gets this while the budget is hardly used. In a storm, so does the listener's whole backlog. */
+    private static final int START_BYTES = 16 << 10;
 
     /** This is enough within a data center. */
     private static final int NEAR_BYTES = 128 << 10;
@@ -35,6 +35,11 @@ final class ReceiveBuffers {
 
     /** A distant client's buffer grows until it allows this rate, about 500 Mbit/s. */
     private static final long BYTES_PER_US = 64;
+
+    /** One step takes at most what is free divided by this, so small buffers can still grow when large ones cannot. */
+    private static final int DISTANT_DIVISOR = 16;
+
+    private static final int NEAR_DIVISOR = 256;
 
     private static final long MIN_ROUND_NS = 10_000_000;
 
@@ -48,7 +53,6 @@ final class ReceiveBuffers {
 
     // This object's monitor guards these counts.
     private long freeBytes;
-    private int connections;
     private int tunedConnections;
 
     ReceiveBuffers(long limitBytes) {
@@ -87,7 +91,7 @@ final class ReceiveBuffers {
             return;
         }
         channel.pipeline().addLast(new Grant(channel));
-        int startBytes = freeBytes > limitBytes * 3 / 4 ? START_BYTES : MIN_BYTES;
+        int startBytes = freeBytes > limitBytes / 16 * 15 ? START_BYTES : MIN_BYTES;
         Channel listener = channel.parent();
         try {
             if (listener.config().getOption(ChannelOption.SO_RCVBUF) != startBytes) {
@@ -120,7 +124,6 @@ final class ReceiveBuffers {
             this.wantedBytes = roundTripUs * BYTES_PER_US;
             channel.config().setOption(SO_BUF_LOCK, LOCKED);
             measure();
-            connections++;
             channel.closeFuture().addListener(closed -> release());
         }
 
@@ -149,8 +152,7 @@ final class ReceiveBuffers {
                 }
                 boolean isDistant = wantedBytes > Math.max(NEAR_BYTES, bytes);
                 int nextBytes = Math.min(4 * bytes, isDistant ? MAX_SET_BYTES : NEAR_BYTES);
-                // A near client gets an equal share of what is free, and a distant one up to a quarter.
-                if ((long) (nextBytes - bytes) * (isDistant ? 4 : connections) <= freeBytes) {
+                if ((long) (nextBytes - bytes) * (isDistant ? DISTANT_DIVISOR : NEAR_DIVISOR) <= freeBytes) {
                     channel.config().setOption(ChannelOption.SO_RCVBUF, nextBytes / 2);
                     channel.config().setOption(WINDOW_CLAMP, nextBytes);
                     measure();
@@ -175,7 +177,6 @@ final class ReceiveBuffers {
         private void release() {
             synchronized (ReceiveBuffers.this) {
                 freeBytes += bytes - MIN_BYTES;
-                connections--;
                 tunedConnections -= tuned ? 1 : 0;
             }
         }

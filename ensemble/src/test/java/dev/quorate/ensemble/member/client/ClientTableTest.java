@@ -484,6 +484,19 @@ class ClientTableTest extends ClientRig {
         assertThat(served.keepAlives).isZero();
     }
 
+    /** Java's client sends no ping while it sends requests. */
+    @Test
+    void busyClientGetsPingRepliesWhileItsRequestsWait() {
+        RecordedConnection connection = connect();
+        clock.nowMs += TIMEOUT_MS / 3;
+        connection.full = true;
+        send(connection, new Request.Exists("/", false));
+        assertThat(connection.keepAlives).isZero();
+        clock.nowMs += 1_000;
+        send(connection, new Request.Exists("/", false));
+        assertThat(connection.keepAlives).isOne();
+    }
+
     @Test
     void touchIsReportedOnceAndAgainAfterALeaderChange() {
         RecordedConnection connection = connect();

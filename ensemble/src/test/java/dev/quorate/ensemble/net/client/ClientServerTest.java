@@ -561,14 +561,27 @@ class ClientServerTest {
         assertOthersAreRead();
 
         var next = session();
-        next.sendBytes(Arrays.copyOf(packet, 100));
-        await().atMost(Duration.ofSeconds(40))
-                .untilAsserted(() -> assertThat(clients.disconnected).hasValue(2));
-        next.sendBytes(Arrays.copyOfRange(packet, 100, packet.length));
+        next.sendBytes(packet);
         assertThat(next.requireReply().xid()).isEqualTo(1);
         assertThat(traffic().slowClosed()).isEqualTo(1);
         assertThat(stalled.receive()).isNull();
         assertWarned("Disconnected client 127.0.0.1 (session 0x1): ", STALLED);
+    }
+
+    @Test
+    @NeedsLinux
+    void stalledSenderTimesOutWhileItWaitsForItsTurn() throws Exception {
+        listen(100, 100, 3_000);
+        var start = ByteBuffer.allocate(100).putInt(600_000).array();
+        var holder = session();
+        holder.sendBytes(start);
+        assertOthersAreRead();
+        session().sendBytes(start);
+        await().atMost(Duration.ofSeconds(60)).until(() -> {
+            holder.sendBytes(new byte[1]);
+            return traffic().slowClosed() > 0;
+        });
+        assertWarned("Disconnected client 127.0.0.1 (session 0x3): it has not continued", STALLED);
     }
 
     @Test

@@ -1,10 +1,14 @@
 package dev.quorate.ensemble.member.client.admission;
 
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.summingLong;
+
 import dev.quorate.ensemble.member.refusal.Cause;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
 
@@ -87,13 +91,18 @@ public final class AdmissionControl {
 
     /**
      * The one case in which a client that makes progress is closed: the writes that cause its events cannot be paused.
-     * Events also use the free memory of watches, so those of one-time watches fit into what these have freed.
+     * Events also use the free memory of watches, so those of one-time watches fit into what these have freed. The client
+     * is the one that is furthest behind, in the tenant that is.
      */
     void fitEvents() {
         long limitBytes = limits.connections().maxTotalUnreadBytes();
         while (events.totalBytes() > limitBytes && events.totalBytes() - limitBytes > freeWatchBytes.getAsLong()) {
-            ConnectionFlow last =
-                    Collections.max(connections, Comparator.comparingLong(ConnectionFlow::unsentEventBytes));
+            Map<Pool.Group, Long> byTenant = connections.stream()
+                    .collect(groupingBy(ConnectionFlow::group, summingLong(ConnectionFlow::unsentEventBytes)));
+            ConnectionFlow last = Collections.max(
+                    connections,
+                    Comparator.comparingLong((ConnectionFlow each) -> byTenant.getOrDefault(each.group(), 0L))
+                            .thenComparingLong(ConnectionFlow::unsentEventBytes));
             last.evict(
                     Cause.UNSENT_EVENTS,
                     "it is " + last.unsentEventBytes() + " bytes of watch events behind, and no more events fit");

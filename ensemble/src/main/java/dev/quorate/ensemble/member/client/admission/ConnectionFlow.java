@@ -51,13 +51,15 @@ public final class ConnectionFlow {
     /** How long the connection has been paused. */
     private int pausedMs;
 
-    /** Whether it has sent anything but a login. Until then, kazoo fails on a ping reply. */
     private volatile boolean pastLogin;
 
     /** Whether a byte has arrived since the last check, or output that was backed up has reached the client. */
     private boolean progressed;
 
     private long deliveredBytes;
+
+    /** Whether the kernel's last report on the paused socket says that the client does not wait, but is gone. */
+    private boolean absent;
 
     /** How long the member has waited for the client without any progress. */
     private int stalledMs;
@@ -159,10 +161,23 @@ public final class ConnectionFlow {
         synchronized (shared) {
             if (phase != Phase.CLOSED) {
                 // The host of a frozen client accepts output too, until its buffer is full.
-                progressed |= output.isBackedUp() && totalDeliveredBytes != deliveredBytes;
+                progressed |= output.isBackedUp() && totalDeliveredBytes > deliveredBytes;
                 output.setUnsent(unsentBytes);
-                deliveredBytes = totalDeliveredBytes;
+                deliveredBytes = Math.max(deliveredBytes, totalDeliveredBytes);
             }
+        }
+    }
+
+    /**
+     * The kernel has reported on a socket that is not read. Without this, dead clients would keep their places in the
+     * queues, and each would time out only in its turn.
+     *
+     * @param acknowledges false if the client's host has stopped acknowledging what it is sent
+     * @param hasInput whether the socket holds anything to read
+     */
+    public void onPausedSocket(boolean acknowledges, boolean hasInput) {
+        synchronized (shared) {
+            absent = !acknowledges || (partial != null && !hasInput);
         }
     }
 
@@ -232,6 +247,11 @@ public final class ConnectionFlow {
                 partial.memory().moveTo(partialRequestGroup());
             }
         }
+    }
+
+    /** Whether the client has sent anything but a login. Until then, kazoo fails on a ping reply. */
+    public boolean isPastLogin() {
+        return pastLogin;
     }
 
     /** Keeps a watch event until {@link #takeEvent}. */
@@ -359,7 +379,8 @@ public final class ConnectionFlow {
 
     /** Lets time pass. A client that {@link #needsChecks} is closed if it stalls, and otherwise counts as active. */
     void advance(int elapsedMs) {
-        if (progressed || !(output.isBackedUp() || (partial != null && pause == Pause.NONE))) {
+        boolean awaitsClient = output.isBackedUp() || (isThrottled() ? absent : partial != null);
+        if (progressed || !awaitsClient) {
             stalledMs = 0;
         } else if (!pollIsDue) { // no client makes progress while the thread of its socket is stalled
             stalledMs += elapsedMs;
@@ -369,7 +390,7 @@ public final class ConnectionFlow {
             return;
         }
         if (stalledMs > stallTimeoutMs) {
-            String what = output.isBackedUp() ? "read nothing" : "not continued its request";
+            String what = output.isBackedUp() || partial == null ? "read nothing" : "not continued its request";
             evict(Cause.STALLED, "it has " + what + " for " + stalledMs + " ms");
             return;
         }
@@ -377,13 +398,17 @@ public final class ConnectionFlow {
             pausedMs = Math.min(pausedMs + elapsedMs, READ_AHEAD_AFTER_MS);
             mayPassPing = true;
         }
-        if (stalledMs == 0 && pastLogin) {
+        if (stalledMs == 0) {
             socket.reportActivityLater(); // its pings may wait behind its requests
         }
         if (!pollIsDue) {
             pollIsDue = true;
             socket.pollLater();
         }
+    }
+
+    Pool.Group group() {
+        return group;
     }
 
     long unsentEventBytes() {

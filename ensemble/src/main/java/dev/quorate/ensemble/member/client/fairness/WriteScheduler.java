@@ -64,7 +64,7 @@ public final class WriteScheduler {
         if (window.tryEndRound(nowNs)) {
             turns.serveNext();
         }
-        while (window.isOpen() && turns.serveNext()) {
+        while (window.isOpen() && forwarder.bytes() < maxUnappliedBytes && turns.serveNext()) {
             // Each turn submits writes, or removes a client that waits for something else.
         }
         window.tryStartRound(nowNs);

@@ -17,9 +17,14 @@ public final class PromisedReplies {
         totalBytes += bytes;
     }
 
-    /** @param replyBytes the estimated replies to the client's unanswered reads */
-    boolean admitsWrite(long replyBytes, ClientConnection client) {
+    /**
+     * @param replyBytes the estimated replies to the client's unanswered reads
+     * @param promisedBytes the part of them that is promised already
+     */
+    boolean admitsWrite(long replyBytes, long promisedBytes, ClientConnection client) {
         return replyBytes <= ALWAYS_BYTES
-                || (replyBytes <= MAX_CLIENT_BYTES && totalBytes <= MAX_TOTAL_BYTES && !client.isOutputScarce());
+                || (replyBytes <= MAX_CLIENT_BYTES
+                        && totalBytes + replyBytes - promisedBytes <= MAX_TOTAL_BYTES
+                        && !client.isOutputScarce());
     }
 }

@@ -177,6 +177,9 @@ public final class RequestPipeline {
     /** The sum of {@link Pending#replyBytes} over the queue. */
     private long queuedReplyBytes;
 
+    /** The part of that for the reads that precede a submitted write. */
+    private long promisedBytes;
+
     /** The number of started reads that {@link #queuedReplyBytes} does not include. */
     private int unestimatedReads;
 
@@ -307,7 +310,7 @@ public final class RequestPipeline {
             executor.onAbandoned(oldest);
         }
         closed = true;
-        addReplyBytes(-queuedReplyBytes);
+        setPromisedBytes(0);
         queue.clear();
         held.clear();
         stages.reads().leave(readTicket);
@@ -331,6 +334,12 @@ public final class RequestPipeline {
     /** Returns the number of unanswered requests. */
     public int size() {
         return queue.size();
+    }
+
+    /** Returns how long the oldest unanswered request has waited, or 0. */
+    public long oldestWaitNs(long nowNs) {
+        Pending oldest = queue.peek();
+        return oldest == null ? 0 : nowNs - oldest.arrivedNs();
     }
 
     /** Returns why the oldest request is not answered, and why the first held one has not started. */
@@ -380,7 +389,7 @@ public final class RequestPipeline {
                 && (answerWait != Wait.FRESH_STATE || unestimatedReads > 0)) {
             return Wait.EARLIER_READ;
         }
-        if (!stages.promised().admitsWrite(queuedReplyBytes, connection)) {
+        if (!stages.promised().admitsWrite(queuedReplyBytes, promisedBytes, connection)) {
             return Wait.EARLIER_REPLIES;
         }
         if ((long) writesInFlight * executor.identityBytes() > MAX_IDENTITY_BYTES_IN_FLIGHT) {
@@ -412,6 +421,7 @@ public final class RequestPipeline {
             next.submitted = true;
             next.markSubmitted(time.nowMs());
             writesInFlight++;
+            setPromisedBytes(queuedReplyBytes);
             stages.writes()
                     .onSubmitted(writeTicket, next.caller.sessionId(), executor.submit(next.caller, write, next));
         } else if (next.request() instanceof Request.Read read) {
@@ -428,14 +438,14 @@ public final class RequestPipeline {
     private void estimateReply(Pending pending, Request.Read read) {
         if (pending.replyBytes == 0) {
             pending.replyBytes = Math.max(1, replica.tree().estimateReplyBytes(read, pending.caller));
-            addReplyBytes(pending.replyBytes);
+            queuedReplyBytes += pending.replyBytes;
             unestimatedReads--;
         }
     }
 
-    private void addReplyBytes(long bytes) {
-        queuedReplyBytes += bytes;
-        stages.promised().add(bytes);
+    private void setPromisedBytes(long bytes) {
+        stages.promised().add(bytes - promisedBytes);
+        promisedBytes = bytes;
     }
 
     // Answering
@@ -496,7 +506,8 @@ public final class RequestPipeline {
 
     private void answer(Pending pending) {
         queue.remove();
-        addReplyBytes(-pending.replyBytes);
+        queuedReplyBytes -= pending.replyBytes;
+        setPromisedBytes(Math.max(0, promisedBytes - pending.replyBytes));
         if (pending.replyBytes == 0 && pending.request() instanceof Request.Read) {
             unestimatedReads--;
         }

@@ -223,6 +223,21 @@ class AdmissionControlTest {
     }
 
     @Test
+    void clientsThatAreGoneTimeOutWhileTheyWaitForTheirTurn() {
+        Socket holder = open().sendPartOf(500);
+        Socket silent = open().sendPartOf(500);
+        Socket unreachable = open().sendPartOf(500);
+        Socket waiting = open().sendPartOf(500);
+        silent.flow.onPausedSocket(true, false);
+        unreachable.flow.onPausedSocket(false, true);
+        waiting.flow.onPausedSocket(true, true);
+        pass(TIMEOUT_MS / 2);
+        holder.sendPartOf(500);
+        pass(TIMEOUT_MS / 2 + 500);
+        assertThat(sockets).filteredOn(each -> each.evicted).containsExactly(silent, unreachable);
+    }
+
+    @Test
     void configuredTimeoutReplacesTheSessionTimeout() {
         admission = newAdmission(2 * TIMEOUT_MS);
         Socket stalled = open().stallWith(1);
@@ -246,16 +261,16 @@ class AdmissionControlTest {
 
     /** kazoo fails if a ping reply precedes the reply to its login. */
     @Test
-    void waitingClientCountsAsActiveOnlyAfterItsLogin() {
+    void waitingClientIsReadUntilItsLoginEnds() {
         open().send(1, READ, 2 * REQUEST_BYTES);
         Socket client = open().send(1, new Request.Auth(0, "digest", null), 1);
         pass(1_000);
-        assertThat(client.activity).isZero();
+        assertThat(client.flow.isPastLogin()).isFalse();
         assertThat(client.flow.mayRead()).isTrue();
         client.send(1, PING, 1);
         pass(250);
         assertThat(client.flow.mayRead()).isFalse();
-        assertThat(client.activity).isOne();
+        assertThat(client.flow.isPastLogin()).isTrue();
     }
 
     @Test
@@ -306,6 +321,20 @@ class AdmissionControlTest {
         assertThat(zxid).isEqualTo(2 * UNREAD_BYTES / 5_000);
         assertThat(behind.reports).containsExactly(Cause.UNSENT_EVENTS);
         assertThat(admission.usage().eventBytes()).isZero();
+    }
+
+    @Test
+    void stalledWatchersOfOneTenantAreClosedBeforeAnothersBurst() {
+        List<Socket> stalled = Stream.generate(() -> open("a")).limit(4).toList();
+        for (int zxid = 1; zxid <= 12; zxid++) {
+            stalled.get(zxid % 4).flow.onEvent(event(zxid));
+        }
+        Socket healthy = open("b");
+        for (int zxid = 13; zxid <= 19; zxid++) {
+            healthy.flow.onEvent(event(zxid));
+        }
+        assertThat(stalled).anyMatch(each -> each.evicted);
+        assertThat(healthy.evicted).isFalse();
     }
 
     /** Otherwise it could set one-time watches again and again. */
