@@ -27,7 +27,7 @@ spec:
     {{- toYaml . | nindent 4 }}
   {{- end }}
   securityContext:
-    {{- toYaml .Values.podSecurityContext | nindent 4 }}
+    {{- include "operator.podSecurityContext" . | nindent 4 }}
   containers:
     - name: {{ $hook.name }}
       image: {{ include "operator.image" . }}

@@ -31,7 +31,7 @@ spec:
       priorityClassName: {{ . }}
       {{- end }}
       securityContext:
-        {{- toYaml .Values.podSecurityContext | nindent 8 }}
+        {{- include "operator.podSecurityContext" . | nindent 8 }}
       containers:
         - name: operator
           image: {{ include "operator.image" . }}

@@ -9,7 +9,7 @@ import io.fabric8.generator.annotation.Required;
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record Condition(
-        @JsonPropertyDescription("Available, Ready, Progressing, Degraded or Initialized.") @Required
+        @JsonPropertyDescription("Available, Ready, Progressing, Degraded, Initialized or Stalled.") @Required
         String type,
 
         @JsonPropertyDescription("True, False, or Unknown if the operator cannot tell.") @Required

@@ -48,7 +48,8 @@ public record EnsembleStatus(
 
         @JsonPropertyDescription("The ensemble's conditions. Available: a quorum is serving clients. Ready: all "
                 + "members are serving and match the spec. Progressing: the operator is applying a change. Degraded: "
-                + "something is broken or a member is missing. Initialized: the ensemble has bootstrapped.")
+                + "something is broken or a member is missing. Initialized: the ensemble has bootstrapped. "
+                + "Stalled, which is absent unless True: the Ensemble cannot become Ready without a person.")
         List<Condition> conditions,
 
         @JsonPropertyDescription("The state of TLS. Absent if neither the spec nor any member uses it.") @Nullable

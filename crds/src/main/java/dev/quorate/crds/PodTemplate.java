@@ -50,7 +50,7 @@ public record PodTemplate(
 
         @JsonPropertyDescription("The Pods' spec.securityContext, merged with the operator's default. The default "
                 + "runs as user, group and fsGroup 10001 with the seccomp profile RuntimeDefault. An empty one ({}) "
-                + "sets nothing and lets the cluster assign the user and group, as OpenShift requires.")
+                + "sets nothing. If OpenShift refuses the default ids, the operator lets it assign them.")
         @Nullable
         PodSecurityContext securityContext,
 
@@ -103,7 +103,71 @@ public record PodTemplate(
         Map<String, Object> dnsConfig,
 
         @JsonPropertyDescription("The Pods' spec.hostAliases.") @Nullable
-        List<Map<String, Object>> hostAliases) {
+        List<Map<String, Object>> hostAliases,
+
+        @JsonPropertyDescription("The Pods' RuntimeClass.") @Nullable
+        String runtimeClassName,
+
+        @JsonPropertyDescription("The scheduler that places the Pods. If omitted, it is the default scheduler.")
+        @Nullable
+        String schedulerName,
+
+        @JsonPropertyDescription(
+                "If false, the Pods run in a user namespace, which their nodes and volumes must support.")
+        @Nullable
+        Boolean hostUsers) {
+
+    /** Creates a template with the fields of release 0.2.0. */
+    public PodTemplate(
+            @Nullable Map<String, String> labels,
+            @Nullable Map<String, String> annotations,
+            @Nullable Affinity affinity,
+            @Nullable List<Toleration> tolerations,
+            @Nullable Map<String, String> nodeSelector,
+            @Nullable List<TopologySpreadConstraint> topologySpreadConstraints,
+            @Nullable String priorityClassName,
+            @Nullable List<LocalObjectReference> imagePullSecrets,
+            @Nullable String imagePullPolicy,
+            @Nullable PodSecurityContext securityContext,
+            @Nullable Map<String, Object> containerSecurityContext,
+            @Nullable List<Map<String, Object>> env,
+            @Nullable List<Map<String, Object>> envFrom,
+            @Nullable List<Map<String, Object>> volumes,
+            @Nullable List<Map<String, Object>> volumeMounts,
+            @Nullable List<Map<String, Object>> initContainers,
+            @Nullable List<Map<String, Object>> sidecars,
+            @Nullable String serviceAccountName,
+            @Nullable Boolean automountServiceAccountToken,
+            @Nullable String dnsPolicy,
+            @Nullable Map<String, Object> dnsConfig,
+            @Nullable List<Map<String, Object>> hostAliases) {
+        this(
+                labels,
+                annotations,
+                affinity,
+                tolerations,
+                nodeSelector,
+                topologySpreadConstraints,
+                priorityClassName,
+                imagePullSecrets,
+                imagePullPolicy,
+                securityContext,
+                containerSecurityContext,
+                env,
+                envFrom,
+                volumes,
+                volumeMounts,
+                initContainers,
+                sidecars,
+                serviceAccountName,
+                automountServiceAccountToken,
+                dnsPolicy,
+                dnsConfig,
+                hostAliases,
+                null,
+                null,
+                null);
+    }
 
     /** Creates a template with only metadata, scheduling and Pod security settings. */
     public PodTemplate(
@@ -145,5 +209,10 @@ public record PodTemplate(
     /** Returns a template that adds nothing to the operator's defaults. */
     public static PodTemplate empty() {
         return new PodTemplate(null, null, null, null, null, null, null, null, null, null);
+    }
+
+    /** Returns a builder that starts with this template's fields. */
+    public PodTemplateBuilder toBuilder() {
+        return new PodTemplateBuilder(this);
     }
 }

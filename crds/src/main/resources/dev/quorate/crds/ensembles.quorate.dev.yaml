@@ -1322,6 +1322,10 @@ spec:
                       type: "object"
                       x-kubernetes-preserve-unknown-fields: true
                     type: "array"
+                  hostUsers:
+                    description: "If false, the Pods run in a user namespace, which\
+                      \ their nodes and volumes must support."
+                    type: "boolean"
                   imagePullPolicy:
                     description: "Always, IfNotPresent or Never. If omitted, it is\
                       \ IfNotPresent."
@@ -1355,12 +1359,19 @@ spec:
                   priorityClassName:
                     description: "The Pods' PriorityClass."
                     type: "string"
+                  runtimeClassName:
+                    description: "The Pods' RuntimeClass."
+                    type: "string"
+                  schedulerName:
+                    description: "The scheduler that places the Pods. If omitted,\
+                      \ it is the default scheduler."
+                    type: "string"
                   securityContext:
                     description: "The Pods' spec.securityContext, merged with the\
                       \ operator's default. The default runs as user, group and fsGroup\
                       \ 10001 with the seccomp profile RuntimeDefault. An empty one\
-                      \ ({}) sets nothing and lets the cluster assign the user and\
-                      \ group, as OpenShift requires."
+                      \ ({}) sets nothing. If OpenShift refuses the default ids, the\
+                      \ operator lets it assign them."
                     properties:
                       appArmorProfile:
                         description: "The AppArmor profile of the containers."
@@ -2232,7 +2243,9 @@ spec:
                 description: "The ensemble's conditions. Available: a quorum is serving\
                   \ clients. Ready: all members are serving and match the spec. Progressing:\
                   \ the operator is applying a change. Degraded: something is broken\
-                  \ or a member is missing. Initialized: the ensemble has bootstrapped."
+                  \ or a member is missing. Initialized: the ensemble has bootstrapped.\
+                  \ Stalled, which is absent unless True: the Ensemble cannot become\
+                  \ Ready without a person."
                 items:
                   properties:
                     lastTransitionTime:
@@ -2260,7 +2273,8 @@ spec:
                       - "Unknown"
                       type: "string"
                     type:
-                      description: "Available, Ready, Progressing, Degraded or Initialized."
+                      description: "Available, Ready, Progressing, Degraded, Initialized\
+                        \ or Stalled."
                       type: "string"
                   required:
                   - "lastTransitionTime"

@@ -49,6 +49,9 @@ final class ChartRelease {
                 .withNamespace(NAMESPACE)
                 .withKubeVersion(KUBERNETES_VERSION)
                 .set("watch.allNamespaces", true)
+                // The image names the same ids, and OpenShift refuses them in a manifest.
+                .set("podSecurityContext.runAsUser", "null")
+                .set("podSecurityContext.runAsGroup", "null")
                 .set("commonLabels.app\\.kubernetes\\.io/managed-by", "kubectl")
                 .call();
         String objects = Stream.of(rendered.split("(?m)^---\n"))

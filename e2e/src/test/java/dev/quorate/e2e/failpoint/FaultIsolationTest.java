@@ -78,7 +78,15 @@ class FaultIsolationTest {
         var pods = cluster.pods();
         ensemble("zk").patch(MERGE, OVERFLOW);
         awaitFailure("zk", "InvalidSpec", "spec.recovery.lostMembers[0]");
+        assertThat(ensemble("zk").require().getStatus().conditions())
+                .extracting(Condition::type)
+                .contains("Stalled");
         ensemble("zk").patch(MERGE, "{\"spec\": {\"recovery\": null}}");
+        await().atMost(ModelCluster.SETTLED_WITHIN)
+                .untilAsserted(
+                        () -> assertThat(ensemble("zk").require().getStatus().conditions())
+                                .extracting(Condition::type)
+                                .doesNotContain("Stalled"));
         await().atMost(ModelCluster.SETTLED_WITHIN).until(cluster::isSettled);
         assertThat(ready("zk").status()).isEqualTo(Condition.Status.True);
         assertThat(cluster.pods())

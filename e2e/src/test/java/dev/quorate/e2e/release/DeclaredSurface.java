@@ -46,6 +46,7 @@ import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.step.StepReason;
 import dev.quorate.operator.plan.tenant.LimitWarning;
 import dev.quorate.operator.plan.tenant.TenantReason;
+import dev.quorate.operator.reconcile.StalledCondition;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Member;
@@ -200,6 +201,7 @@ final class DeclaredSurface {
         Arrays.stream(EntryReason.values()).forEach(reason -> add("rollout-ensemble-reason", reason.name()));
         Arrays.stream(TenantReason.values()).forEach(reason -> add("tenant-condition-reason", reason.name()));
         add("tenant-condition-type", LimitWarning.TYPE);
+        add("condition-type", StalledCondition.TYPE);
         constants(Labels.class).forEach(name -> add(name.contains("/") ? "label-or-annotation" : "label-value", name));
         for (String sources : List.of("operator/src/main/java", "crds/src/main/java")) {
             addMatches("label-or-annotation", "String \\w+ = \"(quorate\\.dev/[^\"]+)\"", sources);

@@ -1,6 +1,7 @@
 package dev.quorate.operator.act;
 
 import dev.quorate.crds.PodTemplate;
+import dev.quorate.operator.desired.pod.SecurityContexts;
 import io.fabric8.kubernetes.api.model.KeyToPath;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -73,9 +74,8 @@ public record JobPods(KubernetesClient client, ObjectMeta owner, JobSpec job) {
     /** Changes the Job's template as {@link OpenShiftFallback} changes the Pod of a member. */
     public void adaptToOpenShift(@Nullable PodTemplate template) {
         PodSpec pod = job.getTemplate().getSpec();
-        PodSecurityContext own = template == null ? null : template.securityContext();
-        if (own != null
-                && !own.equals(pod.getSecurityContext())
+        PodSecurityContext own = SecurityContexts.withoutDefaultIds(template);
+        if (!own.equals(pod.getSecurityContext())
                 && dryRun().filter(OpenShiftFallback::isRefusal).isPresent()) {
             pod.setSecurityContext(own);
         }

@@ -1,8 +1,8 @@
 package dev.quorate.operator.act;
 
-import dev.quorate.crds.PodTemplate;
 import dev.quorate.operator.desired.config.PodInputs;
 import dev.quorate.operator.desired.meta.Labels;
+import dev.quorate.operator.desired.pod.SecurityContexts;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
@@ -12,16 +12,15 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Retries the creation of a Pod that OpenShift's security context constraints reject, this time with only the security
- * context from the user's Pod template. The operator's defaults name user and group ids outside the namespace's range,
- * and OpenShift assigns missing ids itself.
+ * Retries the creation of a Pod that OpenShift's security context constraints reject, this time without the default
+ * user and group ids. They are outside the namespace's range, and OpenShift assigns missing ids itself.
  */
 final class OpenShiftFallback {
     private static final String REFUSAL = "security context constraint";
 
     private OpenShiftFallback() {}
 
-    /** Sends the object, and sends it once more without the default security context if OpenShift refuses it. */
+    /** Sends the object, and sends it once more without the default ids if OpenShift refuses it. */
     static <T> T send(HasMetadata object, Function<HasMetadata, T> call) {
         try {
             return call.apply(object);
@@ -40,8 +39,7 @@ final class OpenShiftFallback {
 
     private static Optional<Pod> withoutDefaults(Pod pod) {
         return PodInputs.parse(ApiCalls.annotation(pod, Labels.INPUTS))
-                .map(PodInputs::podTemplate)
-                .map(PodTemplate::securityContext)
+                .map(inputs -> SecurityContexts.withoutDefaultIds(inputs.podTemplate()))
                 .filter(own -> !own.equals(pod.getSpec().getSecurityContext()))
                 .map(own -> new PodBuilder(pod)
                         .editSpec()

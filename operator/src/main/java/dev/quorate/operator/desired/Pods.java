@@ -12,6 +12,7 @@ import dev.quorate.operator.desired.meta.CommonMetadata;
 import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.meta.ResourceNames;
 import dev.quorate.operator.desired.pod.PodApi;
+import dev.quorate.operator.desired.pod.PodRuntime;
 import dev.quorate.operator.desired.pod.SecurityContexts;
 import dev.quorate.operator.desired.storage.LogVolumes;
 import io.fabric8.kubernetes.api.model.Affinity;
@@ -97,6 +98,7 @@ public final class Pods {
                 .withOwnerReferences(desired.owner().reference())
                 .build();
         CommonMetadata common = desired.owner().common().without(template.labels(), template.annotations());
+        PodRuntime runtime = PodRuntime.of(template);
         return new PodBuilder()
                 .withMetadata(common.addTo(metadata))
                 .withNewSpec()
@@ -108,6 +110,9 @@ public final class Pods {
                 .withEnableServiceLinks(false)
                 .withTerminationGracePeriodSeconds(TERMINATION_GRACE_SECONDS)
                 .withSecurityContext(SecurityContexts.ofPod(template))
+                .withRuntimeClassName(runtime.runtimeClassName())
+                .withSchedulerName(runtime.schedulerName())
+                .withHostUsers(runtime.hostUsers())
                 .withAffinity(affinity(names, template, leaving))
                 .withTolerations(orEmpty(template.tolerations()))
                 .withNodeSelector(Objects.requireNonNullElse(template.nodeSelector(), Map.of()))

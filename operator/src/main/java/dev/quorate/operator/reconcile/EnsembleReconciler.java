@@ -75,7 +75,16 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
 
     /** The conditions of an Ensemble that cannot be reconciled. Its members may still be serving. */
     private static final Map<String, Status> FAILED = Map.of(
-            "Available", Status.Unknown, "Ready", Status.False, "Progressing", Status.False, "Degraded", Status.True);
+            "Available",
+            Status.Unknown,
+            "Ready",
+            Status.False,
+            "Progressing",
+            Status.False,
+            "Degraded",
+            Status.True,
+            StalledCondition.TYPE,
+            Status.True);
 
     private static final Logger LOG = LoggerFactory.getLogger(EnsembleReconciler.class);
 
@@ -326,7 +335,10 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
                 .build());
         update.setStatus(status);
         try {
-            context.resourceOperations().serverSideApplyPrimaryStatus(update);
+            Ensemble stored = context.resourceOperations().serverSideApplyPrimaryStatus(update);
+            if (isStalled(stored.getStatus()) && !isStalled(status)) {
+                faults.replaceConditions(ensemble, status.conditions());
+            }
         } catch (KubernetesClientException e) {
             if (e.getCode() == HttpURLConnection.HTTP_NOT_FOUND || e.getCode() == HttpURLConnection.HTTP_CONFLICT) {
                 LOG.info(
@@ -339,5 +351,10 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
         }
         events.publishTransitions(ensemble, before, status, Instant.now());
         return true;
+    }
+
+    private static boolean isStalled(@Nullable EnsembleStatus status) {
+        return status != null
+                && status.conditions().stream().anyMatch(each -> each.type().equals(StalledCondition.TYPE));
     }
 }

@@ -107,7 +107,9 @@ public final class Events {
         boolean stillUnavailable = condition.type().equals("Available")
                 && condition.status() != Status.True
                 && old.filter(before -> before.status() == Status.True).isEmpty();
-        return !inProgress
+        // Another condition has already reported the cause of Stalled.
+        return !condition.type().equals(StalledCondition.TYPE)
+                && !inProgress
                 && !stillUnavailable
                 && (old.isEmpty()
                         ? condition.status() == Status.True

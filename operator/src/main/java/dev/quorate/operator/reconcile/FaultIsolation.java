@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -50,7 +51,8 @@ public final class FaultIsolation<P extends QuorateResource<?, ?>> {
 
     /**
      * @param failedConditions the conditions of a failed resource, by type; they must include Ready, and the
-     *     reconciler must write them all again when it succeeds
+     *     reconciler must write or {@linkplain #replaceConditions remove} them all when it succeeds. Stalled applies only
+     *     to a spec that cannot be decoded
      * @param onFault drops what the operator still exports about the resource
      */
     public FaultIsolation(
@@ -132,7 +134,11 @@ public final class FaultIsolation<P extends QuorateResource<?, ?>> {
         long generation = resource.getMetadata().getGeneration();
         Map<String, Condition> before = conditions(resource);
         var after = new LinkedHashMap<>(before);
-        failedConditions.forEach((type, status) -> {
+        var failed = new TreeMap<>(failedConditions);
+        if (resource.getSpec() != null && failed.remove(StalledCondition.TYPE) != null) {
+            after.remove(StalledCondition.TYPE); // A retry may succeed.
+        }
+        failed.forEach((type, status) -> {
             Condition old = before.get(type);
             String since = old != null && old.status() == status ? old.lastTransitionTime() : now.toString();
             after.put(type, new Condition(type, status, reason, message, since, generation));
@@ -149,6 +155,12 @@ public final class FaultIsolation<P extends QuorateResource<?, ?>> {
             LOG.warn("Failed to write the status of {}: {}", name(resource), e.getMessage());
         }
         events.warn(resource, Objects.requireNonNull(after.get("Ready")), now);
+    }
+
+    /** A server-side apply does not remove a condition that this class has written with a merge patch. */
+    void replaceConditions(P resource, List<Condition> conditions) {
+        patchStatus(
+                resource, JsonNodeFactory.instance.objectNode().set("conditions", convert(conditions, JsonNode.class)));
     }
 
     private Map<String, Condition> conditions(P resource) {

@@ -89,7 +89,8 @@ record StatusWriter(
                         .toList(),
                 binding(),
                 members,
-                List.of(available(leader), ready(ready, ids.size()), progressing(), degraded(health), initialized()),
+                withStalled(List.of(
+                        available(leader), ready(ready, ids.size()), progressing(), degraded(health), initialized())),
                 Diagnosis.tls(observed),
                 ready + "/" + observed.spec().replicas(),
                 null, // BackupHealth adds it
@@ -98,6 +99,16 @@ record StatusWriter(
                 featureLevel(),
                 ProblemStatuses.problems(health),
                 ProblemStatuses.tolerance(health));
+    }
+
+    /** As kstatus recommends, the condition is absent unless it is True. */
+    private List<Condition> withStalled(List<Condition> others) {
+        var all = new ArrayList<>(others);
+        StalledCondition.cause(observed, problems, others, now)
+                .map(cause -> condition(
+                        StalledCondition.TYPE, Status.True, cause.reason().name(), cause.message()))
+                .ifPresent(all::add);
+        return all;
     }
 
     /** Keeps the last known level while no member reports, because it decides which images can bring them back. */

@@ -18,8 +18,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests that the operator creates a Pod without its default user and group ids if OpenShift rejects them and the spec
- * has its own security context. A spec that worked under release 0.1.0 thus still starts its members.
+ * Tests that the operator creates a Pod without its default user and group ids if OpenShift rejects them.
  */
 class OpenShiftFallbackTest {
     private static final String OWN = "podTemplate: {securityContext: {runAsNonRoot: true}}";
@@ -43,8 +42,20 @@ class OpenShiftFallbackTest {
     }
 
     @Test
-    void specWithoutASecurityContextReportsTheRefusal() {
-        assertThatThrownBy(() -> start("")).hasMessageContaining(refusal);
+    void specWithoutASecurityContextKeepsTheOtherDefaults() throws IOException {
+        start("");
+        assertThat(created).singleElement().satisfies(context -> {
+            assertThat(context.getFsGroup()).isNull();
+            assertThat(context.getRunAsGroup()).isNull();
+            assertThat(context.getRunAsNonRoot()).isTrue();
+            assertThat(context.getSeccompProfile().getType()).isEqualTo("RuntimeDefault");
+        });
+    }
+
+    @Test
+    void refusedIdFromTheSpecIsReported() {
+        assertThatThrownBy(() -> start("podTemplate: {securityContext: {runAsUser: 7}}"))
+                .hasMessageContaining(refusal);
         assertThat(created).isEmpty();
     }
 

@@ -172,4 +172,20 @@ class PodTemplateTest {
     private static Container member(String fields) {
         return pod(fields).getSpec().getContainers().getFirst();
     }
+
+    @Test
+    void runtimeFieldsReachThePod() {
+        var spec = pod("podTemplate: {runtimeClassName: gvisor, schedulerName: volcano, hostUsers: false}")
+                .getSpec();
+        assertThat(spec.getRuntimeClassName()).isEqualTo("gvisor");
+        assertThat(spec.getSchedulerName()).isEqualTo("volcano");
+        assertThat(spec.getHostUsers()).isFalse();
+    }
+
+    @Test
+    void runtimeFieldsThatSpellOutTheDefaultsChangeNoPod() {
+        assertThat(pod("podTemplate: {runtimeClassName: '', schedulerName: default-scheduler, hostUsers: true}")
+                        .getSpec())
+                .isEqualTo(pod("").getSpec());
+    }
 }

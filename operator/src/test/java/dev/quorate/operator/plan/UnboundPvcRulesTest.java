@@ -92,6 +92,16 @@ class UnboundPvcRulesTest {
                 .doesNotContain("data-zk-1");
     }
 
+    @Test
+    void messageSaysThatTheClusterHasNoDefaultClass() {
+        assertThat(apply("size: " + ClusterModel.HUGE).getLast().summary())
+                .contains("the cluster has no default StorageClass", "spec.storage.className");
+        assertThat(apply("size: " + ClusterModel.HUGE + ", className: ''")
+                        .getLast()
+                        .summary())
+                .contains("no volume and no StorageClass");
+    }
+
     private List<Step> apply(String storage) {
         cluster.spec = Specs.with(
                 cluster.spec, SpecYaml.spec("storage: {" + storage + "}").storage());

@@ -53,6 +53,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the fields and conditions of an Ensemble's status. */
@@ -467,6 +469,48 @@ class StatusWriterTest {
                         "default",
                         none.logPvcs(),
                         none.refusals()));
+    }
+
+    @Test
+    void invalidSpecIsStalledAtOnceAndACorrectedOneIsNot() {
+        EnsembleSpec invalid = SPEC.toBuilder().config(Map.of("no", "setting")).build();
+        EnsembleStatus stalled = status(observed(invalid, Set.of(1, 2, 3), 0), DONE, null);
+        assertCondition(stalled, "Stalled", Status.True, "InvalidSpec");
+        assertThat(Events.transitions(null, stalled))
+                .extracting(Condition::type)
+                .doesNotContain("Stalled");
+
+        assertThat(isStalled(status(observed(SPEC, Set.of(1, 2, 3), 0), DONE, stalled)))
+                .isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"DataLost, 0", "RollHalted, 0", "VolumeCannotGrow, 0", "AuthSecretUnusable, 60", "PodTrouble, 600"})
+    void faultIsStalledOnceNoOtherControllerCanBeExpectedToRepairIt(Problem.Reason reason, int seconds) {
+        EnsembleStatus first = failing(reason, null, 0);
+        assertThat(isStalled(failing(reason, first, seconds - 1))).isEqualTo(seconds == 0);
+        assertCondition(failing(reason, first, seconds), "Stalled", Status.True, reason.name());
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"MemberNotReady", "Rolling", "MaintenanceWindow", "Hibernated"})
+    void waitThatNeedsNoPersonIsNeverStalled(Problem.Reason reason) {
+        assertThat(isStalled(failing(reason, failing(reason, null, 0), 86_400))).isFalse();
+    }
+
+    private static EnsembleStatus failing(Problem.Reason reason, @Nullable EnsembleStatus before, int afterSeconds) {
+        return StatusWriter.status(
+                observed(SPEC, Set.of(1, 2, 3), 0),
+                DONE,
+                Optional.of(new Problem(reason, "The cause")),
+                before,
+                1,
+                NOON.plusSeconds(afterSeconds));
+    }
+
+    private static boolean isStalled(EnsembleStatus status) {
+        return status.conditions().stream()
+                .anyMatch(condition -> condition.type().equals("Stalled"));
     }
 
     private static EnsembleStatus status(ObservedState observed, Decision decision, @Nullable EnsembleStatus before) {

@@ -11,6 +11,7 @@ import dev.quorate.operator.desired.config.JvmOptions;
 import dev.quorate.operator.desired.meta.CommonMetadata;
 import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.meta.ResourceNames;
+import dev.quorate.operator.desired.pod.PodRuntime;
 import dev.quorate.operator.desired.pod.SecurityContexts;
 import io.fabric8.kubernetes.api.model.Affinity;
 import io.fabric8.kubernetes.api.model.Container;
@@ -207,6 +208,7 @@ final class ToolsPod {
     /** Returns a Job that runs the containers one after the other. */
     JobSpec job(List<Container> containers) {
         Affinity affinity = template.affinity();
+        PodRuntime runtime = PodRuntime.of(template);
         return new JobSpecBuilder()
                 .withBackoffLimit(RETRIES)
                 .withNewPodFailurePolicy()
@@ -226,6 +228,9 @@ final class ToolsPod {
                 .withAutomountServiceAccountToken(false)
                 .withEnableServiceLinks(false)
                 .withSecurityContext(SecurityContexts.ofPod(template))
+                .withRuntimeClassName(runtime.runtimeClassName())
+                .withSchedulerName(runtime.schedulerName())
+                .withHostUsers(runtime.hostUsers())
                 .withAffinity(affinity == null ? null : new Affinity(affinity.getNodeAffinity(), null, null))
                 .withNodeSelector(Objects.requireNonNullElse(template.nodeSelector(), Map.of()))
                 .withTolerations(Objects.requireNonNullElse(template.tolerations(), List.of()))

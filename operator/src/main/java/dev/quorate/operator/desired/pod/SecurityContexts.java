@@ -37,6 +37,21 @@ public final class SecurityContexts {
         return own == null ? defaults : PodApi.merge(defaults, own, PodSecurityContext.class);
     }
 
+    /**
+     * Returns the context for a cluster that assigns the user and group ids itself, as OpenShift does: the template's own
+     * context alone, or else the defaults without their ids.
+     */
+    public static PodSecurityContext withoutDefaultIds(@Nullable PodTemplate template) {
+        PodSecurityContext own = template == null ? null : template.securityContext();
+        return own != null
+                ? own
+                : new PodSecurityContextBuilder(ofPod(PodTemplate.empty()))
+                        .withRunAsUser(null)
+                        .withRunAsGroup(null)
+                        .withFsGroup(null)
+                        .build();
+    }
+
     public static SecurityContext ofContainer(PodTemplate template) {
         SecurityContext defaults = new SecurityContextBuilder()
                 .withAllowPrivilegeEscalation(false)

@@ -95,6 +95,15 @@ public final class UnboundPvcRules {
         if (pvcs.isEmpty()) {
             return Optional.empty();
         }
+        Optional<ObservedPvc> classless =
+                pvcs.stream().filter(pvc -> pvc.volume().className() == null).findFirst();
+        if (classless.isPresent()) {
+            // Kubernetes writes the default class into each PVC that names none, also if the class is added later.
+            return Optional.of(Explanation.of("PVC " + classless.get().name()
+                            + " has no volume, because the cluster has no default StorageClass. Make a class the default, "
+                            + "or set spec.storage.className to one of: ")
+                    .thenCommand("kubectl get storageclass"));
+        }
         return Optional.of(Explanation.of(
                         pvcs.stream().map(UnboundPvcRules::describe).collect(Collectors.joining(", and "))
                                 + ". If that lasts, check that the class exists and offers such a volume, or correct spec.storage: ")

@@ -34,7 +34,7 @@ public final class AccessCheck {
 
     /** The fields of the Pod template that grant access and that Jobs inherit. */
     private static final List<String> JOB_FIELDS =
-            List.of("securityContext", "containerSecurityContext", "imagePullSecrets");
+            List.of("securityContext", "containerSecurityContext", "runtimeClassName", "imagePullSecrets");
 
     /** They name the ServiceAccount whose token a Secret holds. OpenShift also puts one into pull Secrets. */
     private static final List<String> ACCOUNT_ANNOTATIONS =

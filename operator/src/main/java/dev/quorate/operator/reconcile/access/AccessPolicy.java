@@ -43,6 +43,7 @@ public record AccessPolicy(
             "podTemplate.automountServiceAccountToken",
             "podTemplate.securityContext",
             "podTemplate.containerSecurityContext",
+            "podTemplate.runtimeClassName",
             "podTemplate.imagePullSecrets",
             "podTemplate.env",
             "podTemplate.envFrom",

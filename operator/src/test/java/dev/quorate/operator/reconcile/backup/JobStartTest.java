@@ -181,10 +181,11 @@ class JobStartTest {
         assertThat(ready.lastTransitionTime()).isEqualTo("2026-03-01T13:00:00Z");
     }
 
-    @Test
-    void everyJobDropsTheDefaultIdsThatOpenShiftRefuses() {
+    @ParameterizedTest
+    @ValueSource(strings = {"", "securityContext: {runAsNonRoot: true}"})
+    void everyJobDropsTheDefaultIdsThatOpenShiftRefuses(String podTemplate) {
         podRefusal = "unable to validate against any security context constraint";
-        assertThat(startAllJobs())
+        assertThat(startAllJobs(podTemplate))
                 .hasSize(3)
                 .allMatch(job -> job.contains("runAsNonRoot") && !job.contains("runAsUser"));
     }
@@ -192,7 +193,16 @@ class JobStartTest {
     @Test
     void otherRefusalKeepsTheDefaultIds() {
         podRefusal = "exceeded quota";
-        assertThat(startAllJobs()).hasSize(3).allMatch(job -> job.contains("runAsUser"));
+        assertThat(startAllJobs("securityContext: {runAsNonRoot: true}"))
+                .hasSize(3)
+                .allMatch(job -> job.contains("runAsUser"));
+    }
+
+    @Test
+    void everyJobGetsTheRuntimeOfTheMembers() {
+        assertThat(startAllJobs("runtimeClassName: gvisor, schedulerName: volcano, hostUsers: false"))
+                .hasSize(3)
+                .allSatisfy(job -> assertThat(job).contains("gvisor", "volcano", "hostUsers"));
     }
 
     @Test
@@ -221,8 +231,8 @@ class JobStartTest {
                 .isFalse();
     }
 
-    private List<String> startAllJobs() {
-        Ensemble ensemble = ensemble(STORAGE, "securityContext: {runAsNonRoot: true}");
+    private List<String> startAllJobs(String podTemplate) {
+        Ensemble ensemble = ensemble(STORAGE, podTemplate);
         backUp(ensemble);
         restore(ensemble);
         schedule(ensemble).apply(List.of(), access);
