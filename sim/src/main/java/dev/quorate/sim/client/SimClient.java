@@ -228,6 +228,13 @@ public final class SimClient implements SimClientConnection.Inbound {
         send(call instanceof Call.CloseSession ? new Call.Sync("/") : call);
     }
 
+    /** Sets recursive watches on all that the workload writes. */
+    public void watchEverything() {
+        if (established && !silent && !isClosing()) {
+            Workload.ROOTS.forEach(root -> send(new Call.Watch(root, true)));
+        }
+    }
+
     public void delayRequests(long delayNs) {
         ifConnected(open -> open.delayRequests(delayNs));
     }

@@ -90,6 +90,7 @@ public final class ClientFaults {
             for (SimClient client :
                     clients.stream().filter(each -> each != first).toList()) {
                 if (stalls) {
+                    client.watchEverything();
                     client.stopReading(stream.between(2_000, 6_000) * MS);
                 } else {
                     client.sendLargeRequests(6_000 * MS, stream.logUniform(100, 5_000) * MS);
@@ -139,6 +140,13 @@ public final class ClientFaults {
         long askedNs = scheduler.nowNs();
         // Its pings wait behind a large request that waits for memory.
         quiet.sendLargeRequests(endNs - askedNs, MS);
+        if (random.chance(0.5)) {
+            for (SimClient other :
+                    clients.stream().filter(each -> each != quiet).toList()) {
+                other.sendLargeRequests(endNs - askedNs, 5_000 * MS);
+                other.burst(MAX_BURST);
+            }
+        }
         while (scheduler.nowNs() < endNs || !quiet.isIdle()) {
             if (scheduler.nowNs() < endNs) {
                 clients.stream()
