@@ -1,6 +1,8 @@
 /* Runs a command in which every fsync and fdatasync takes 2 ms longer, as on a cloud volume. Needs Linux 5.5.
  *
- *   slow-fsync COMMAND [ARGUMENT...]
+ *   slow-fsync COUNT_FILE COMMAND [ARGUMENT...]
+ *
+ * COUNT_FILE holds the number of these calls so far, as 8 bytes in the machine's byte order.
  *
  * A seccomp filter reports these calls to a child process, which lets each continue after the delay. Concurrent calls
  * wait concurrently. LD_PRELOAD would miss Go programs such as etcd, which do not call the C library.
@@ -8,6 +10,7 @@
  */
 #define _GNU_SOURCE
 #include <errno.h>
+#include <fcntl.h>
 #include <linux/filter.h>
 #include <linux/seccomp.h>
 #include <poll.h>
@@ -15,6 +18,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/ioctl.h>
+#include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
 #include <time.h>
@@ -49,8 +53,17 @@ static int intercept_fsyncs(void) {
     return calls;
 }
 
+/* The counter is mapped, so that counting adds no system call to the delay. */
+static volatile long long *map_counter(const char *path) {
+    int file = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
+    if (file < 0 || ftruncate(file, sizeof(long long))) fail(path);
+    void *counter = mmap(NULL, sizeof(long long), PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
+    if (counter == MAP_FAILED) fail(path);
+    return counter;
+}
+
 /* Delays the reported calls until the command exits. The delay is constant, so the oldest call is due first. */
-static void delay_calls(int calls, int command) {
+static void delay_calls(int calls, int command, volatile long long *counter) {
     static struct {
         __u64 id;
         long long due_nanos;
@@ -77,21 +90,23 @@ static void delay_calls(int calls, int command) {
         if ((events[1].revents & POLLIN) && ioctl(calls, SECCOMP_IOCTL_NOTIF_RECV, &call) == 0) {
             waiting[next % MAX_WAITING].id = call.id;
             waiting[next++ % MAX_WAITING].due_nanos = now_nanos() + DELAY_NANOS;
+            ++*counter;
         }
     }
 }
 
 int main(int count, char **arguments) {
-    if (count < 2) {
-        fputs("usage: slow-fsync COMMAND [ARGUMENT...]\n", stderr);
+    if (count < 3) {
+        fputs("usage: slow-fsync COUNT_FILE COMMAND [ARGUMENT...]\n", stderr);
         return 2;
     }
     int command = syscall(SYS_pidfd_open, getpid(), 0);
     if (command < 0) fail("slow-fsync: pidfd_open");
+    volatile long long *counter = map_counter(arguments[1]);
     int calls = intercept_fsyncs();
     pid_t child = fork();
     if (child < 0) fail("slow-fsync: fork");
-    if (child == 0) delay_calls(calls, command);
-    execvp(arguments[1], arguments + 1); /* closes both descriptors */
-    fail(arguments[1]);
+    if (child == 0) delay_calls(calls, command, counter);
+    execvp(arguments[2], arguments + 2); /* closes both descriptors */
+    fail(arguments[2]);
 }

@@ -106,6 +106,10 @@ final class BenchmarkSession {
         for (Workload workload : rows.stream().map(Row::workload).distinct().toList()) {
             List<Row> sharing =
                     rows.stream().filter(row -> row.workload().equals(workload)).toList();
+            if (workload instanceof Workload.SingleWrites writes) {
+                runPaired(writes, sharing, order, running);
+                continue;
+            }
             for (Side side : order) {
                 Contender contender = running.get(side);
                 if (contender != null && workload.appliesTo(side.product())) {
@@ -116,6 +120,33 @@ final class BenchmarkSession {
                         }
                     });
                 }
+            }
+        }
+    }
+
+    /** A failure costs every side this run of the rows. Only a side whose members broke leaves the stage. */
+    private void runPaired(
+            Workload.SingleWrites workload, List<Row> sharing, List<Side> order, Map<Side, Contender> running)
+            throws InterruptedException {
+        var present = new LinkedHashMap<Side, Contender>();
+        order.stream().filter(running::containsKey).forEach(side -> present.put(side, running.get(side)));
+        if (present.isEmpty()) {
+            return;
+        }
+        String name = sharing.getFirst().name();
+        try {
+            for (var sample : PairedTurn.take(workload, present).entrySet()) {
+                attempt(name, sample.getKey(), running, () -> {
+                    for (Row row : sharing) {
+                        add(row, sample.getKey(), sample.getValue());
+                    }
+                });
+            }
+        } catch (IOException e) {
+            for (Side side : present.keySet()) {
+                attempt(name, side, running, () -> {
+                    throw e;
+                });
             }
         }
     }

@@ -79,9 +79,10 @@ final class Comparison {
                 }
             }
             for (Workload workload : rows.stream().map(Row::workload).distinct().toList()) {
-                // The first turn warms up and does not count. In a Pod, each turn starts its own members instead.
-                takeTurns(workload, stage.inPod() ? 0 : 1, running);
-                Map<Side, List<Turn>> measured = takeTurns(workload, stage.inPod() ? 1 : turns, running);
+                // The first turn warms up and does not count. In a Pod and at a fixed rate, there is one long turn.
+                boolean once = stage.inPod() || (workload instanceof Workload.SingleWrites writes && writes.isPaced());
+                takeTurns(workload, once ? 0 : 1, running);
+                Map<Side, List<Turn>> measured = takeTurns(workload, once ? 1 : turns, running);
                 for (Row row : rows) {
                     if (row.workload().equals(workload)) {
                         add(row, measured, report);
@@ -98,6 +99,9 @@ final class Comparison {
 
     private static Map<Side, List<Turn>> takeTurns(Workload workload, int count, Map<Side, Contender> running)
             throws IOException, InterruptedException {
+        if (workload instanceof Workload.SingleWrites writes) {
+            return takePairedTurns(writes, count, running);
+        }
         var measured = new HashMap<Side, List<Turn>>();
         List<Map.Entry<Side, Contender>> order = List.copyOf(running.entrySet());
         for (int turn = 0; turn < count; turn++) {
@@ -112,6 +116,23 @@ final class Comparison {
                     throw failure(side, running, e);
                 }
             }
+        }
+        return measured;
+    }
+
+    /** No build waits here, so what one does in the background falls on all. */
+    private static Map<Side, List<Turn>> takePairedTurns(
+            Workload.SingleWrites workload, int count, Map<Side, Contender> running) throws IOException {
+        var measured = new HashMap<Side, List<Turn>>();
+        try {
+            for (int turn = 0; turn < count; turn++) {
+                PairedTurn.take(workload, running)
+                        .forEach((side, sample) -> measured.computeIfAbsent(side, first -> new ArrayList<>())
+                                .add(new Turn(sample, 0)));
+            }
+        } catch (IOException e) {
+            String logs = ensembles(running).stream().map(Members::logTails).collect(Collectors.joining());
+            throw new IOException(e + "\n" + logs, e);
         }
         return measured;
     }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.DoubleBinaryOperator;
+import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 
@@ -46,10 +47,13 @@ final class ComparisonReport {
 
     /** Returns the rows with a confirmed loss, as "ROW against BUILD". */
     List<String> losses() {
+        return rowsWith(Ratio::confirmsLoss);
+    }
+
+    private List<String> rowsWith(Predicate<Ratio> verdict) {
         return baselines.stream()
                 .flatMap(baseline -> rows.stream()
-                        .filter(row ->
-                                isMeasured(row) && verdictRatio(row, baseline).confirmsLoss())
+                        .filter(row -> isMeasured(row) && verdict.test(verdictRatio(row, baseline)))
                         .map(row -> row.name() + " against " + baseline.title()))
                 .toList();
     }
@@ -113,16 +117,18 @@ final class ComparisonReport {
                 .max()
                 .orElse(Double.NaN);
         List<String> losses = losses();
+        List<String> open = rowsWith(ratio -> !ratio.confirmsLoss() && !ratio.isNoSlower());
         return text.append(String.format(
                         Locale.ROOT,
                         """
                         A ratio says how many times better %s is. The verdicts hold together with %.0f %% confidence.
                         Waiting builds used up to %s %% of the CPUs.
-                        %s
+                        %s%s
                         """,
                         candidate.title(),
                         PERCENT * Ratio.CONFIDENCE,
                         number(PERCENT * waitingShare),
+                        open.isEmpty() ? "" : "Inconclusive, so raise --starts: " + String.join(", ", open) + ".\n",
                         losses.isEmpty() ? "No confirmed loss." : "Confirmed loss: " + String.join(", ", losses) + "."))
                 .toString();
     }
@@ -132,7 +138,6 @@ final class ComparisonReport {
             return Tables.line(List.of(row.name(), row.figure().unit(), "", "", "", "", "failed"));
         }
         Ratio ratio = verdictRatio(row, baseline);
-        String verdict = ratio.confirmsLoss() ? "**loss**" : ratio.confirmsGain() ? "gain" : "no difference shown";
         return Tables.line(List.of(
                         row.name(),
                         row.figure().unit(),
@@ -140,9 +145,16 @@ final class ComparisonReport {
                         typical(row, baseline, row.figure()::of),
                         number(ratio.estimate()),
                         interval(ratio),
-                        verdict))
+                        verdict(ratio)))
                 + costLine(row, baseline, "CPU µs/op", Sample::memberCpuMicros)
                 + costLine(row, baseline, "allocated B/op", Sample::allocatedBytes);
+    }
+
+    private static String verdict(Ratio ratio) {
+        if (ratio.confirmsLoss()) {
+            return ratio.isNoSlower() ? "**loss**, below 10 %" : "**loss**";
+        }
+        return ratio.confirmsGain() ? "gain" : ratio.isNoSlower() ? "no slower" : "inconclusive";
     }
 
     /** Returns nothing if the row does not measure this cost. */

@@ -1,5 +1,6 @@
 package dev.quorate.bench;
 
+import dev.quorate.bench.client.Target;
 import dev.quorate.bench.server.Members;
 import java.io.IOException;
 import java.util.Optional;
@@ -8,6 +9,11 @@ import java.util.Optional;
 interface Contender {
     /** Runs the workload once. On return, all requests are answered and all members are serving. */
     Sample measure(Workload workload) throws IOException, InterruptedException;
+
+    /** Returns where and for how long a {@link PairedTurn} writes. */
+    default Target target(Workload.SingleWrites workload) throws IOException {
+        throw new IllegalArgumentException("Not a workload for this stage: " + workload);
+    }
 
     /** Returns the members that keep running between measurements. The caller closes them. */
     default Optional<Members> members() {

@@ -42,6 +42,9 @@ final class Contenders {
 
     Contender start(Stage stage, Side side) throws IOException, InterruptedException {
         return switch (stage) {
+            case ORDINARY -> new LoadContender(side, settings, plan, null);
+            case SLOW_ORDINARY ->
+                new LoadContender(side, settings.withLauncher(Build.compile("slow-fsync")), plan, null);
             case PLAIN -> warm(side, settings);
             case SLOW_FSYNC -> warm(side, settings.withLauncher(Build.compile("slow-fsync")));
             case ZONES ->

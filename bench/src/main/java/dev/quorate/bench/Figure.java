@@ -8,6 +8,8 @@ enum Figure {
     ZNODES("znodes"),
     MEMORY("MiB"),
     CPU("millicores"),
+    CPU_PER_WRITE("µs"),
+    FSYNCS_PER_WRITE("fsyncs"),
     P50("ms"),
     P99("ms"),
     P999("ms"),
@@ -30,6 +32,8 @@ enum Figure {
         return switch (this) {
             case RATE, TIME, SIZE, ZNODES, MEMORY -> sample.value();
             case CPU -> sample.idleMillicores();
+            case CPU_PER_WRITE -> sample.memberCpuMicros();
+            case FSYNCS_PER_WRITE -> sample.fsyncs();
             case P50 -> sample.latencies().p50Ms();
             case P99 -> sample.latencies().p99Ms();
             case P999 -> sample.latencies().p999Ms();

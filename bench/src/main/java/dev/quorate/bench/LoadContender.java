@@ -25,30 +25,36 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** A three-member ensemble with a small tree, which is warmed up once and then serves the workloads of clients. */
 final class LoadContender implements Contender {
     /** With one request in flight, the JIT compiler sees few requests and needs this many warm-up periods. */
     private static final int SEQUENTIAL_WARM_UPS = 3;
 
+    /** All that an ensemble gets before the rows at ordinary rates. Most ensembles never see a load. */
+    private static final int ORDINARY_WARM_UP_WRITES = 1_000;
+
     private final Members members;
     private final Plan plan;
-    private final Duration ensembleWarmUp;
+    private final @Nullable Duration ensembleWarmUp;
     private final Target target;
     private final Set<Workload> warmedUp = new HashSet<>();
 
-    LoadContender(Side side, ProcessSettings settings, Plan plan, Duration ensembleWarmUp)
+    /** @param ensembleWarmUp the time under a mixed load, or null for an ensemble that gets only single writes */
+    LoadContender(Side side, ProcessSettings settings, Plan plan, @Nullable Duration ensembleWarmUp)
             throws IOException, InterruptedException {
         Credential certificate = settings.certificate();
         boolean etcd = side.product() == Product.ETCD;
         this.members = Members.start(side, 3, settings);
         this.plan = plan;
-        this.ensembleWarmUp = etcd ? plan.warmUp() : ensembleWarmUp; // etcd has no JIT compiler
+        this.ensembleWarmUp =
+                etcd && ensembleWarmUp != null ? plan.warmUp() : ensembleWarmUp; // etcd has no JIT compiler
         this.target = new Target(
                 members.clients(),
                 etcd ? Protocol.ETCD : Protocol.ZOOKEEPER,
                 certificate == null ? null : certificate.context(),
-                () -> new Usage(members.cpuNanos(), members.allocatedBytes()),
+                () -> new Usage(members.cpuNanos(), members.allocatedBytes(), members.fsyncs()),
                 plan.leadIn(),
                 plan.window());
     }
@@ -68,7 +74,22 @@ final class LoadContender implements Contender {
                     Load.pipelined(Mix.WRITES, Workload.SMALL).withMinRequests(10_000),
                     target.lasting(Duration.ZERO, Duration.ZERO));
         }
-        Generator.run(Load.pipelined(Mix.MIXED, Workload.SMALL), target.lasting(ensembleWarmUp, Duration.ZERO));
+        if (ensembleWarmUp == null) {
+            Generator.run(
+                    Load.oneInFlight(Mix.WRITES, Workload.SMALL).withMinRequests(ORDINARY_WARM_UP_WRITES),
+                    target.lasting(Duration.ZERO, Duration.ZERO));
+        } else {
+            Generator.run(Load.pipelined(Mix.MIXED, Workload.SMALL), target.lasting(ensembleWarmUp, Duration.ZERO));
+        }
+    }
+
+    @Override
+    public Target target(Workload.SingleWrites workload) throws IOException {
+        if (workload.isPaced()) {
+            return select(workload.through(), target.lasting(Duration.ZERO, plan.pacedWindow()));
+        }
+        Duration warmUp = warmedUp.add(workload) ? plan.warmUp().multipliedBy(SEQUENTIAL_WARM_UPS) : plan.leadIn();
+        return select(workload.through(), target.lasting(warmUp, plan.window()));
     }
 
     @Override
@@ -107,9 +128,6 @@ final class LoadContender implements Contender {
     }
 
     private Duration firstWarmUp(Workload workload) {
-        boolean sequential = workload instanceof Workload.Lock
-                || (workload instanceof Workload.Requests requests
-                        && requests.load().alternating());
-        return plan.warmUp().multipliedBy(sequential && target.protocol() != Protocol.ETCD ? SEQUENTIAL_WARM_UPS : 1);
+        return plan.warmUp().multipliedBy(workload instanceof Workload.Lock ? SEQUENTIAL_WARM_UPS : 1);
     }
 }

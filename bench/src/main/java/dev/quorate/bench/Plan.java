@@ -16,6 +16,14 @@ import java.util.List;
  */
 record Plan(
         int runs, Duration ensembleWarmUp, Duration warmUp, Duration window, int leaderChanges, Duration coldWindow) {
+    /** The kernel counts CPU time in steps of 10 ms, so a few writes a second need a long window. */
+    private static final Duration MIN_PACED_WINDOW = Duration.ofSeconds(12);
+
+    /** Returns the length of a measurement of single writes at a fixed rate. */
+    Duration pacedWindow() {
+        return Collections.max(List.of(window, MIN_PACED_WINDOW));
+    }
+
     /** Returns the length of a measurement on new members that have little or nothing to do. */
     Duration longColdWindow() {
         return coldWindow.multipliedBy(6);

@@ -26,7 +26,7 @@ record PodContender(Side side, ProcessSettings settings, Plan plan) implements C
                     members.clients(),
                     Target.Protocol.ZOOKEEPER,
                     null,
-                    () -> new Usage(members.cpuNanos(), Double.NaN),
+                    () -> new Usage(members.cpuNanos(), Double.NaN, Double.NaN),
                     Duration.ZERO,
                     plan.coldWindow());
             return switch (workload) {

@@ -48,6 +48,11 @@ record Ratio(double estimate, double low, double high) {
         return high < 1;
     }
 
+    /** Whether the interval excludes a loss of 10 %, which is what "no slower" means. */
+    boolean isNoSlower() {
+        return low > 0.9;
+    }
+
     boolean confirmsGain() {
         return low > 1;
     }

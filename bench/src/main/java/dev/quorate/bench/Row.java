@@ -8,11 +8,13 @@ import dev.quorate.bench.Workload.OnMember;
 import dev.quorate.bench.Workload.Through;
 import dev.quorate.bench.client.Load;
 import dev.quorate.bench.client.Load.Mix;
+import dev.quorate.bench.client.PairedWrites;
 import dev.quorate.bench.server.Product;
 import dev.quorate.bench.server.Side;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /**
  * One row of the benchmark's results table: a workload, the stage in which it runs, and the figure to report.
@@ -41,7 +43,7 @@ record Row(String name, String title, Stage stage, Workload workload, Figure fig
 
     /** Throws if a write was faster than the delays of the stage allow. */
     void checkDelays(double value) throws IOException {
-        if (stage == Stage.SLOW_FSYNC && figure == Figure.P50 && value < SLOW_FSYNC_MS) {
+        if (stage.hasSlowFsync() && figure == Figure.P50 && value < SLOW_FSYNC_MS) {
             throw new IOException("A write took only " + Results.number(value) + " ms, so it waited for no fsync.");
         }
         double roundTripMs = 2.0 * Contenders.ZONE_DELAY.toMillis();
@@ -53,10 +55,28 @@ record Row(String name, String title, Stage stage, Workload workload, Figure fig
 
     /** Returns all rows in the order of the table, for a tree of this many znodes. */
     static List<Row> all(int znodes) {
-        Load oneInFlight = Load.oneInFlight(Mix.WRITES, SMALL);
-        Workload oneWrite = requests(oneInFlight);
-        Workload leaderWrite = new Workload.Requests(oneInFlight, Through.LEADER);
-        Workload followerWrite = new Workload.Requests(oneInFlight, Through.ONE_FOLLOWER);
+        return Stream.concat(ordinaryRates(), others(znodes).stream()).toList();
+    }
+
+    private static Stream<Row> ordinaryRates() {
+        return Stream.of(1, 10, 100).flatMap(rate -> {
+            Workload writes = new Workload.SingleWrites(Through.ONE_FOLLOWER, rate);
+            String name = "rate-" + rate;
+            String title = rate + (rate == 1 ? " write" : " writes") + " a second";
+            Stage slow = Stage.SLOW_ORDINARY;
+            return Stream.of(
+                    new Row(name, title + ", p50", Stage.ORDINARY, writes, Figure.P50),
+                    new Row(name + "-cpu", title + ", CPU per write", Stage.ORDINARY, writes, Figure.CPU_PER_WRITE),
+                    new Row("slow-" + name, "slow fsync: " + title + ", p50", slow, writes, Figure.P50),
+                    new Row(name + "-fsyncs", title + ", fsyncs per write", slow, writes, Figure.FSYNCS_PER_WRITE));
+        });
+    }
+
+    private static List<Row> others(int znodes) {
+        Workload oneWrite = new Workload.SingleWrites(Through.ALL, PairedWrites.UNPACED);
+        Workload leaderWrite = new Workload.SingleWrites(Through.LEADER, PairedWrites.UNPACED);
+        Workload followerWrite = new Workload.SingleWrites(Through.ONE_FOLLOWER, PairedWrites.UNPACED);
+        Workload coldWrite = requests(Load.oneInFlight(Mix.WRITES, SMALL));
         Workload lock = new Workload.Lock(50);
         Workload connections = requests(Load.manyConnections(Mix.TWO_READS_ONE_WRITE, SMALL));
         Workload creates =
@@ -150,7 +170,7 @@ record Row(String name, String title, Stage stage, Workload workload, Figure fig
                         Figure.TIME),
                 new Row("start", "Pod: process start to first read", Stage.START, OnMember.START, Figure.TIME),
                 cold("cold-writes", "writes after a start", writes, Figure.RATE),
-                cold("cold-one-write", "one write in flight after a start, p50", oneWrite, Figure.P50),
+                cold("cold-one-write", "one write in flight after a start, p50", coldWrite, Figure.P50),
                 cold("cold-watchers", "1,000 watchers after a start, p50", watchers, Figure.P50),
                 cold("cold-tail", "100 writes a second after a start, p99", new Workload.Paced(100), Figure.P99),
                 cold("idle-memory", "idle member, resident memory", new Workload.Idle(), Figure.MEMORY),

@@ -13,6 +13,7 @@ import dev.quorate.bench.client.StaleReads;
  * @param value a rate per second, a time in ms, a size or a count, depending on the workload
  * @param memberCpuMicros the CPU time of all members per operation
  * @param allocatedBytes the bytes that all members allocated on their heaps per operation
+ * @param fsyncs the fsyncs of all members per operation
  * @param generatorShare the generator's share, from 0 to 1, of the CPU time that it and the members used
  * @param disconnects the number of established connections to followers that broke during leader changes
  * @param idleMillicores the CPU use of an idle member, in thousandths of a CPU
@@ -22,6 +23,7 @@ record Sample(
         Latencies latencies,
         double memberCpuMicros,
         double allocatedBytes,
+        double fsyncs,
         double generatorShare,
         double disconnects,
         double idleMillicores,
@@ -31,19 +33,19 @@ record Sample(
     }
 
     static Sample of(double value, Latencies latencies) {
-        return new Sample(value, latencies, NaN, NaN, NaN, NaN, NaN, NOT_MEASURED);
+        return new Sample(value, latencies, NaN, NaN, NaN, NaN, NaN, NaN, NOT_MEASURED);
     }
 
     static Sample ofGap(double gapMs, double disconnects) {
-        return new Sample(gapMs, Latencies.NONE, NaN, NaN, NaN, disconnects, NaN, NOT_MEASURED);
+        return new Sample(gapMs, Latencies.NONE, NaN, NaN, NaN, NaN, disconnects, NaN, NOT_MEASURED);
     }
 
     static Sample ofIdle(double residentMiB, double millicores) {
-        return new Sample(residentMiB, Latencies.NONE, NaN, NaN, NaN, NaN, millicores, NOT_MEASURED);
+        return new Sample(residentMiB, Latencies.NONE, NaN, NaN, NaN, NaN, NaN, millicores, NOT_MEASURED);
     }
 
     static Sample of(StaleReads staleReads) {
-        return new Sample(NaN, Latencies.NONE, NaN, NaN, NaN, NaN, NaN, staleReads);
+        return new Sample(NaN, Latencies.NONE, NaN, NaN, NaN, NaN, NaN, NaN, staleReads);
     }
 
     /** Combines the flood's rate with the latencies of the client beside it. */
@@ -53,12 +55,27 @@ record Sample(
                 Latencies.withP99(result.bystander().latencies()));
     }
 
+    /** The ensembles of a paired measurement share its time and its generator, so one has no rate and no share. */
+    static Sample ofPaired(Measurement measurement) {
+        return new Sample(
+                NaN,
+                Latencies.of(measurement.latencies()),
+                measurement.memberCpuMicros(),
+                measurement.allocatedBytes(),
+                measurement.fsyncs(),
+                NaN,
+                NaN,
+                NaN,
+                NOT_MEASURED);
+    }
+
     static Sample of(Measurement measurement) {
         return new Sample(
                 measurement.operationsPerSecond(),
                 Latencies.of(measurement.latencies()),
                 measurement.memberCpuMicros(),
                 measurement.allocatedBytes(),
+                measurement.fsyncs(),
                 measurement.generatorShare(),
                 NaN,
                 NaN,

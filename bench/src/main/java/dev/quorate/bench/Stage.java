@@ -7,6 +7,9 @@ import java.util.Locale;
  * ensemble of each compared product. The stages run in this order.
  */
 enum Stage {
+    /** Ensembles that have never been under load, so that little of their code is optimized. */
+    ORDINARY,
+    SLOW_ORDINARY,
     PLAIN,
     SLOW_FSYNC,
     /** Slow fsync, and a delay between the members. */
@@ -33,7 +36,7 @@ enum Stage {
     }
 
     boolean hasSlowFsync() {
-        return this == SLOW_FSYNC || this == ZONES;
+        return this == SLOW_ORDINARY || this == SLOW_FSYNC || this == ZONES;
     }
 
     /** Whether each member has the limits of a Pod, and Quorate runs from the files of its image. */

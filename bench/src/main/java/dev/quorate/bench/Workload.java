@@ -1,6 +1,7 @@
 package dev.quorate.bench;
 
 import dev.quorate.bench.client.Load;
+import dev.quorate.bench.client.PairedWrites;
 import dev.quorate.bench.server.Product;
 
 /**
@@ -30,6 +31,22 @@ sealed interface Workload {
         @Override
         public boolean appliesTo(Product product) {
             return product != Product.ETCD || load.mix() != Load.Mix.CREATES; // a put does not differ from a create
+        }
+    }
+
+    /**
+     * One write at a time, measured on all sides at once by a {@link PairedTurn}.
+     *
+     * @param writesPerSecond the rate, or {@link PairedWrites#UNPACED}
+     */
+    record SingleWrites(Through through, int writesPerSecond) implements Workload {
+        boolean isPaced() {
+            return writesPerSecond != PairedWrites.UNPACED;
+        }
+
+        @Override
+        public boolean appliesTo(Product product) {
+            return true;
         }
     }
 

@@ -56,15 +56,17 @@ class ComparisonTest {
     @Test
     void lowerRateIsALossAndLowerLatencyIsAGain() throws InterruptedException {
         var report = compare(
-                rows("one-write", "reads"),
+                rows("watchers", "reads"),
                 (stage, side) -> workload -> side.equals(NEW)
-                        ? new Sample(800, new Latencies(1, 9, 9, 9), 5, 100, NaN, NaN, NaN, StaleReads.NOT_MEASURED)
-                        : new Sample(1_000, new Latencies(2, 9, 9, 9), 4, NaN, NaN, NaN, NaN, StaleReads.NOT_MEASURED));
+                        ? new Sample(
+                                800, new Latencies(1, 9, 9, 9), 5, 100, NaN, NaN, NaN, NaN, StaleReads.NOT_MEASURED)
+                        : new Sample(
+                                1_000, new Latencies(2, 9, 9, 9), 4, NaN, NaN, NaN, NaN, NaN, StaleReads.NOT_MEASURED));
         assertThat(report.losses()).containsExactly("reads against old");
         assertThat(report.text()).startsWith("""
                 | row | unit | new | old | ratio | interval | verdict |
                 |---|---|---:|---:|---:|---:|---:|
-                | one-write | ms | 1.00 | 2.00 | 2.00 | 2.00 to 2.00 | gain |
+                | watchers | ms | 1.00 | 2.00 | 2.00 | 2.00 to 2.00 | gain |
                 |  | CPU µs/op | 5.00 | 4.00 | 0.800 | 0.800 to 0.800 |  |
                 | reads | ops/s | 800 | 1,000 | 0.800 | 0.800 to 0.800 | **loss** |
                 """).endsWith("Confirmed loss: reads against old.\n");
@@ -79,7 +81,19 @@ class ComparisonTest {
                     row,
                     Map.of(NEW, List.of(new Turn(Sample.of(97), 0.04)), OLD, List.of(new Turn(Sample.of(100), 0))));
         }
-        assertThat(report.text()).contains("| 0.970 | 0.933 to 1.01 | no difference shown |", "up to 4.00 %");
+        assertThat(report.text()).contains("| 0.970 | 0.933 to 1.01 | no slower |", "up to 4.00 %");
+    }
+
+    @Test
+    void intervalThatAllowsALossOfTenPercentIsInconclusive() {
+        Row row = rows("reads").getFirst();
+        var report = new ComparisonReport(List.of(row), SIDES);
+        for (int rate : List.of(97, 103)) {
+            report.add(
+                    row, Map.of(NEW, List.of(new Turn(Sample.of(rate), 0)), OLD, List.of(new Turn(Sample.of(100), 0))));
+        }
+        assertThat(report.losses()).isEmpty();
+        assertThat(report.text()).contains("| inconclusive |", "Inconclusive, so raise --starts: reads against old.");
     }
 
     @Test
@@ -94,6 +108,6 @@ class ComparisonTest {
         assertThat(new Comparison(starter, SIDES, 2, 2).run(rows, report)).isFalse();
         assertThat(report.text())
                 .contains("| reads | ops/s |  |  |  |  | failed |", "| zones-lock | ops/s |  |  |  |  | failed |")
-                .contains("| tls | ops/s | 1.00 | 1.00 | 1.00 | 1.00 to 1.00 | no difference shown |");
+                .contains("| tls | ops/s | 1.00 | 1.00 | 1.00 | 1.00 to 1.00 | no slower |");
     }
 }

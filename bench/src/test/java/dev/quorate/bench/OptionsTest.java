@@ -19,7 +19,7 @@ import picocli.CommandLine;
 class OptionsTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
-            --rows writes,wirtes    | There is no row 'wirtes'. Rows: one-write,
+            --rows writes,wirtes    | There is no row 'wirtes'. Rows: rate-1,
             --runs 0                | must be at least 1, not 0
             --znodes 2000000000     | --znodes must be at most 100000000
             --only consul           | not 'consul'

@@ -108,7 +108,8 @@ class ReportTest {
 
     @Test
     void rowsThatShareAMeasurementShowEachFigureOnce() {
-        var sample = new Sample(5_000, new Latencies(1, 2, 3, 4), 30, NaN, 0.125, NaN, NaN, StaleReads.NOT_MEASURED);
+        var sample =
+                new Sample(5_000, new Latencies(1, 2, 3, 4), 30, NaN, NaN, 0.125, NaN, NaN, StaleReads.NOT_MEASURED);
         results.add(row("creates"), OURS, sample);
         results.add(row("snapshot-tail"), OURS, sample);
         var tables = new Tables(results);
@@ -139,11 +140,11 @@ class ReportTest {
         results.add(
                 row("lock"),
                 OURS,
-                new Sample(450, new Latencies(1, 2, NaN, 4), 1_500, NaN, 0.3, NaN, NaN, StaleReads.NOT_MEASURED));
+                new Sample(450, new Latencies(1, 2, NaN, 4), 1_500, NaN, NaN, 0.3, NaN, NaN, StaleReads.NOT_MEASURED));
         results.add(
                 row("lock"),
                 OURS,
-                new Sample(550, new Latencies(1, 2, NaN, 4), 1_700, NaN, 0.3, NaN, NaN, StaleReads.NOT_MEASURED));
+                new Sample(550, new Latencies(1, 2, NaN, 4), 1_700, NaN, NaN, 0.3, NaN, NaN, StaleReads.NOT_MEASURED));
         new ResultsPage(file).write(results, "Measured here.\n");
         assertThat(folder.resolve("page.csv")).hasContent("""
                 row,side,spread %,p50 ms,p99 ms,p99.9 ms,max ms,CPU µs,generator's CPU %,disconnects

@@ -16,7 +16,7 @@ import org.HdrHistogram.Histogram;
  * answered ones in a single write. It must use much less CPU than the members, which share the machine with it.
  */
 public final class Generator {
-    private static final long SILENCE_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(20);
+    static final long SILENCE_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(20);
     private static final long LONGEST_LATENCY_NANOS = TimeUnit.SECONDS.toNanos(120);
 
     private final Load load;
@@ -38,7 +38,7 @@ public final class Generator {
         this.selector = selector;
     }
 
-    private static Histogram newHistogram() {
+    static Histogram newHistogram() {
         return new Histogram(LONGEST_LATENCY_NANOS, Measurement.LATENCY_DIGITS);
     }
 
@@ -62,7 +62,7 @@ public final class Generator {
 
     private Measurement measure() throws IOException {
         for (int i = 0; i < load.connectionsPerMember() * target.members().size(); i++) {
-            connections.add(connect(i));
+            connections.add(connect(load, target, selector, i));
         }
         long startNanos = System.nanoTime();
         lastReplyNanos = startNanos;
@@ -88,7 +88,7 @@ public final class Generator {
         return measurement;
     }
 
-    private Connection connect(int number) throws IOException {
+    static Connection connect(Load load, Target target, Selector selector, int number) throws IOException {
         InetSocketAddress member = target.member(number);
         if (target.protocol() == Target.Protocol.ETCD) {
             return new EtcdConnection(member, selector, load, number);

@@ -32,6 +32,11 @@ public record Measurement(
         return members.allocatedBytes() / operations;
     }
 
+    /** Returns the fsyncs of all members per request, or NaN. */
+    public double fsyncs() {
+        return members.fsyncs() / operations;
+    }
+
     /** Returns the generator's share, from 0 to 1, of the CPU time that it and the members used. */
     public double generatorShare() {
         return (double) generatorCpuNanos / (generatorCpuNanos + members.cpuNanos());

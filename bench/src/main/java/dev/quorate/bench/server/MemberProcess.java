@@ -9,6 +9,8 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,6 +19,9 @@ import java.util.Optional;
 
 /** One member process, with its directory and its log. */
 public final class MemberProcess {
+    /** The file in which {@code slow-fsync.c} counts. */
+    static final String FSYNC_COUNT = "fsyncs";
+
     private static final Duration STOP_LIMIT = Duration.ofSeconds(20);
 
     private final Side side;
@@ -72,6 +77,15 @@ public final class MemberProcess {
     /** CPU time used so far, ns. */
     long cpuNanos() {
         return process.handle().info().totalCpuDuration().map(Duration::toNanos).orElse(0L);
+    }
+
+    double fsyncs() throws IOException {
+        Path file = folder.resolve(FSYNC_COUNT);
+        return Files.exists(file)
+                ? (double) ByteBuffer.wrap(Files.readAllBytes(file))
+                        .order(ByteOrder.nativeOrder())
+                        .getLong()
+                : Double.NaN;
     }
 
     /** Returns the resident memory, including the pages of mapped files such as class archives. */

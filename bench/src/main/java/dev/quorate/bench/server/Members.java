@@ -115,7 +115,8 @@ public final class Members implements AutoCloseable {
                 groups.add(pod.cgroups().create(pod.memoryBytes(), pod.cpus()));
                 command = groups.getLast().enter(command);
             }
-            processes.add(new MemberProcess(side, folder, id, ports.get(id - 1), settings.launched(command)));
+            command = settings.launched(command, folder.resolve(MemberProcess.FSYNC_COUNT));
+            processes.add(new MemberProcess(side, folder, id, ports.get(id - 1), command));
         }
     }
 
@@ -181,6 +182,15 @@ public final class Members implements AutoCloseable {
             bytes += agent.allocatedBytes(member.pid());
         }
         return (double) bytes;
+    }
+
+    /** Returns the members' fsyncs so far, or NaN without the slow fsync, which counts them. */
+    public double fsyncs() throws IOException {
+        double fsyncs = 0;
+        for (MemberProcess member : processes) {
+            fsyncs += member.fsyncs();
+        }
+        return fsyncs;
     }
 
     /** Waits at most 5 s for snapshots and compilations to finish, which would slow down the next measurement. */

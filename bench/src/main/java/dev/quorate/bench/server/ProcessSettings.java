@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param jvmFlags additional JVM flags
  * @param recordings the directory for flight recordings, or null for none
  * @param certificate what members and clients present for mutual TLS, or null for no TLS
- * @param launcher a program that runs each member's command, or null for none
+ * @param launcher the compiled {@code slow-fsync.c}, which runs each member's command, or null for none
  * @param pod the limits of each member, from which its heap then follows, or null for none
  * @param peerDelay the delay between two members in one direction, or null for direct links
  * @param agent counts the allocations of each member, or null for none
@@ -81,9 +81,11 @@ public record ProcessSettings(
         return peerDelay == null ? Members.HOST : DelayingRelay.HOST;
     }
 
-    /** Returns the command with the launcher in front, if there is one. */
-    public List<String> launched(List<String> command) {
-        return Stream.concat(Stream.ofNullable(launcher).map(Path::toString), command.stream())
-                .toList();
+    /** Returns the command with the launcher in front, if there is one. That counts the fsyncs in the file. */
+    List<String> launched(List<String> command, Path fsyncCount) {
+        return launcher == null
+                ? command
+                : Stream.concat(Stream.of(launcher.toString(), fsyncCount.toString()), command.stream())
+                        .toList();
     }
 }

@@ -63,6 +63,27 @@ class LoadTest {
     }
 
     @Test
+    void pairedEnsemblesGetEquallyManyWritesInWholeTurns() throws IOException {
+        long before = server.getZKDatabase().getDataTreeLastProcessedZxid();
+        List<Measurement> measured = PairedWrites.run(List.of(target, target), 100, PairedWrites.UNPACED);
+        long writes = measured.getFirst().operations();
+        assertThat(writes).isPositive().isEqualTo(measured.getLast().operations());
+        assertThat(writes % PairedWrites.WRITES_PER_TURN).isZero();
+        assertThat(server.getZKDatabase().getDataTreeLastProcessedZxid() - before)
+                .as("the warm-up does not count")
+                .isGreaterThanOrEqualTo(2 * (writes + PairedWrites.WRITES_PER_TURN));
+    }
+
+    @Test
+    void pairedEnsemblesGetNoMoreThanTheirRate() throws IOException {
+        Target second = target.lasting(Duration.ZERO, Duration.ofSeconds(1));
+        List<Measurement> measured = PairedWrites.run(List.of(second, second), 100, 10);
+        assertThat(measured.getFirst().operations())
+                .isBetween(1L, 11L)
+                .isEqualTo(measured.getLast().operations());
+    }
+
+    @Test
     void fillCreatesExactlyTheRequestedZnodes() throws IOException {
         int before = server.getZKDatabase().getNodeCount();
         int added = Znodes.fill(target.member(0), 2_050, Znodes.data(100));
