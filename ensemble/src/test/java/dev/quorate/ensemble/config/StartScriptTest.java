@@ -103,8 +103,8 @@ class StartScriptTest {
     void cpuLimitOfTheControlGroupCounts(String file, String limit, int exitCode) throws Exception {
         Files.writeString(Files.createDirectories(folder.resolve("cgroup/cpu")).resolve("cpu.cfs_period_us"), "100000");
         Files.writeString(folder.resolve("cgroup").resolve(file), limit + "\n");
-        String script = "set -eu; . bin/lib/cpu-limit; nproc() { echo 8; }; sed() { echo /; }; "
-                + "has_several_cpus cgroup";
+        String script =
+                "set -eu; . bin/lib/cpu-limit; nproc() { echo 8; }; sed() { echo /; }; " + "has_several_cpus cgroup";
         Process shell = new ProcessBuilder("sh", "-c", script)
                 .directory(folder.toFile())
                 .redirectErrorStream(true)
