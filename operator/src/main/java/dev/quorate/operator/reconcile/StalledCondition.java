@@ -31,25 +31,32 @@ public final class StalledCondition {
             ObservedState observed, List<Problem> problems, List<Condition> conditions, Instant now) {
         Duration broken = brokenFor(conditions, now);
         return problems.stream()
-                .filter(problem -> problem.severity() == Severity.NEEDS_ACTION
-                        || (problem.severity() == Severity.BROKEN
-                                && grace(observed, problem, conditions)
-                                        .filter(grace -> broken.compareTo(grace) >= 0)
-                                        .isPresent()))
+                .filter(problem -> problem.severity() == Severity.NEEDS_ACTION || problem.severity() == Severity.BROKEN)
+                .filter(problem -> grace(observed, problem, conditions)
+                        .filter(grace -> broken.compareTo(grace) >= 0)
+                        .isPresent())
                 .findFirst();
     }
 
-    /** Returns how long a fault may last, or empty if the operator is repairing it. */
+    /** Returns how long a fault may last, or empty if the operator or cert-manager may be repairing it. */
     private static Optional<Duration> grace(ObservedState observed, Problem fault, List<Condition> conditions) {
         Duration nodeGrace = Duration.ofSeconds(observed.spec().readyTimeoutSeconds());
-        boolean awaitsNode = observed.pods().values().stream().anyMatch(pod -> pod.node() == null);
+        // An autoscaler may add a node, and a node may come back.
+        boolean awaitsNode = observed.pods().values().stream()
+                .anyMatch(pod -> pod.node() == null || observed.planningInputs().isNodeNotReady(pod.id()));
+        boolean idle = !isTrue(conditions, "Progressing");
         return switch (fault.reason()) {
             case ForeignObject, AuthSecretUnusable, CertificateUnusable, RestoreFailed, StepFailed ->
                 Optional.of(OBJECT_GRACE);
-            // An autoscaler may add a node, and a node may come back.
-            case RollHalted, QuorumLost -> Optional.of(awaitsNode ? nodeGrace : Duration.ZERO);
+            // The kubelet retries a failed pull.
+            case RollHalted -> Optional.of(awaitsNode ? nodeGrace : OBJECT_GRACE);
+            case QuorumLost -> Optional.of(awaitsNode ? nodeGrace : Duration.ZERO).filter(grace -> idle);
             case PodTrouble, OldProcessMayRun, MemberStaysOut, ClaimLost, ClaimTerminating ->
-                Optional.of(nodeGrace).filter(grace -> !isTrue(conditions, "Progressing"));
+                Optional.of(nodeGrace).filter(grace -> idle);
+            case WaitingForClients -> Optional.of(nodeGrace);
+            // These last while the operator applies the change that repairs them.
+            case DiskShort, TreeFull, StorageDiffers -> Optional.of(Duration.ZERO).filter(grace -> idle);
+            case CertificateExpiring -> Optional.empty();
             default -> Optional.of(Duration.ZERO);
         };
     }
