@@ -86,7 +86,7 @@ final class ServiceProblems {
                 "Delete nothing before you know which tree is right, and have copied the wrong one for a bug report."
                         + " Then "
                         + platform.choose(
-                                "restart that member with an empty data directory.",
+                                "move that member's data directory away, and restart it with an empty one.",
                                 "replace that member with 'kubectl quorate replace'.")
                         + " See the runbook QuorateTreesDiffer."));
     }
