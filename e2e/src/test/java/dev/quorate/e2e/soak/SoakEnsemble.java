@@ -56,6 +56,8 @@ final class SoakEnsemble implements AutoCloseable {
                 "-XX:+UseCompactObjectHeaders",
                 "-XX:+ExitOnOutOfMemoryError",
                 "@" + Files.copy(compilerOptions, folder.resolve("compiler.options"))));
+        Path eager = compilerOptions.resolveSibling("eager-compiler.options");
+        flags.add("@" + Files.copy(eager, folder.resolve(eager.getFileName())));
         flags.add("-XX:+HeapDumpOnOutOfMemoryError");
         flags.add("-Dio.netty.leakDetection.level=simple");
         flags.addAll(ResourceProbe.JVM_FLAGS);

@@ -289,6 +289,9 @@ public final class FileStorage implements Storage {
 
     @Override
     public long nextTickMs() {
+        if (markIsDue) {
+            return Deadline.NOW; // the last batch may have passed the point at which it carries the mark
+        }
         return hasUnmarkedAppends ? nextMarkMs : Deadline.NEVER;
     }
 
