@@ -50,12 +50,14 @@ public final class StalledCondition {
                 Optional.of(OBJECT_GRACE);
             // The kubelet retries a failed pull.
             case RollHalted -> Optional.of(awaitsNode ? nodeGrace : OBJECT_GRACE);
-            case QuorumLost -> Optional.of(awaitsNode ? nodeGrace : Duration.ZERO).filter(grace -> idle);
+            case QuorumLost ->
+                Optional.of(awaitsNode ? nodeGrace : Duration.ZERO).filter(grace -> idle);
             case PodTrouble, OldProcessMayRun, MemberStaysOut, ClaimLost, ClaimTerminating ->
                 Optional.of(nodeGrace).filter(grace -> idle);
             case WaitingForClients -> Optional.of(nodeGrace);
             // These last while the operator applies the change that repairs them.
-            case DiskShort, TreeFull, StorageDiffers -> Optional.of(Duration.ZERO).filter(grace -> idle);
+            case DiskShort, TreeFull, StorageDiffers ->
+                Optional.of(Duration.ZERO).filter(grace -> idle);
             case CertificateExpiring -> Optional.empty();
             default -> Optional.of(Duration.ZERO);
         };

@@ -485,7 +485,15 @@ class StatusWriterTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"DataLost, 0", "RollHalted, 60", "WaitingForClients, 600", "DiskShort, 0", "VolumeCannotGrow, 0", "AuthSecretUnusable, 60", "PodTrouble, 600"})
+    @CsvSource({
+        "DataLost, 0",
+        "RollHalted, 60",
+        "WaitingForClients, 600",
+        "DiskShort, 0",
+        "VolumeCannotGrow, 0",
+        "AuthSecretUnusable, 60",
+        "PodTrouble, 600"
+    })
     void faultIsStalledOnceNoOtherControllerCanBeExpectedToRepairIt(Problem.Reason reason, int seconds) {
         EnsembleStatus first = failing(reason, null, 0);
         assertThat(isStalled(failing(reason, first, seconds - 1))).isEqualTo(seconds == 0);
