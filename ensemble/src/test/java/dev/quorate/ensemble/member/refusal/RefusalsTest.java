@@ -48,8 +48,10 @@ class RefusalsTest {
     }
 
     @Test
-    void everyLimitHasACause() {
-        assertThat(Arrays.stream(Cause.values()).map(Cause::limit)).containsAll(EnumSet.allOf(Limit.class));
+    void everyLimitHasACauseUnlessOnlyOlderMembersReportIt() {
+        assertThat(Arrays.stream(Cause.values()).map(Cause::limit))
+                .containsAll(EnumSet.complementOf(EnumSet.of(Limit.QUEUED_REPLIES)))
+                .doesNotContain(Limit.QUEUED_REPLIES);
     }
 
     @Test
