@@ -25,6 +25,9 @@ final class Outcome {
     /** Fields that hold sentences for people. Only their presence is compared. */
     private static final Set<String> PROSE = Set.of("error", "message", "stayOutReason", "nextStep");
 
+    /** The diagnostics that differ between two runs, or by how the test starts a build. Only their type is compared. */
+    private static final Set<String> OF_ONE_RUN = Set.of(".log", ".threads", ".jvmOptions");
+
     /** Documentation in a schema or an alert, which is not compared. */
     private static final Set<String> DOCUMENTATION = Set.of("description", "summary");
 
@@ -69,7 +72,9 @@ final class Outcome {
 
     /** Adds the leaves of a document. An element of a list is known by its {@code name} or {@code alert}, or else by its position. */
     Outcome json(String path, JsonNode node) {
-        if (node.isTextual() && node.asText().contains("\n")) {
+        if (OF_ONE_RUN.contains(path)) {
+            field(path, node.getNodeType());
+        } else if (node.isTextual() && node.asText().contains("\n")) {
             node.asText().lines().forEach(line -> field(path, line));
         } else if (node.isEmpty()) {
             field(path, node);
