@@ -37,6 +37,9 @@ serviceAccount:
   create: true
   name: ""
   annotations: {}
+lease:
+  durationSeconds: 15
+  renewDeadlineSeconds: 10
 poll:
   busyMs: 200
   settledMs: 5000

@@ -41,6 +41,15 @@ spec:
               value: {{ include "operator.namespaces" . | quote }}
             - name: QUORATE_LEASE
               value: {{ include "operator.fullname" . }}
+            {{- $duration := (.Values.lease).durationSeconds | default 15 | int }}
+            {{- $deadline := (.Values.lease).renewDeadlineSeconds | default 10 | int }}
+            {{- if lt (sub $duration $deadline) 5 }}
+            {{- fail "lease.durationSeconds must be at least 5 more than lease.renewDeadlineSeconds" }}
+            {{- end }}
+            - name: QUORATE_LEASE_DURATION_MS
+              value: {{ mul $duration 1000 | quote }}
+            - name: QUORATE_LEASE_RENEW_DEADLINE_MS
+              value: {{ mul $deadline 1000 | quote }}
             - name: QUORATE_HTTP
               value: ":8081"
             - name: QUORATE_BUSY_POLL_MS

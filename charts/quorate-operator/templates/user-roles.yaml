@@ -30,6 +30,11 @@ rules:
   - apiGroups: [quorate.dev]
     resources: {{ toJson $readable }}
     verbs: [get, list, watch]
+  # The plugin and the console read from it whether an operator is active.
+  - apiGroups: [coordination.k8s.io]
+    resources: [leases]
+    resourceNames: [{{ include "operator.fullname" . }}]
+    verbs: [get]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole

@@ -277,6 +277,14 @@ rules:
   - "get"
   - "list"
   - "watch"
+- apiGroups:
+  - "coordination.k8s.io"
+  resources:
+  - "leases"
+  resourceNames:
+  - "quorate-quorate-operator"
+  verbs:
+  - "get"
 ---
 apiVersion: "rbac.authorization.k8s.io/v1"
 kind: "ClusterRoleBinding"
@@ -349,6 +357,10 @@ spec:
           value: "*"
         - name: "QUORATE_LEASE"
           value: "quorate-quorate-operator"
+        - name: "QUORATE_LEASE_DURATION_MS"
+          value: "15000"
+        - name: "QUORATE_LEASE_RENEW_DEADLINE_MS"
+          value: "10000"
         - name: "QUORATE_HTTP"
           value: ":8081"
         - name: "QUORATE_BUSY_POLL_MS"
@@ -577,3 +589,59 @@ metadata:
   name: "quorate-quorate-operator"
   namespace: "quorate-system"
 automountServiceAccountToken: false
+---
+apiVersion: "admissionregistration.k8s.io/v1"
+kind: "ValidatingAdmissionPolicy"
+metadata:
+  annotations:
+    argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
+    helm.sh/resource-policy: "keep"
+  labels:
+    app.kubernetes.io/component: "operator"
+    app.kubernetes.io/instance: "quorate"
+    app.kubernetes.io/managed-by: "Helm"
+    app.kubernetes.io/name: "quorate-operator"
+    app.kubernetes.io/part-of: "quorate"
+    app.kubernetes.io/version: "0.5.0"
+    helm.sh/chart: "quorate-operator-0.5.0"
+  name: "claim-policy.quorate.dev"
+spec:
+  failurePolicy: "Fail"
+  matchConstraints:
+    resourceRules:
+    - apiGroups:
+      - "quorate.dev"
+      apiVersions:
+      - "*"
+      operations:
+      - "DELETE"
+      resources:
+      - "ensembles"
+  validations:
+  - expression: "oldObject.?status.?claimPolicy.orValue('Retain') == 'Retain' || oldObject.?spec.?storage.?claimPolicy.orValue('Retain')\
+      \ == 'Delete' || request.?options.?propagationPolicy.orValue('') == 'Orphan'\
+      \ || namespaceObject.?status.?phase.orValue('') == 'Terminating'"
+    message: "the operator has not applied claimPolicy Retain yet, so deleting the\
+      \ Ensemble would delete its PVCs. Check that the operator runs and try again,\
+      \ or keep the PVCs and the Pods with kubectl delete --cascade=orphan"
+    reason: "Forbidden"
+---
+apiVersion: "admissionregistration.k8s.io/v1"
+kind: "ValidatingAdmissionPolicyBinding"
+metadata:
+  annotations:
+    argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
+    helm.sh/resource-policy: "keep"
+  labels:
+    app.kubernetes.io/component: "operator"
+    app.kubernetes.io/instance: "quorate"
+    app.kubernetes.io/managed-by: "Helm"
+    app.kubernetes.io/name: "quorate-operator"
+    app.kubernetes.io/part-of: "quorate"
+    app.kubernetes.io/version: "0.5.0"
+    helm.sh/chart: "quorate-operator-0.5.0"
+  name: "claim-policy.quorate.dev"
+spec:
+  policyName: "claim-policy.quorate.dev"
+  validationActions:
+  - "Deny"

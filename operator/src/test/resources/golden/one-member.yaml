@@ -271,6 +271,7 @@ kind: "Pod"
 metadata:
   annotations:
     cluster-autoscaler.kubernetes.io/safe-to-evict: "true"
+    kubectl.kubernetes.io/default-container: "member"
     note: "b"
     quorate.dev/founded: "false"
     quorate.dev/input-hash: "60d5ad2ab7"
@@ -280,7 +281,7 @@ metadata:
       :{\"note\":\"b\"},\"tolerations\":[{\"key\":\"dedicated\",\"operator\":\"Exists\"\
       }],\"nodeSelector\":{\"disk\":\"ssd\"},\"topologySpreadConstraints\":[],\"priorityClassName\"\
       :\"high\",\"imagePullPolicy\":\"Always\",\"securityContext\":{}}}"
-    quorate.dev/template-revision: "9"
+    quorate.dev/template-revision: "10"
   labels:
     app.kubernetes.io/component: "member"
     app.kubernetes.io/instance: "zk"

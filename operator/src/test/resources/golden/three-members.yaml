@@ -265,10 +265,11 @@ kind: "Pod"
 metadata:
   annotations:
     cluster-autoscaler.kubernetes.io/safe-to-evict: "true"
+    kubectl.kubernetes.io/default-container: "member"
     quorate.dev/founded: "true"
     quorate.dev/input-hash: "f71f66f11a"
     quorate.dev/inputs: "{\"image\":\"quorate/ensemble:0.1.0\"}"
-    quorate.dev/template-revision: "9"
+    quorate.dev/template-revision: "10"
   labels:
     app.kubernetes.io/component: "member"
     app.kubernetes.io/instance: "zk"

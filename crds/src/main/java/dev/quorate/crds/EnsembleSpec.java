@@ -32,7 +32,7 @@ public record EnsembleSpec(
         @ValidationRule(
                 value = "self >= 1 && self <= 99",
                 message = "replicas must be from 1 to 99: choose 3 to tolerate the loss of one member, "
-                        + "or 5 to tolerate the loss of two")
+                        + "or 5 to tolerate the loss of two. To stop all members, set hibernated: true")
         Integer replicas,
 
         @JsonPropertyDescription("The maximum number of voters. Additional members are observers. The limit is 7, "

@@ -3,6 +3,7 @@ package dev.quorate.crds;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import dev.quorate.crds.StorageSpec.ClaimPolicy;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -76,13 +77,24 @@ public record EnsembleStatus(
         @Nullable
         Integer featureLevel,
 
-        @JsonPropertyDescription("What the members' reports and their placement show to be wrong, the most urgent "
+        @JsonPropertyDescription("What is wrong with the members, the spec or the backups, the most urgent "
                 + "first, and at most 10 of each code. A problem need not change a condition. Absent if there is none.")
         @Nullable
         List<ProblemStatus> problems,
 
         @JsonPropertyDescription("How many more failures the ensemble survives. Absent without a quorum.") @Nullable
-        ToleranceStatus tolerance) {
+        ToleranceStatus tolerance,
+
+        @JsonPropertyDescription(
+                "The Lease of the operator that wrote this status, as NAMESPACE/NAME. The status is current "
+                        + "only while that Lease is renewed. Absent if the operator uses none.")
+        @Nullable
+        String operatorLease,
+
+        @JsonPropertyDescription("What the deletion of the Ensemble would do to its PVCs now. After a change of "
+                + "spec.storage.claimPolicy to Retain, it stays Delete until the operator has released them.")
+        @Nullable
+        ClaimPolicy claimPolicy) {
 
     @SuppressWarnings("NullAway") // the decoder passes null for omitted fields
     public EnsembleStatus {
@@ -120,6 +132,8 @@ public record EnsembleStatus(
                 conditions,
                 tls,
                 readyOfDesired,
+                null,
+                null,
                 null,
                 null,
                 null,

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record ProblemStatus(
-        @JsonPropertyDescription("A stable name, such as TenantAtLimit. The alert has it after the prefix Quorate.")
+        @JsonPropertyDescription("A stable name: a problem code such as TenantAtLimit, or a condition's reason.")
         @Required
         String code,
 

@@ -1683,7 +1683,8 @@ spec:
                 type: "integer"
                 x-kubernetes-validations:
                 - message: "replicas must be from 1 to 99: choose 3 to tolerate the\
-                    \ loss of one member, or 5 to tolerate the loss of two"
+                    \ loss of one member, or 5 to tolerate the loss of two. To stop\
+                    \ all members, set hibernated: true"
                   rule: "self >= 1 && self <= 99"
               resources:
                 description: "The CPU and memory of each member, as in a container.\
@@ -1726,6 +1727,13 @@ spec:
                         \ >= 1000000 : self['ephemeral-storage'].matches('^(0|[0-9.]+([MGTPE]i?|[eE][+0-9]+)|[0-9]{4,}(k|Ki)|[0-9]{7,}|[0-9]{10,}m)$'))\
                         \ || (oldSelf.hasValue() && 'ephemeral-storage' in oldSelf.value()\
                         \ && oldSelf.value()['ephemeral-storage'] == self['ephemeral-storage'])"
+                    - message: "resources.limits.memory must be large enough for a\
+                        \ member to start: use a value such as 512Mi or 1Gi"
+                      optionalOldSelf: true
+                      rule: "!('memory' in self) || (type(self['memory']) == int ||\
+                        \ !self['memory'].matches('^([1-9]|[1-5][0-9])Mi?$')) || (oldSelf.hasValue()\
+                        \ && 'memory' in oldSelf.value() && oldSelf.value()['memory']\
+                        \ == self['memory'])"
                   requests:
                     additionalProperties:
                       x-kubernetes-int-or-string: true
@@ -2229,6 +2237,14 @@ spec:
                       \ It has the keys type, provider, host, port, uri and connection-string."
                     type: "string"
                 type: "object"
+              claimPolicy:
+                description: "What the deletion of the Ensemble would do to its PVCs\
+                  \ now. After a change of spec.storage.claimPolicy to Retain, it\
+                  \ stays Delete until the operator has released them."
+                enum:
+                - "Delete"
+                - "Retain"
+                type: "string"
               clientEndpoints:
                 description: "The client address of each member. Join them with commas\
                   \ to get a connect string."
@@ -2340,15 +2356,20 @@ spec:
                 description: "The metadata.generation on which this status is based."
                 format: "int64"
                 type: "integer"
+              operatorLease:
+                description: "The Lease of the operator that wrote this status, as\
+                  \ NAMESPACE/NAME. The status is current only while that Lease is\
+                  \ renewed. Absent if the operator uses none."
+                type: "string"
               problems:
-                description: "What the members' reports and their placement show to\
-                  \ be wrong, the most urgent first, and at most 10 of each code.\
-                  \ A problem need not change a condition. Absent if there is none."
+                description: "What is wrong with the members, the spec or the backups,\
+                  \ the most urgent first, and at most 10 of each code. A problem\
+                  \ need not change a condition. Absent if there is none."
                 items:
                   properties:
                     code:
-                      description: "A stable name, such as TenantAtLimit. The alert\
-                        \ has it after the prefix Quorate."
+                      description: "A stable name: a problem code such as TenantAtLimit,\
+                        \ or a condition's reason."
                       type: "string"
                     limit:
                       description: "The limit that is near or reached."

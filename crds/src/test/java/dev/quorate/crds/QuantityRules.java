@@ -2,6 +2,7 @@ package dev.quorate.crds;
 
 import io.fabric8.kubernetes.api.model.apiextensions.v1.ValidationRule;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.ValidationRuleBuilder;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -15,6 +16,9 @@ final class QuantityRules {
     /** Zero, or about a megabyte and more. Kubernetes itself prints 1.1Gi as 1181116006400m. */
     private static final String BYTES = "^(0|[0-9.]+([MGTPE]i?|[eE][+0-9]+)|[0-9]{4,}(k|Ki)|[0-9]{7,}|[0-9]{10,}m)$";
 
+    /** The JVM alone needs more. A number this small was meant as gigabytes. */
+    private static final String BELOW_60_MB = "^([1-9]|[1-5][0-9])Mi?$";
+
     private static final String CORES = "^[0-9.]+[mun]?$";
 
     private QuantityRules() {}
@@ -25,14 +29,26 @@ final class QuantityRules {
         String bytes = "int(VALUE) == 0 || int(VALUE) >= 1000000";
         String size =
                 " must be a size such as 512Mi or 1Gi: the suffix m means thousandths of a byte, and no suffix means bytes";
-        return List.of(
+        var rules = new ArrayList<>(List.of(
                 rule("cpu", "int(VALUE) >= 0", CORES, path + "cpu must be a number of cores such as 500m or 2"),
                 rule("memory", bytes, BYTES, path + "memory" + size),
-                rule("ephemeral-storage", bytes, BYTES, path + "ephemeral-storage" + size));
+                rule("ephemeral-storage", bytes, BYTES, path + "ephemeral-storage" + size)));
+        if (kind.equals("limits")) {
+            rules.add(unless(
+                    "memory",
+                    "(type(VALUE) == int || !VALUE.matches('" + BELOW_60_MB + "'))",
+                    path + "memory must be large enough for a member to start: use a value such as 512Mi or 1Gi"));
+        }
+        return rules;
     }
 
     private static ValidationRule rule(String resource, String ifNumber, String pattern, String message) {
-        String rule = "!(KEY in self) || (type(VALUE) == int ? " + ifNumber + " : VALUE.matches('" + pattern + "'))"
+        return unless(resource, "(type(VALUE) == int ? " + ifNumber + " : VALUE.matches('" + pattern + "'))", message);
+    }
+
+    /** Returns a rule that refuses a new value unless it is valid. */
+    private static ValidationRule unless(String resource, String isValid, String message) {
+        String rule = "!(KEY in self) || " + isValid
                 + " || (oldSelf.hasValue() && KEY in oldSelf.value() && oldSelf.value()[KEY] == VALUE)";
         return new ValidationRuleBuilder()
                 .withRule(rule.replace("VALUE", "self[KEY]").replace("KEY", "'" + resource + "'"))

@@ -7,6 +7,8 @@ import dev.quorate.cli.terminal.Terminal;
 import dev.quorate.localcluster.Cluster;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -35,12 +37,20 @@ record KubectlQuorate(Cluster cluster) {
     Result run(byte[] input, String... args) {
         var out = new ByteArrayOutputStream();
         var err = new ByteArrayOutputStream();
+        int exitCode = run(input, out, err, args);
+        return new Result(exitCode, out.toByteArray(), err.toString(StandardCharsets.UTF_8));
+    }
+
+    RunningConsole console(String ensemble) throws IOException, InterruptedException {
+        return new RunningConsole(out -> run(new byte[0], out, OutputStream.nullOutputStream(), "ui", ensemble));
+    }
+
+    private int run(byte[] input, OutputStream out, OutputStream err, String... args) {
         var pipes = new Terminal.Devices(Terminal.Device.PIPE, Terminal.Device.PIPE, Terminal.Device.PIPE);
         var terminal = new Terminal(new ByteArrayInputStream(input), out, err, pipes, Map.of("QUORATE_TIMEOUT", "30s"));
         String kubeconfig = "--kubeconfig=" + KubernetesNodes.running().kubeconfig();
         String[] all = Stream.concat(Stream.of(args), Stream.of(kubeconfig, "-n", cluster.namespace()))
                 .toArray(String[]::new);
-        int exitCode = Main.run(terminal, true, all);
-        return new Result(exitCode, out.toByteArray(), err.toString(StandardCharsets.UTF_8));
+        return Main.run(terminal, true, all);
     }
 }

@@ -163,6 +163,15 @@ class ReleaseInstallTest {
     }
 
     private void deleteCrds() {
+        var admission = client.admissionRegistration().v1();
+        admission
+                .validatingAdmissionPolicyBindings()
+                .withName("claim-policy.quorate.dev")
+                .delete();
+        admission
+                .validatingAdmissionPolicies()
+                .withName("claim-policy.quorate.dev")
+                .delete();
         var definitions = client.apiextensions().v1().customResourceDefinitions();
         for (var definition : definitions.list().getItems()) {
             if (definition.getSpec().getGroup().equals("quorate.dev")) {

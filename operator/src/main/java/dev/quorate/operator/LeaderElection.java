@@ -37,7 +37,7 @@ final class LeaderElection {
     private final KubernetesClient client;
     private final Settings.Lease lease;
     private final Consumer<Throwable> onLoss;
-    private final LeaseFence fence = new LeaseFence(InstantSource.system(), System::nanoTime);
+    private final LeaseFence fence;
     private final CountDownLatch shutdown = new CountDownLatch(1);
     private volatile boolean lost;
 
@@ -45,6 +45,7 @@ final class LeaderElection {
     LeaderElection(KubernetesClient client, Settings.Lease lease, Consumer<Throwable> onLoss) {
         this.client = ApiGuard.guard(client, Optional.empty()); // The release comes after the fence has closed.
         this.lease = lease;
+        this.fence = new LeaseFence(lease.times(), InstantSource.system(), System::nanoTime);
         this.onLoss = onLoss;
     }
 
@@ -57,8 +58,8 @@ final class LeaderElection {
         return LeaderElectionConfigurationBuilder.aLeaderElectionConfiguration(lease.name())
                 .withLeaseNamespace(lease.namespace())
                 .withIdentity(lease.identity())
-                .withLeaseDuration(LeaseFence.LEASE_DURATION)
-                .withRenewDeadline(LeaseFence.RENEW_DEADLINE)
+                .withLeaseDuration(lease.times().duration())
+                .withRenewDeadline(lease.times().renewDeadline())
                 .withLeaderCallbacks(new LeaderCallbacks(this::onStartedLeading, fence::close, leader -> {}))
                 .build();
     }
@@ -75,7 +76,7 @@ final class LeaderElection {
                 if (fence.isClosed() && shutdown.getCount() > 0) {
                     lost = true;
                     onLoss.accept(new IllegalStateException("Lost Lease " + lease.name() + ": it was not renewed for "
-                            + LeaseFence.RENEW_DEADLINE.toSeconds() + " seconds, or another operator holds it"));
+                            + lease.times().renewDeadline().toSeconds() + " seconds, or another operator holds it"));
                     return;
                 }
             }

@@ -1,10 +1,9 @@
 package dev.quorate.operator;
 
 import dev.quorate.admin.BuildInfo;
-import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import java.util.Objects;
-import java.util.concurrent.CountDownLatch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,18 +18,26 @@ public final class Main {
     public static void main(String[] args) throws InterruptedException {
         configureLogging();
         log().info("Starting the operator: version={}", BuildInfo.load().text());
-        KubernetesClient client = new KubernetesClientBuilder().build();
-        Operator operator = start(client);
-        var stopped = new CountDownLatch(1);
-        Runtime.getRuntime()
-                .addShutdownHook(new Thread(
-                        () -> {
-                            operator.close();
-                            client.close();
-                            stopped.countDown();
-                        },
-                        "shutdown"));
-        stopped.await();
+        try {
+            Config config = Config.autoConfigure(null);
+            Settings settings = Settings.fromEnvironment(
+                    System.getenv(), Objects.requireNonNullElse(config.getNamespace(), "default"));
+            // Longer times for the Lease help only if a single request may take longer too.
+            settings.lease()
+                    .ifPresent(lease -> config.setRequestTimeout(Math.clamp(
+                            lease.times().callDeadline().toMillis(), config.getRequestTimeout(), Integer.MAX_VALUE)));
+            var supervisor = new Supervisor(
+                    () -> new KubernetesClientBuilder().withConfig(config).build(), settings);
+            Runtime.getRuntime().addShutdownHook(new Thread(supervisor::close, "shutdown"));
+            supervisor.run();
+        } catch (IllegalArgumentException e) {
+            log().error("{}", e.getMessage());
+            System.exit(EXIT_USAGE);
+        } catch (RuntimeException e) {
+            // Kubernetes restarts the container with back-off.
+            log().error("Failed to start: {}", e.getMessage(), e);
+            System.exit(EXIT_FAILED);
+        }
     }
 
     private static void configureLogging() {
@@ -41,32 +48,6 @@ public final class Main {
             log().error("{}", e.getMessage());
             System.exit(EXIT_USAGE);
         }
-    }
-
-    private static Operator start(KubernetesClient client) {
-        try {
-            Settings settings = Settings.fromEnvironment(
-                    System.getenv(), Objects.requireNonNullElse(client.getNamespace(), "default"));
-            Operator operator = Operator.start(client, settings, Main::exitForRestart);
-            log().info(
-                            "Watching Ensembles in {}",
-                            settings.namespaces().isEmpty() ? "all namespaces" : settings.namespaces());
-            return operator;
-        } catch (IllegalArgumentException e) {
-            log().error("{}", e.getMessage());
-            System.exit(EXIT_USAGE);
-            throw e;
-        } catch (RuntimeException e) {
-            // Kubernetes restarts the container with back-off.
-            log().error("Failed to start: {}", e.getMessage(), e);
-            System.exit(EXIT_FAILED);
-            throw e;
-        }
-    }
-
-    private static void exitForRestart(Throwable cause) {
-        log().error("Exiting so that Kubernetes restarts the operator: {}", cause.getMessage(), cause);
-        System.exit(EXIT_FAILED);
     }
 
     /** A static logger would initialize logback before {@link #configureLogging} runs. */

@@ -24,9 +24,6 @@ import io.javaoperatorsdk.operator.api.config.ControllerConfigurationOverrider;
 import io.javaoperatorsdk.operator.processing.Controller;
 import io.javaoperatorsdk.operator.processing.retry.GenericRetry;
 import io.prometheus.client.CollectorRegistry;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,15 +53,18 @@ public final class Operator implements AutoCloseable {
     private static final int MAX_CONCURRENT_RECONCILIATIONS = 16;
 
     private final io.javaoperatorsdk.operator.Operator framework;
+    private final CollectorRegistry registry;
     private final Optional<OperatorHttp> http;
     private final NamespaceAccessMonitor namespaceAccess;
     private final Optional<LeaderElection> election;
 
     private Operator(
             io.javaoperatorsdk.operator.Operator framework,
+            CollectorRegistry registry,
             Optional<OperatorHttp> http,
             NamespaceAccessMonitor namespaceAccess,
             Optional<LeaderElection> election) {
+        this.registry = registry;
         this.framework = framework;
         this.election = election;
         this.http = http;
@@ -106,6 +106,7 @@ public final class Operator implements AutoCloseable {
                 access,
                 fleet,
                 namespaces);
+        settings.lease().ifPresent(lease -> reconciler.reportLease(lease.namespace() + "/" + lease.name()));
         var controllers = new ArrayList<RegisteredController<?>>();
         controllers.add(framework.register(
                 reconciler,
@@ -134,10 +135,11 @@ public final class Operator implements AutoCloseable {
         }
         Optional<OperatorHttp> http = Optional.empty();
         try {
-            http = settings.http().map(address -> serve(address, registry, framework));
+            http = settings.http()
+                    .map(address -> OperatorHttp.start(address, () -> registry, () -> isWatching(framework)));
             framework.start();
             keepSchedulerThread(framework);
-            return new Operator(framework, http, monitor.start(), election);
+            return new Operator(framework, registry, http, monitor.start(), election);
         } catch (RuntimeException e) {
             monitor.close();
             http.ifPresent(OperatorHttp::close);
@@ -156,13 +158,9 @@ public final class Operator implements AutoCloseable {
         }
     }
 
-    private static OperatorHttp serve(
-            InetSocketAddress address, CollectorRegistry registry, io.javaoperatorsdk.operator.Operator framework) {
-        try {
-            return OperatorHttp.start(address, registry, framework.getRuntimeInfo());
-        } catch (IOException e) {
-            throw new UncheckedIOException("Cannot serve health checks and metrics on " + address, e);
-        }
+    private static boolean isWatching(io.javaoperatorsdk.operator.Operator framework) {
+        return framework.getRuntimeInfo().isStarted()
+                && framework.getRuntimeInfo().allEventSourcesAreHealthy();
     }
 
     /**
@@ -252,6 +250,14 @@ public final class Operator implements AutoCloseable {
 
     private static Map<String, String> annotations(Ensemble ensemble) {
         return Objects.requireNonNullElse(ensemble.getMetadata().getAnnotations(), Map.of());
+    }
+
+    boolean isWatching() {
+        return isWatching(framework);
+    }
+
+    CollectorRegistry registry() {
+        return registry;
     }
 
     NamespaceAccessMonitor namespaceAccess() {

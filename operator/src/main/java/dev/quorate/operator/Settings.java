@@ -1,5 +1,6 @@
 package dev.quorate.operator;
 
+import dev.quorate.operator.client.LeaseTimes;
 import dev.quorate.operator.reconcile.access.AccessPolicy;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -35,12 +36,19 @@ public record Settings(
         AccessPolicy access) {
     private static final int HTTP_PORT = 8081;
 
+    /** The shortest renew deadline, and the shortest time from it to the expiry of the Lease. */
+    private static final Duration MIN_LEASE_TIME = Duration.ofSeconds(5);
+
     /**
      * The Lease that elects one active operator.
      *
      * @param identity the unique name of this operator process
      */
-    public record Lease(String namespace, String name, String identity) {}
+    public record Lease(String namespace, String name, String identity, LeaseTimes times) {
+        public Lease(String namespace, String name, String identity) {
+            this(namespace, name, identity, LeaseTimes.DEFAULT);
+        }
+    }
 
     public Settings {
         namespaces = Set.copyOf(namespaces);
@@ -61,6 +69,11 @@ public record Settings(
         return new Settings(namespaces, lease, http, busyPoll, settledPoll, image, toolsImage, access);
     }
 
+    Settings withoutHttp() {
+        return new Settings(
+                namespaces, lease, Optional.empty(), busyPoll, settledPoll, serverImage, toolsImage, access);
+    }
+
     /** Returns the settings of a single operator for these namespaces, without an HTTP port. */
     public static Settings forNamespaces(String... namespaces) {
         return new Settings(
@@ -72,6 +85,7 @@ public record Settings(
      * <ul>
      * <li>{@code QUORATE_NAMESPACES}: comma-separated names, or {@code *} for all; default: the operator's namespace
      * <li>{@code QUORATE_LEASE}: the name of the Lease for leader election; default: none
+     * <li>{@code QUORATE_LEASE_DURATION_MS}, {@code QUORATE_LEASE_RENEW_DEADLINE_MS}: its times; defaults: 15000 and 10000
      * <li>{@code QUORATE_HTTP}: {@code host:port} or {@code :port} for health checks and metrics; default: {@code
      * :8081}
      * <li>{@code QUORATE_BUSY_POLL_MS}, {@code QUORATE_SETTLED_POLL_MS}: the polling periods; defaults: 200 and 5000
@@ -102,7 +116,8 @@ public record Settings(
                         ownNamespace,
                         name,
                         environment.getOrDefault("HOSTNAME", "operator") + "-"
-                                + ProcessHandle.current().pid()));
+                                + ProcessHandle.current().pid(),
+                        leaseTimes(environment)));
         return new Settings(
                 names,
                 lease,
@@ -112,6 +127,23 @@ public record Settings(
                 environment.getOrDefault("QUORATE_SERVER_IMAGE", "").strip(),
                 environment.getOrDefault("QUORATE_TOOLS_IMAGE", "").strip(),
                 AccessPolicy.fromEnvironment(environment, ownNamespace));
+    }
+
+    private static LeaseTimes leaseTimes(Map<String, String> environment) {
+        Duration duration = millis(
+                environment,
+                "QUORATE_LEASE_DURATION_MS",
+                LeaseTimes.DEFAULT.duration().toMillis());
+        Duration deadline = millis(
+                environment,
+                "QUORATE_LEASE_RENEW_DEADLINE_MS",
+                LeaseTimes.DEFAULT.renewDeadline().toMillis());
+        if (deadline.compareTo(MIN_LEASE_TIME) < 0 || duration.minus(deadline).compareTo(MIN_LEASE_TIME) < 0) {
+            throw new IllegalArgumentException("QUORATE_LEASE_RENEW_DEADLINE_MS is " + deadline.toMillis()
+                    + ": write at least 5000, and at least 5000 less than QUORATE_LEASE_DURATION_MS, which is "
+                    + duration.toMillis());
+        }
+        return new LeaseTimes(duration, deadline);
     }
 
     private static InetSocketAddress address(String text) {

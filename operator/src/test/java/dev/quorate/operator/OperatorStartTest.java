@@ -16,8 +16,10 @@ import io.fabric8.zjsonpatch.JsonPatch;
 import io.javaoperatorsdk.operator.OperatorException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashSet;
@@ -28,6 +30,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -53,6 +57,8 @@ class OperatorStartTest {
     private KubernetesClient client;
     private String allowed = "";
     private volatile String forbidden = "nothing";
+    private volatile boolean overloaded;
+    private final AtomicInteger refusedCalls = new AtomicInteger();
     private final Set<String> watches = ConcurrentHashMap.newKeySet();
     private final ObjectNode lease = JSON.createObjectNode();
 
@@ -63,8 +69,12 @@ class OperatorStartTest {
         api.setExecutor(threads);
         api.createContext("/", this::respond);
         api.start();
-        // The client runs on the test's threads, so they do not count as the operator's.
-        client = new KubernetesClientBuilder()
+        client = newClient();
+    }
+
+    /** The client runs on the test's threads, so they do not count as the operator's. */
+    private KubernetesClient newClient() {
+        return new KubernetesClientBuilder()
                 .withTaskExecutor(threads)
                 .withConfig(new ConfigBuilder()
                         .withAutoConfigure(false)
@@ -86,6 +96,11 @@ class OperatorStartTest {
         if ("websocket".equalsIgnoreCase(exchange.getRequestHeaders().getFirst("Upgrade"))) {
             exchange.sendResponseHeaders(200, -1); // Makes the client fall back to a watch over plain HTTP.
             exchange.close();
+            return;
+        }
+        if (overloaded) {
+            refusedCalls.incrementAndGet();
+            send(exchange, 503, "{\"kind\":\"Status\",\"status\":\"Failure\",\"code\":503}");
             return;
         }
         String path = exchange.getRequestURI().getPath();
@@ -218,7 +233,74 @@ class OperatorStartTest {
         assertThat(lost).as("a requested shutdown is not a loss").isNotDone();
     }
 
-    /** In production the callback exits the process, and the shutdown hook closes the operator on another thread. */
+    @Test
+    void replicaThatLosesItsLeaseStandsByAndTakesItAgain() {
+        try (var supervisor = new Supervisor(this::newClient, WITH_LEASE)) {
+            Future<?> running = run(supervisor);
+            await().atMost(LIMIT).until(() -> lease("holderIdentity").equals("me"));
+
+            giveLeaseToAnotherOperator();
+
+            // The other operator never renews the Lease.
+            await().atMost(LIMIT.multipliedBy(3))
+                    .until(() -> lease("holderIdentity").equals("me"));
+            assertThat(running).isNotDone();
+        }
+    }
+
+    @Test
+    void overloadedApiServerDelaysTheStartAndTheProcessStaysLive() throws IOException {
+        overloaded = true;
+        var settings = new Settings(
+                SETTINGS.namespaces(),
+                SETTINGS.lease(),
+                Optional.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)),
+                SETTINGS.busyPoll(),
+                SETTINGS.settledPoll());
+        try (var supervisor = new Supervisor(this::newClient, settings)) {
+            Future<?> running = run(supervisor);
+            await().atMost(LIMIT).until(() -> refusedCalls.get() >= 2);
+            assertThat(probe(supervisor, "/livez")).isEqualTo(200);
+            assertThat(probe(supervisor, "/readyz")).isEqualTo(503);
+
+            overloaded = false;
+
+            await().atMost(LIMIT.multipliedBy(3)).until(() -> probe(supervisor, "/readyz") == 200);
+            assertThat(running).isNotDone();
+        }
+    }
+
+    @Test
+    void missingPermissionStillEndsTheFirstStart() {
+        forbidden = "/pods";
+        try (var supervisor = new Supervisor(this::newClient, SETTINGS)) {
+            assertThat(run(supervisor))
+                    .failsWithin(LIMIT)
+                    .withThrowableThat()
+                    .withCauseInstanceOf(OperatorException.class);
+        }
+    }
+
+    private Future<?> run(Supervisor supervisor) {
+        return threads.submit(() -> {
+            supervisor.run();
+            return supervisor;
+        });
+    }
+
+    private static int probe(Supervisor supervisor, String path) throws IOException {
+        var call = (HttpURLConnection)
+                URI.create("http://127.0.0.1:" + supervisor.httpPort().orElseThrow() + path)
+                        .toURL()
+                        .openConnection();
+        try {
+            return call.getResponseCode();
+        } finally {
+            call.disconnect();
+        }
+    }
+
+    /** The supervisor closes the operator on another thread than the callback's. */
     @Test
     void operatorThatLosesItsLeaseShutsDown() {
         var running = new CompletableFuture<Operator>();

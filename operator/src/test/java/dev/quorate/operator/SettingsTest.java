@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -49,5 +50,20 @@ class SettingsTest {
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(key)
                 .hasMessageContaining("write");
+    }
+
+    @Test
+    void leaseTimesKeepAMargin() {
+        var environment = new HashMap<>(Map.of("QUORATE_LEASE", "l", "QUORATE_LEASE_RENEW_DEADLINE_MS", "50000"));
+        assertThatThrownBy(() -> Settings.fromEnvironment(environment, "ns"))
+                .hasMessageContaining("QUORATE_LEASE_DURATION_MS");
+
+        environment.put("QUORATE_LEASE_DURATION_MS", "60000");
+        assertThat(Settings.fromEnvironment(environment, "ns")
+                        .lease()
+                        .orElseThrow()
+                        .times()
+                        .callDeadline())
+                .hasSeconds(20);
     }
 }

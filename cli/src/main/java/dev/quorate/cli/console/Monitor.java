@@ -2,10 +2,12 @@ package dev.quorate.cli.console;
 
 import dev.quorate.admin.MemberStatus;
 import dev.quorate.admin.diagnosis.Lag;
+import dev.quorate.admin.diagnosis.Problem;
 import dev.quorate.admin.diagnosis.Tolerance;
 import dev.quorate.cli.connect.Admin;
 import dev.quorate.cli.connect.MemberReport;
 import dev.quorate.cli.kube.OperatorView;
+import dev.quorate.cli.kube.Verdict;
 import dev.quorate.cli.operate.EnsembleReport;
 import dev.quorate.cli.terminal.CliException;
 import java.time.Duration;
@@ -70,6 +72,8 @@ final class Monitor {
                 all.watchedSinceMs(),
                 all.failure(),
                 all.members(),
+                all.level(),
+                all.title(),
                 all.findings(),
                 all.tolerance(),
                 all.tenants(),
@@ -96,7 +100,7 @@ final class Monitor {
     }
 
     private State poll() {
-        List<Overview.Finding> findings = List.of();
+        List<Problem> findings = null;
         Tolerance tolerance = null;
         var members = new ArrayList<Overview.Member>();
         OperatorView kubernetes = null;
@@ -108,7 +112,7 @@ final class Monitor {
             reports = admin.poll();
             EnsembleReport report = examine(admin, reports, members);
             Admin.requireResponse(reports);
-            findings = report.findings().stream().map(Overview.Finding::of).toList();
+            findings = report.findings();
             tolerance = report.tolerance();
         } catch (RuntimeException e) {
             failure = Failure.of(e);
@@ -118,13 +122,18 @@ final class Monitor {
         if (kubernetes != null) {
             timeline.onOperatorView(nowMs, kubernetes);
         }
+        Verdict verdict = kubernetes == null
+                ? Verdict.of(findings, null, null)
+                : Verdict.of(findings, kubernetes.ensemble(), kubernetes.operatorAbsence());
         return new State(
                 new Overview(
                         nowMs,
                         startedMs,
                         failure,
                         members,
-                        findings,
+                        verdict.level(),
+                        verdict.title(),
+                        verdict.problems().stream().map(Overview.Finding::of).toList(),
                         tolerance,
                         failure == null ? tenants : List.of(),
                         List.copyOf(samples),

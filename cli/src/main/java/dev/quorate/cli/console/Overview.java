@@ -1,9 +1,10 @@
 package dev.quorate.cli.console;
 
-import dev.quorate.admin.diagnosis.Problem;
 import dev.quorate.admin.diagnosis.Tolerance;
 import dev.quorate.cli.kube.OperatorView;
+import dev.quorate.cli.kube.Verdict;
 import dev.quorate.cli.operate.EnsembleReport;
+import dev.quorate.crds.ProblemStatus;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,8 @@ record Overview(
         long watchedSinceMs,
         @Nullable Failure failure,
         List<Member> members,
+        Verdict.Level level,
+        String title,
         List<Finding> findings,
         @Nullable Tolerance tolerance,
         List<TenantUse> tenants,
@@ -34,19 +37,19 @@ record Overview(
             @Nullable Double requestsPerSecond,
             @Nullable Double fsyncMs) {}
 
-    /** A {@link Problem} as the pages read it. */
+    /** A problem of the {@link Verdict} as the pages read it. */
     record Finding(
-            Problem.Code code,
+            String code,
             boolean critical,
             @Nullable Integer member,
             @Nullable String tenant,
             @Nullable String limit,
             String sentence,
             String nextStep) {
-        static Finding of(Problem problem) {
+        static Finding of(ProblemStatus problem) {
             return new Finding(
                     problem.code(),
-                    problem.severity() == Problem.Severity.CRITICAL,
+                    Verdict.isCritical(problem),
                     problem.member(),
                     problem.tenant(),
                     problem.limit(),

@@ -17,6 +17,7 @@ import dev.quorate.crds.Ensemble;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -47,14 +48,16 @@ public final class EnsembleStatusCommand extends KubeCommand {
             List<String> problems,
             String nextStep,
             List<Problem> findings,
-            @Nullable Tolerance tolerance) {}
+            @Nullable Tolerance tolerance,
+            Verdict verdict) {}
 
     @Override
     protected void run() throws InterruptedException {
         watch.repeat(terminal(), output, StatusCommand.INTERVAL, () -> {
             Ensemble ensemble = kube().ensemble();
             EnsembleReport members = askMembers();
-            return () -> print(ensemble, members);
+            String absence = OperatorLease.absence(kube().client(), ensemble);
+            return () -> print(ensemble, members, absence);
         });
     }
 
@@ -71,9 +74,8 @@ public final class EnsembleStatusCommand extends KubeCommand {
         return EnsembleReport.ofFailure(failure.getMessage(), Platform.KUBERNETES);
     }
 
-    private void print(Ensemble ensemble, EnsembleReport members) {
-        boolean ready = isObserved(ensemble)
-                && condition(ensemble, "Ready", Condition.Status.True).isPresent();
+    private void print(Ensemble ensemble, EnsembleReport members, @Nullable String operatorAbsence) {
+        boolean ready = isReady(ensemble);
         var result = new Result(
                 ensemble.getMetadata().getNamespace(),
                 ensemble.getMetadata().getName(),
@@ -81,13 +83,24 @@ public final class EnsembleStatusCommand extends KubeCommand {
                 conditions(ensemble),
                 members.members(),
                 members.problems(),
-                nextStep(ensemble, members.healthy()),
+                operatorAbsence == null ? nextStep(ensemble, members.healthy()) : Verdict.NO_OPERATOR_STEP,
                 members.findings(),
-                members.tolerance());
+                members.tolerance(),
+                Verdict.of(members.members().isEmpty() ? null : members.findings(), ensemble, operatorAbsence));
         if (output.isJson()) {
             terminal().printJson(result);
         } else {
+            if (operatorAbsence != null) {
+                terminal().note(operatorAbsence + ". The conditions below are outdated.");
+            }
             printScreen(ensemble, members, result.nextStep());
+            terminal().flush();
+            terminal()
+                    .note("Verdict: " + result.verdict().title()
+                            + result.verdict().problems().stream()
+                                    .map(problem -> ", " + problem.code())
+                                    .distinct()
+                                    .collect(Collectors.joining()));
         }
         if (!result.healthy()) {
             throw new CliException(
@@ -121,6 +134,11 @@ public final class EnsembleStatusCommand extends KubeCommand {
             terminal().flush();
             terminal().note("The operator does not resolve the warnings above. Each names its own next step.");
         }
+    }
+
+    static boolean isReady(Ensemble ensemble) {
+        return isObserved(ensemble)
+                && condition(ensemble, "Ready", Condition.Status.True).isPresent();
     }
 
     private static boolean isObserved(Ensemble ensemble) {

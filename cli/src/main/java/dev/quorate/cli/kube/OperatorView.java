@@ -1,5 +1,6 @@
 package dev.quorate.cli.kube;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import dev.quorate.crds.Condition;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleNames;
@@ -17,12 +18,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param nextStep the message of the most urgent condition
  * @param rollout null unless the Ensemble follows one
+ * @param operatorAbsence the sentence that no operator is active, or null
  */
 public record OperatorView(
         List<Condition> conditions,
         String nextStep,
         List<MemberPod> pods,
-        @Nullable RolloutView rollout) {
+        @Nullable RolloutView rollout,
+        @JsonIgnore Ensemble ensemble,
+        @JsonIgnore @Nullable String operatorAbsence) {
     /** @param state {@code Ready}, {@code Terminating}, why the container waits, or else the Pod's phase */
     public record MemberPod(
             String name,
@@ -41,20 +45,24 @@ public record OperatorView(
                         .withLabels(EnsembleNames.memberLabels(kube.name()))
                         .list()
                         .getItems(),
-                RolloutView.fetch(kube.client(), ensemble));
+                RolloutView.fetch(kube.client(), ensemble),
+                OperatorLease.absence(kube.client(), ensemble));
     }
 
-    static OperatorView of(Ensemble ensemble, List<Pod> pods, @Nullable RolloutView rollout) {
+    static OperatorView of(
+            Ensemble ensemble, List<Pod> pods, @Nullable RolloutView rollout, @Nullable String operatorAbsence) {
         return new OperatorView(
                 KubeCommand.conditions(ensemble),
-                EnsembleStatusCommand.nextStep(ensemble, true),
+                operatorAbsence == null ? EnsembleStatusCommand.nextStep(ensemble, true) : "None.",
                 pods.stream()
                         .map(OperatorView::describe)
                         .sorted(Comparator.comparingInt(
                                         (MemberPod pod) -> pod.name().length())
                                 .thenComparing(MemberPod::name))
                         .toList(),
-                rollout);
+                rollout,
+                ensemble,
+                operatorAbsence);
     }
 
     private static MemberPod describe(Pod pod) {

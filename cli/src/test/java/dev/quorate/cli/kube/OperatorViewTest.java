@@ -28,6 +28,7 @@ class OperatorViewTest {
                                 "{containerStatuses: [{name: member, restartCount: 3, state: {waiting: {reason: CrashLoopBackOff}}}]}"),
                         pod("zk-9", "old", "{conditions: [{type: Ready, status: 'True'}]}"),
                         pod("zk-11", "new", "{phase: Pending}")),
+                null,
                 null);
 
         assertThat(view.nextStep()).isEqualTo("Restarting zk-10");

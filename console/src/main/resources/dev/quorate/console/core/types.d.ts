@@ -97,6 +97,8 @@ export type Overview = {
   watchedSinceMs: number;
   failure: Failure | null;
   members: Member[];
+  level: 'healthy' | 'unready' | 'warning' | 'critical';
+  title: string;
   findings: Finding[];
   tolerance: Tolerance | null;
   tenants: TenantUse[];

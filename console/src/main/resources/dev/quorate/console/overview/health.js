@@ -1,6 +1,8 @@
-// Sums up the ensemble's list of problems in a word and a sentence.
+// Shows the server's verdict on the ensemble, with a sentence about its members.
 import { count } from '../logic/format.js';
 /** @import { Finding, MemberStatus, Overview } from '../core/types.js' */
+
+const TONES = /** @type {const} */ ({ healthy: 'good', unready: 'plain', warning: 'warn', critical: 'bad' });
 
 /** @param {MemberStatus | null} status */
 export const isServing = (status) => Boolean(status?.inSync && status.stayOutReason === null);
@@ -21,21 +23,12 @@ export function survives({ tolerance, kubernetes }) {
 }
 
 /** @param {Overview} overview @returns {{ tone: import('../widgets/controls.js').Tone, title: string, text: string }} */
-export function health({ failure, members, findings, kubernetes }) {
-  if (failure) return { tone: kubernetes ? 'bad' : 'plain', title: 'No status', text: 'No member answers.' };
+export function health({ failure, members, level, title, kubernetes }) {
+  if (failure) return { tone: kubernetes ? TONES[level] : 'plain', title, text: 'No member answers.' };
   const serving = members.filter((member) => isServing(member.row.status));
   const leader = serving.find((member) => member.row.status?.role === 'leader')?.row;
   const text =
     `${serving.length} of ${count(members.length, 'member')} serving` +
     (leader ? ` · member ${leader.id} leads epoch ${leader.status?.epoch}` : '');
-  if (lacksQuorum(findings)) return { tone: 'bad', title: 'No quorum', text };
-  if (findings.length > 0) {
-    return {
-      tone: findings.some((finding) => finding.critical) ? 'bad' : 'warn',
-      title: count(findings.length, 'problem'),
-      text,
-    };
-  }
-  const degraded = kubernetes?.conditions.some(({ type, status }) => type === 'Degraded' && status === 'True');
-  return degraded ? { tone: 'warn', title: 'Degraded', text } : { tone: 'good', title: 'Healthy', text };
+  return { tone: TONES[level], title, text };
 }

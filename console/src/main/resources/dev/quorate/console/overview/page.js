@@ -167,8 +167,8 @@ export const overviewPage = component([], () => () => {
     summary(state),
     el(
       '.stack.problems',
-      failureNotice(state.failure),
       state.findings.map(problem),
+      failureNotice(state.failure),
       state.kubernetes && operatorStep(state.kubernetes),
     ),
     state.members.length > 0 && membersCard(state),

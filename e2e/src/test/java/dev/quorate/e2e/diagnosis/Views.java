@@ -2,25 +2,23 @@ package dev.quorate.e2e.diagnosis;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.quorate.admin.Routes;
+import dev.quorate.admin.diagnosis.Problem;
 import dev.quorate.cli.command.CliCommand;
 import dev.quorate.cli.console.UiCommand;
 import dev.quorate.cli.operate.StatusCommand;
 import dev.quorate.cli.terminal.Terminal;
 import dev.quorate.crds.ProblemStatus;
+import dev.quorate.e2e.RunningConsole;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -33,6 +31,9 @@ record Views(StagedEnsemble ensemble) {
     List<String> ofEnsemble() {
         return Objects.requireNonNullElse(ensemble.status().problems(), List.<ProblemStatus>of()).stream()
                 .map(ProblemStatus::code)
+                // The commands here reach only the members. VerdictTableTest covers the operator's own reasons.
+                .filter(name -> Arrays.stream(Problem.Code.values())
+                        .anyMatch(code -> code.name().equals(name)))
                 .toList();
     }
 
@@ -44,19 +45,10 @@ record Views(StagedEnsemble ensemble) {
     }
 
     List<String> ofConsole() throws IOException, InterruptedException {
-        var out = new ByteArrayOutputStream();
-        Thread console = Thread.ofPlatform().start(() -> run(new UiCommand(), out));
-        try (var http = HttpClient.newHttpClient()) {
-            await().atMost(StagedEnsemble.LIMIT).until(() -> out.toString(UTF_8).endsWith("\n"));
-            String[] address = out.toString(UTF_8).strip().split("/#token=", 2);
-            String key = post(http, address[0], "sign-in", address[1], "");
-            String reply = post(http, address[0], "overview", key, "{\"timeMs\":0}");
-            JsonNode overview = JSON.readTree(reply.lines().toList().getLast()).required("result");
-            assertThat(overview.hasNonNull("failure")).as(reply).isFalse();
+        try (var console = new RunningConsole(out -> run(new UiCommand(), out))) {
+            JsonNode overview = console.overview();
+            assertThat(overview.hasNonNull("failure")).as(overview.toString()).isFalse();
             return codes(overview);
-        } finally {
-            console.interrupt();
-            console.join();
         }
     }
 
@@ -77,15 +69,6 @@ record Views(StagedEnsemble ensemble) {
 
     private static List<String> codes(JsonNode report) {
         return report.required("findings").findValuesAsText("code");
-    }
-
-    private static String post(HttpClient http, String origin, String call, String secret, String body)
-            throws IOException, InterruptedException {
-        var request = HttpRequest.newBuilder(URI.create(origin + "/api/" + call))
-                .header("Authorization", "Bearer " + secret)
-                .header("Origin", origin)
-                .POST(HttpRequest.BodyPublishers.ofString(body));
-        return http.send(request.build(), HttpResponse.BodyHandlers.ofString()).body();
     }
 
     /** A problem or an interrupt ends a command with an exception, so its output is what counts. */

@@ -7,6 +7,7 @@ import dev.quorate.crds.Condition;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.e2e.Clusters;
 import dev.quorate.operator.Operator;
+import dev.quorate.operator.reconcile.ProblemStatuses;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.Resource;
@@ -89,6 +90,8 @@ class FaultIsolationTest {
                                 .doesNotContain("Stalled"));
         await().atMost(ModelCluster.SETTLED_WITHIN).until(cluster::isSettled);
         assertThat(ready("zk").status()).isEqualTo(Condition.Status.True);
+        assertThat(ProblemStatuses.of(ensemble("zk").require().getStatus()))
+                .noneMatch(problem -> problem.code().equals("InvalidSpec"));
         assertThat(cluster.pods())
                 .extracting(pod -> pod.getMetadata().getUid())
                 .isEqualTo(pods.stream().map(pod -> pod.getMetadata().getUid()).toList());
@@ -185,6 +188,8 @@ class FaultIsolationTest {
             assertThat(ready(name).status()).isEqualTo(Condition.Status.False);
             assertThat(ready(name).reason()).isEqualTo(reason);
             assertThat(ready(name).message()).contains(texts);
+            assertThat(ensemble(name).require().getStatus().problems())
+                    .anyMatch(problem -> problem.code().equals(reason));
             assertThat(client.v1().events().list().getItems())
                     .anyMatch(event -> event.getInvolvedObject().getName().equals(name)
                             && event.getType().equals("Warning")

@@ -3,6 +3,8 @@ package dev.quorate.operator.act;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.quorate.crds.Ensemble;
+import dev.quorate.crds.EnsembleStatus;
+import dev.quorate.crds.StorageSpec.ClaimPolicy;
 import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.config.Credentials;
 import dev.quorate.operator.desired.meta.ClusterIdentity;
@@ -22,6 +24,8 @@ import io.fabric8.certmanager.api.model.v1.Certificate;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.ServicePort;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -102,7 +106,8 @@ public final class Actuator {
             case Step.RecordNodes recording -> pvcAnnotations.recordNodes(recording, names, owner);
             case Step.RecordRequirementsMet met -> annotate(Labels.REQUIREMENTS_MET, met.value(), names, owner);
             case Step.RecordInputs recording -> pvcAnnotations.recordInputs(recording, names, owner);
-            case Step.SetPvcOwners own -> setOwners(own.pvcs(), names);
+            case Step.SetPvcOwners own -> setOwners(own.pvcs(), names, owner);
+            case Step.Adopt adopt -> new OwnerPatches(api).adopt(adopt, names, owner);
             case Step.UpdateMetadata update -> new MetadataPatches(client).update(update, names);
             case Step.StopMembers stop -> members.stopAll(stop, names, owner);
             case Step.LabelPods label -> label(label, names);
@@ -120,7 +125,7 @@ public final class Actuator {
             case Step.DeleteRemovedPod deletion -> members.deleteRemovedPod(deletion, names);
             case Step.MarkPvcsRemoved markRemoved -> members.markPvcsRemoved(markRemoved, names);
             case Step.UnmarkPvcs unmark -> members.unmarkPvcs(unmark, names);
-            case Step.DeletePvc delete -> members.deletePvc(delete, names);
+            case Step.DeletePvc delete -> members.deletePvc(delete, names, owner);
             case Step.DeleteUnboundPvcs delete -> members.deleteUnboundPvcs(delete, names);
             case Step.ExpandPvc expand -> members.expandPvc(expand, names);
             case Step.RequestBackup request -> requestBackup(request);
@@ -273,7 +278,30 @@ public final class Actuator {
         if (VoterBudget.isLowered(object, before)) {
             throw new StaleViewException("The disruption budget now covers more voters than planned");
         }
+        if (object instanceof Service desired && before instanceof Service live) {
+            restorePortNumbers(desired, live);
+        }
         return patch(object, before, held);
+    }
+
+    /** An apply identifies a port by its number, so it would add a second port with the name of an edited one. */
+    private void restorePortNumbers(Service desired, Service live) {
+        boolean edited = false;
+        for (ServicePort wanted : desired.getSpec().getPorts()) {
+            for (ServicePort port : live.getSpec().getPorts()) {
+                if (wanted.getName().equals(port.getName()) && !wanted.getPort().equals(port.getPort())) {
+                    port.setPort(wanted.getPort());
+                    edited = true;
+                }
+            }
+        }
+        if (edited) {
+            ObjectNode patch = mapper.createObjectNode();
+            ApiCalls.metadata(patch).put("resourceVersion", live.getMetadata().getResourceVersion());
+            patch.putObject("spec")
+                    .set("ports", mapper.valueToTree(live.getSpec().getPorts()));
+            client.resource(live).patch(ApiCalls.merge(FIELD_MANAGER), patch.toString());
+        }
     }
 
     /**
@@ -383,7 +411,15 @@ public final class Actuator {
         return true;
     }
 
-    private boolean setOwners(List<Ownership> ownerships, ResourceNames names) {
+    private boolean setOwners(List<Ownership> ownerships, ResourceNames names, Owner ensemble) {
+        if (ownerships.stream().anyMatch(ownership -> ownership.owner() != null)) {
+            EnsembleStatus status =
+                    api.liveEnsembleThatDeletesPvcs(names, ensemble).getStatus();
+            // The admission policy reads the status, so that must announce an owner before a PVC with data gets one.
+            if (status != null && status.claimPolicy() == ClaimPolicy.Retain) {
+                throw new StaleViewException("status.claimPolicy is not Delete yet");
+            }
+        }
         for (Ownership ownership : ownerships) {
             ObjectNode patch = mapper.createObjectNode();
             // The patch replaces the whole list, so it must fail if the list has changed since it was read.

@@ -3,6 +3,7 @@ package dev.quorate.operator.act;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.quorate.crds.Ensemble;
+import dev.quorate.crds.StorageSpec.ClaimPolicy;
 import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.desired.meta.ResourceNames;
@@ -64,6 +65,15 @@ final class ApiCalls {
                 || !ensemble.getMetadata().getUid().equals(owner.uid())
                 || ensemble.getMetadata().getDeletionTimestamp() != null) {
             throw new StaleViewException("Ensemble " + names.ensemble() + " was deleted");
+        }
+        return ensemble;
+    }
+
+    /** Like {@link #liveEnsemble}, for a step that {@code claimPolicy: Delete} alone allows. */
+    Ensemble liveEnsembleThatDeletesPvcs(ResourceNames names, Owner owner) {
+        Ensemble ensemble = liveEnsemble(names, owner);
+        if (ensemble.getSpec() == null || ensemble.getSpec().storage().claimPolicy() != ClaimPolicy.Delete) {
+            throw new StaleViewException("spec.storage.claimPolicy is no longer Delete");
         }
         return ensemble;
     }

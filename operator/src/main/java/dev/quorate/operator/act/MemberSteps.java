@@ -401,7 +401,8 @@ final class MemberSteps {
         return true;
     }
 
-    boolean deletePvc(Step.DeletePvc step, ResourceNames names) {
+    boolean deletePvc(Step.DeletePvc step, ResourceNames names, Owner owner) {
+        api.liveEnsembleThatDeletesPvcs(names, owner);
         checkNotMembers(List.of(step.id()), step.leader());
         PersistentVolumeClaim pvc = api.client()
                 .persistentVolumeClaims()

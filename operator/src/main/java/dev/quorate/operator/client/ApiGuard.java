@@ -25,9 +25,6 @@ public final class ApiGuard implements GuardedHttpClient.Guard {
     /** The library's default of 10 would go on long after the deadline. A failed reconciliation is retried anyway. */
     private static final int MAX_RETRIES = 2;
 
-    /** Leaves time for another renewal if one hangs. */
-    private static final Duration LEASE_CALL_DEADLINE = Duration.ofSeconds(4);
-
     private final KubernetesSerialization serialization;
     private final Optional<LeaseFence> fence;
     private final Duration callDeadline;
@@ -82,7 +79,9 @@ public final class ApiGuard implements GuardedHttpClient.Guard {
 
     @Override
     public Duration deadline(HttpRequest request) {
-        return LeaseInterceptor.isLease(request) ? LEASE_CALL_DEADLINE : callDeadline;
+        return LeaseInterceptor.isLease(request)
+                ? fence.map(LeaseFence::times).orElse(LeaseTimes.DEFAULT).callDeadline()
+                : callDeadline;
     }
 
     /** The election writes the Lease only to acquire or renew it, and the framework reports neither renew time. */

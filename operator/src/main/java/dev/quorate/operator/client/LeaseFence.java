@@ -10,33 +10,37 @@ import org.jspecify.annotations.Nullable;
  * Decides whether this operator still holds the leader election Lease and may therefore act: it may while the fence is
  * open. The fence uses this process's own clocks, so it closes even if the API server does not respond.
  *
- * <p>Another operator may take the Lease {@link #LEASE_DURATION} after its renew time. The fence closes {@link
- * #RENEW_DEADLINE} after that time, and the difference covers requests in flight and clock skew between nodes. The
- * fence opens with the first write of the Lease. Once it has closed, it never opens again.
+ * <p>Another operator may take the Lease {@link LeaseTimes#duration} after its renew time. The fence closes {@link
+ * LeaseTimes#renewDeadline} after that time. The fence opens with the first write of the Lease. Once it has closed, it never opens again.
  */
 public final class LeaseFence {
-    public static final Duration LEASE_DURATION = Duration.ofSeconds(15);
-    public static final Duration RENEW_DEADLINE = Duration.ofSeconds(10);
-
     /** The wall clock may be set back, and the monotonic clock may stop with its machine, so either ends a term. */
     private record Term(Instant end, long endNs) {}
 
+    private final LeaseTimes times;
     private final InstantSource wallClock;
     private final LongSupplier clockNs;
     private @Nullable Term term;
     private boolean closed;
 
     /** @param clockNs a monotonic clock */
-    public LeaseFence(InstantSource wallClock, LongSupplier clockNs) {
+    public LeaseFence(LeaseTimes times, InstantSource wallClock, LongSupplier clockNs) {
+        this.times = times;
         this.wallClock = wallClock;
         this.clockNs = clockNs;
+    }
+
+    LeaseTimes times() {
+        return times;
     }
 
     /** Records that the API server has stored the Lease with this operator as its holder. */
     synchronized void onRenewed(Instant renewTime) {
         if (!isClosed()) {
-            Instant end = renewTime.plus(RENEW_DEADLINE);
-            long leftNs = Math.min(Duration.between(wallClock.instant(), end).toNanos(), RENEW_DEADLINE.toNanos());
+            Instant end = renewTime.plus(times.renewDeadline());
+            long leftNs = Math.min(
+                    Duration.between(wallClock.instant(), end).toNanos(),
+                    times.renewDeadline().toNanos());
             term = new Term(end, clockNs.getAsLong() + leftNs);
         }
     }

@@ -53,7 +53,7 @@ import org.jspecify.annotations.Nullable;
 /** Builds the Pod of one member. */
 public final class Pods {
     /** Incremented when the operator's part of the template changes. A member gets it when its Pod is next created. */
-    static final int TEMPLATE_REVISION = 9;
+    static final int TEMPLATE_REVISION = 10;
 
     static final String CONTAINER = EnsembleNames.MEMBER_CONTAINER;
 
@@ -157,6 +157,8 @@ public final class Pods {
         var annotations = new TreeMap<String, String>();
         // The data is on a PVC and the PodDisruptionBudget protects the quorum, so the autoscaler may evict the Pod.
         annotations.put("cluster-autoscaler.kubernetes.io/safe-to-evict", "true");
+        // A webhook may put its sidecar first, where kubectl logs and exec would select it.
+        annotations.put("kubectl.kubernetes.io/default-container", CONTAINER);
         annotations.putAll(Objects.requireNonNullElse(template.annotations(), Map.of()));
         annotations.put(Labels.FOUNDED, Boolean.toString(bootstrapped));
         annotations.put(Labels.INPUT_HASH, InputHash.of(spec));

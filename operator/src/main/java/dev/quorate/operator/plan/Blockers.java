@@ -1,19 +1,14 @@
 package dev.quorate.operator.plan;
 
-import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.SpecCheck;
 import dev.quorate.operator.desired.config.Credentials;
 import dev.quorate.operator.desired.meta.ClusterIdentity;
-import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.plan.state.Explanation;
 import dev.quorate.operator.plan.state.IdentityResolver;
 import dev.quorate.operator.plan.state.ObservedPvc;
-import dev.quorate.operator.plan.state.ObservedPvc.PvcOwner;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.state.Problem.Reason;
-import io.fabric8.kubernetes.api.model.HasMetadata;
-import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Secret;
 import java.util.List;
 import java.util.Optional;
@@ -22,7 +17,7 @@ import java.util.stream.Stream;
 
 /**
  * Detects the problems that stop the planner because it cannot tell what is safe: an invalid spec, PVCs that disagree
- * about their cluster, the loss of all PVCs, a needed object with another owner, and missing credentials. While one
+ * about their cluster, the loss of all PVCs, and missing credentials. While one
  * applies, running members are left alone.
  */
 final class Blockers {
@@ -130,73 +125,16 @@ final class Blockers {
                 + observed.names().ensemble() + " ";
     }
 
-    /** Reports an object that has one of the ensemble's names but another owner. The operator never modifies it. */
-    static Optional<Problem> foreignObject(ObservedState observed) {
-        Optional<DesiredState> desired = Diagnosis.desired(observed);
-        if (desired.isEmpty()) {
-            return Optional.empty();
-        }
-        Stream<String> objects = Stream.of(
-                        desired.get().prerequisites(),
-                        desired.get().supportingObjects(1),
-                        List.of(desired.get().binding()))
-                .flatMap(List::stream)
-                .flatMap(like -> observed.live(like).stream())
-                .filter(live -> isForeign(observed, live))
-                .map(Blockers::name);
-        Stream<String> secret = observed.live("Secret", observed.names().credentials()).stream()
-                .filter(live -> controller(live)
-                        .filter(owner -> !owner.getUid().equals(observed.owner().uid()))
-                        .isPresent())
-                .map(Blockers::name);
-        // A terminating Pod, which may stay forever on a lost node, blocks only the member with the same name.
-        Stream<String> pods = observed.pods().values().stream()
-                .filter(pod -> !pod.ours() && !pod.terminating())
-                .map(pod -> "Pod " + pod.name());
-        Stream<String> pvcs = observed.memberPvcs().stream()
-                .filter(pvc -> pvc.ownership().owner() == PvcOwner.ANOTHER)
-                .map(pvc -> "PersistentVolumeClaim " + pvc.name());
-        return Stream.of(objects, secret, pods, pvcs)
-                .flatMap(names -> names)
-                .findFirst()
-                .map(name -> new Problem(
-                        Reason.ForeignObject,
-                        name + " has a name that this ensemble needs, but "
-                                + "another owner. The operator does not modify it. Wait until it is gone, delete it, or rename "
-                                + "the Ensemble"));
-    }
-
-    private static boolean isForeign(ObservedState observed, HasMetadata live) {
-        return controller(live)
-                .map(owner -> !owner.getUid().equals(observed.owner().uid()))
-                .orElseGet(() -> !observed.names()
-                        .ensemble()
-                        .equals(live.getMetadata().getLabels().get(Labels.ENSEMBLE)));
-    }
-
-    private static Optional<OwnerReference> controller(HasMetadata object) {
-        return object.getMetadata().getOwnerReferences().stream()
-                .filter(owner -> Boolean.TRUE.equals(owner.getController()))
-                .findFirst();
-    }
-
-    private static String name(HasMetadata object) {
-        return object.getKind() + " " + object.getMetadata().getName();
-    }
-
     static Optional<Problem> credentialsIncomplete(ObservedState observed) {
         boolean used = observed.pods().values().stream().anyMatch(pod -> !pod.terminating() && !pod.terminal());
         if (observed.live("Secret", observed.names().credentials()).isEmpty() && used) {
             // A member that started with a new key could not authenticate to the running members.
             return Optional.of(new Problem(
                     Reason.CredentialsIncomplete,
-                    Explanation.of(
-                                    "Secret " + observed.names().credentials()
-                                            + " is gone. Members and the operator authenticate with its keys. Running members keep serving, "
-                                            + "but none can be started or changed. Restore the Secret from a backup, or delete all Pods of the "
-                                            + "ensemble at once, which interrupts service until they restart with a new Secret: ")
-                            .thenCommand(observed.names().kubectl() + "delete pods --selector " + Labels.ENSEMBLE + "="
-                                    + observed.names().ensemble())));
+                    "Secret " + observed.names().credentials()
+                            + " is gone. Members and the operator authenticate with its keys. Running members keep serving, "
+                            + "but none can be started or changed. Restore the Secret from a backup. Without one, plan a short "
+                            + "outage as \"Replace a lost Secret\" in the manual describes"));
         }
         return observed.live("Secret", observed.names().credentials())
                 .filter(live -> live instanceof Secret secret && !Credentials.isComplete(secret))

@@ -200,7 +200,7 @@ public final class Diagnosis {
         if (pod == null || !pod.ours()) {
             String why = pod == null
                     ? "is waiting to be started"
-                    : "starts as soon as the Pod of the same name, left by an earlier Ensemble, has terminated";
+                    : "starts as soon as another owner's Pod of the same name has terminated";
             return oldProcess(observed, pvc).or(() -> Optional.of(notReady(observed, id, Explanation.of(why))));
         }
         Explanation trouble = PodCauses.trouble(observed, pod);

@@ -1,5 +1,6 @@
 package dev.quorate.operator.plan;
 
+import static dev.quorate.operator.plan.Rule.Property.ALSO_BESIDE_FOREIGN_OBJECT;
 import static dev.quorate.operator.plan.Rule.Property.ALSO_DURING_RESTORE;
 import static dev.quorate.operator.plan.Rule.Property.ALSO_IN_HIBERNATION;
 import static dev.quorate.operator.plan.Rule.Property.ALSO_ON_INVALID_SPEC;
@@ -15,6 +16,7 @@ import dev.quorate.operator.plan.balance.LeaderPreference;
 import dev.quorate.operator.plan.membership.AddressRules;
 import dev.quorate.operator.plan.membership.PlacementRules;
 import dev.quorate.operator.plan.membership.ScaleRules;
+import dev.quorate.operator.plan.objects.Adoption;
 import dev.quorate.operator.plan.objects.CredentialRotation;
 import dev.quorate.operator.plan.objects.MetadataRules;
 import dev.quorate.operator.plan.objects.ObjectRules;
@@ -62,9 +64,11 @@ import org.jspecify.annotations.Nullable;
 public final class Planner {
     /**
      * Runs before the blockers. The record of where a process may be running must always be current, and a Pod that
-     * has a node must not be held up by an unrelated problem.
+     * has a node must not be held up by an unrelated problem. Nor must a PVC that the spec asks to retain.
      */
     private static final List<Rule<ObservedState>> POD_ADMISSION = List.of(
+            podRule("claim-owners", BootstrapRules::releasePvcs, DISPENSABLE),
+            podRule("adopt", Planner::adopt, DISPENSABLE),
             podRule("note-nodes", MemberRules::recordNodes),
             podRule("admit-pods", MemberRules::admitPods, DISPENSABLE),
             podRule("remove-bereft-pod", MemberRules::removePodWithLostPvc),
@@ -90,36 +94,54 @@ public final class Planner {
             new Blocker("invalid-spec", Blockers::invalidSpec),
             new Blocker("claims-disagree", Blockers::pvcsDisagree),
             new Blocker("data-lost", Blockers::dataLost),
-            new Blocker("foreign-object", Blockers::foreignObject),
+            new Blocker("foreign-object", ForeignObjects::stoppingRepairs),
             new Blocker("restore", RestoreRules::unfinished, ALSO_DURING_RESTORE),
-            new Blocker("credentials-incomplete", Blockers::credentialsIncomplete, ALSO_WITHOUT_CREDENTIALS));
+            new Blocker("credentials-incomplete", Blockers::credentialsIncomplete, ALSO_WITHOUT_CREDENTIALS),
+            new Blocker("foreign-object", ForeignObjects::problem, ALSO_BESIDE_FOREIGN_OBJECT));
 
     /** The PVCs carry the ensemble's identity, and the mark must be set before a Pod could bootstrap a second time. */
     private static final List<Rule<Rule.Input>> IDENTITY = List.of(
             rule("recreate-pvcs", UnboundPvcRules::recreate, DISPENSABLE, ALSO_DURING_RESTORE),
             rule("bootstrap", BootstrapRules::bootstrap),
-            rule("mark-founded", BootstrapRules::markBootstrapped, ALSO_IN_HIBERNATION));
+            rule("mark-founded", BootstrapRules::markBootstrapped, ALSO_IN_HIBERNATION, ALSO_BESIDE_FOREIGN_OBJECT));
 
     /**
      * Bringing members back comes before any change. Each rule up to "start-members" prepares what a Pod needs. Quorum
      * recovery follows, because it needs a report from every member that can still run.
      */
     private static final List<Rule<Rule.Input>> AVAILABILITY = List.of(
-            rule("remove-ended-pod", MemberRules::removeTerminalPod, DISPENSABLE, ALSO_ON_INVALID_SPEC),
+            rule(
+                    "remove-ended-pod",
+                    MemberRules::removeTerminalPod,
+                    DISPENSABLE,
+                    ALSO_ON_INVALID_SPEC,
+                    ALSO_BESIDE_FOREIGN_OBJECT),
             rule("replace-config", ObjectRules::replaceConfig),
-            rule("prerequisites", ObjectRules::missingPrerequisites, ALSO_ON_INVALID_SPEC),
+            rule("prerequisites", ObjectRules::missingPrerequisites, ALSO_ON_INVALID_SPEC, ALSO_BESIDE_FOREIGN_OBJECT),
             rule("credentials", ObjectRules::credentials),
-            rule("keep-claims", ScaleRules::keepPvcs),
-            rule("start-members", MemberRules::startMembers, DISPENSABLE, ALSO_ON_INVALID_SPEC),
-            rule("recover", QuorumRecovery::recover));
+            rule("keep-claims", ScaleRules::keepPvcs, ALSO_BESIDE_FOREIGN_OBJECT),
+            rule(
+                    "start-members",
+                    MemberRules::startMembers,
+                    DISPENSABLE,
+                    ALSO_ON_INVALID_SPEC,
+                    ALSO_BESIDE_FOREIGN_OBJECT),
+            rule("recover", QuorumRecovery::recover, ALSO_BESIDE_FOREIGN_OBJECT));
 
     /**
      * Objects and metadata are current before any member is disrupted. The budget must cover a new voter before its Pod
      * is labeled, and a member's inputs must be recorded before a restart so that it can return to them.
      */
     private static final List<Rule<Rule.Input>> SAFEGUARDS = List.of(
-            rule("budget", ObjectRules::budget, INDEPENDENT, ALSO_ON_INVALID_SPEC),
-            rule("objects", ObjectRules::drift, DISPENSABLE, INDEPENDENT, ALSO_ON_INVALID_SPEC, ALSO_IN_HIBERNATION),
+            rule("budget", ObjectRules::budget, INDEPENDENT, ALSO_ON_INVALID_SPEC, ALSO_BESIDE_FOREIGN_OBJECT),
+            rule(
+                    "objects",
+                    ObjectRules::drift,
+                    DISPENSABLE,
+                    INDEPENDENT,
+                    ALSO_ON_INVALID_SPEC,
+                    ALSO_IN_HIBERNATION,
+                    ALSO_BESIDE_FOREIGN_OBJECT),
             rule("binding", ObjectRules::binding, DISPENSABLE, INDEPENDENT),
             rule("network-policy", OptionalObjects::networkPolicy, DISPENSABLE, INDEPENDENT),
             rule(
@@ -129,27 +151,33 @@ public final class Planner {
                     INDEPENDENT,
                     ALSO_ON_INVALID_SPEC,
                     ALSO_WITHOUT_CREDENTIALS,
-                    ALSO_IN_HIBERNATION),
-            rule("labels", MemberRules::labels, ALSO_ON_INVALID_SPEC),
+                    ALSO_IN_HIBERNATION,
+                    ALSO_BESIDE_FOREIGN_OBJECT),
+            rule("labels", MemberRules::labels, ALSO_ON_INVALID_SPEC, ALSO_BESIDE_FOREIGN_OBJECT),
             rule("note-requirements", UpgradeGate::recordOpen),
-            rule("note-inputs", StartupSpecSelector::recordInputs, DISPENSABLE, ALSO_IN_HIBERNATION));
+            rule(
+                    "note-inputs",
+                    StartupSpecSelector::recordInputs,
+                    DISPENSABLE,
+                    ALSO_IN_HIBERNATION,
+                    ALSO_BESIDE_FOREIGN_OBJECT));
 
     /** Restarting a member that is not serving costs nothing, and may unblock the changes below. */
     private static final List<Rule<Rule.Input>> REPAIR =
-            List.of(rule("restart-broken", RollingUpdateRules::restartBroken, DISPENSABLE));
+            List.of(rule("restart-broken", RollingUpdateRules::restartBroken, DISPENSABLE, ALSO_BESIDE_FOREIGN_OBJECT));
 
     /**
      * Later phases come first, so that one change finishes before the next starts, and a leader hands over before it is
      * removed. The group precedes the rolling update, which then does not restart members that are about to leave.
      */
     private static final List<Rule<Rule.Input>> MEMBERSHIP = List.of(
-            rule("retire-log", LogVolumeRules::retire, DISPENSABLE),
-            rule("retire", ScaleRules::retire),
-            rule("hand-over-first", ScaleRules::handOverBefore),
-            rule("change-members", ScaleRules::changeMembers),
+            rule("retire-log", LogVolumeRules::retire, DISPENSABLE, ALSO_BESIDE_FOREIGN_OBJECT),
+            rule("retire", ScaleRules::retire, ALSO_BESIDE_FOREIGN_OBJECT),
+            rule("hand-over-first", ScaleRules::handOverBefore, ALSO_BESIDE_FOREIGN_OBJECT),
+            rule("change-members", ScaleRules::changeMembers, ALSO_BESIDE_FOREIGN_OBJECT),
             rule("advertise", AddressRules::change, DISPENSABLE),
-            rule("add-learners", ScaleRules::addLearners, DISPENSABLE),
-            rule("unblock-placement", PlacementRules::unblock, DISPENSABLE));
+            rule("add-learners", ScaleRules::addLearners, DISPENSABLE, ALSO_BESIDE_FOREIGN_OBJECT),
+            rule("unblock-placement", PlacementRules::unblock, DISPENSABLE, ALSO_BESIDE_FOREIGN_OBJECT));
 
     /** A new feature level needs all members updated, and a restart applies the dynamic settings as well. */
     private static final List<Rule<Rule.Input>> UPDATE = List.of(
@@ -212,6 +240,12 @@ public final class Planner {
         return TlsRollout.apply(UpgradeGate.apply(MemoryLimitGate.apply(AuthSecretGate.apply(requested))));
     }
 
+    /** PVCs that disagree may belong to another ensemble, and so may their Pods. */
+    private static Optional<Step> adopt(ObservedState observed) {
+        return Adoption.next(observed)
+                .filter(step -> Blockers.pvcsDisagree(observed).isEmpty());
+    }
+
     /** The observed state has a time only if the identity is known. */
     private static Optional<Decision> planCertificates(ObservedState requested, Set<String> refused) {
         return IdentityResolver.of(requested).isEmpty() || requested.refusals().certificateSource()
@@ -259,7 +293,10 @@ public final class Planner {
         return Blockers.invalidSpec(observed).isEmpty()
                 ? Optional.empty()
                 : StartupSpecSelector.withLastValidSpec(observed)
-                        .filter(valid -> blockingProblem(valid).isEmpty())
+                        .filter(valid -> BLOCKERS.stream()
+                                .filter(blocker -> blocker.exempt() != ALSO_BESIDE_FOREIGN_OBJECT)
+                                .allMatch(
+                                        blocker -> blocker.check().apply(valid).isEmpty()))
                         .flatMap(valid -> evaluate(valid, refused, rule -> rule.is(ALSO_ON_INVALID_SPEC)));
     }
 

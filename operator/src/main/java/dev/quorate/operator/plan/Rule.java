@@ -28,6 +28,8 @@ record Rule<I>(String name, Function<I, Optional<? extends Step>> function, Set<
         ALSO_WITHOUT_CREDENTIALS,
         /** It runs while a PVC waits for a backup to be restored. */
         ALSO_DURING_RESTORE,
+        /** It helps to repair members, and leaves alone an object that has one of the ensemble's names but another owner. */
+        ALSO_BESIDE_FOREIGN_OBJECT,
         /** It records something before the members stop for hibernation, or keeps an object current meanwhile. */
         ALSO_IN_HIBERNATION
     }

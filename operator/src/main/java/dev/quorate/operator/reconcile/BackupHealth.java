@@ -8,6 +8,7 @@ import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleBackup;
 import dev.quorate.crds.EnsembleBackupStatus.Phase;
 import dev.quorate.crds.EnsembleStatus;
+import dev.quorate.crds.ProblemStatus;
 import dev.quorate.operator.desired.meta.Labels;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -83,6 +84,14 @@ public final class BackupHealth {
                         ? degraded(condition, ensemble, report, backup, now)
                         : condition)
                 .toList();
+        // The list names a failed backup also while a fault of the members takes the condition.
+        var sound = new Condition(DEGRADED, Status.False, StatusReason.Sound.name(), "", now.toString(), 0);
+        List<ProblemStatus> problems = Stream.concat(
+                        ProblemStatuses.of(status),
+                        Stream.of(degraded(sound, ensemble, report, backup, now))
+                                .filter(failed -> failed.status() == Status.True)
+                                .map(failed -> ProblemStatuses.ofReason(failed.reason(), false, failed.message())))
+                .toList();
         return new EnsembleStatus(
                 status.observedGeneration(),
                 status.clusterId(),
@@ -101,8 +110,10 @@ public final class BackupHealth {
                 status.image(),
                 status.replaced(),
                 status.featureLevel(),
-                status.problems(),
-                status.tolerance());
+                problems.isEmpty() ? null : problems,
+                status.tolerance(),
+                status.operatorLease(),
+                status.claimPolicy());
     }
 
     /** The previous status counts too, because deleting an EnsembleBackup deletes no backup. */

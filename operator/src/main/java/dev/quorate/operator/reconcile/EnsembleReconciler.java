@@ -1,10 +1,12 @@
 package dev.quorate.operator.reconcile;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.quorate.crds.Condition.Status;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleStatus;
 import dev.quorate.operator.act.Actuator;
 import dev.quorate.operator.act.AdminClients;
+import dev.quorate.operator.act.IdentifyingLabels;
 import dev.quorate.operator.act.PodReadiness;
 import dev.quorate.operator.act.ReconcileThreads;
 import dev.quorate.operator.act.RemovedPvcLabels;
@@ -25,6 +27,7 @@ import dev.quorate.operator.reconcile.shared.WatchedNamespaces;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.javaoperatorsdk.operator.api.reconciler.ControllerConfiguration;
 import io.javaoperatorsdk.operator.api.reconciler.EventSourceContext;
@@ -91,6 +94,7 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
     private final StepRunner steps;
     private final RoleLabels roles;
     private final RemovedPvcLabels removedPvcs;
+    private final IdentifyingLabels identifyingLabels;
     private final PodReadiness readiness;
     private final Events events;
     private final OperatorMetrics metrics;
@@ -110,6 +114,7 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
     private final LevelBackups levelBackups;
     private final SharedEnsembles shared;
     private @Nullable EnsembleObserver observer;
+    private volatile @Nullable String lease;
 
     /**
      * @param busyPoll how often members are polled while an ensemble is changing
@@ -139,6 +144,7 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
         this.optionalObjects = new OptionalObjectReader(client);
         this.roles = new RoleLabels(client);
         this.removedPvcs = new RemovedPvcLabels(client);
+        this.identifyingLabels = new IdentifyingLabels(client);
         this.readiness = new PodReadiness(client, admin);
         this.events = new Events(client);
         this.metrics = new OperatorMetrics(registry);
@@ -158,6 +164,11 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
     @Override
     public void close() {
         poller.stop();
+    }
+
+    /** Names the operator's Lease in each status, so that a reader can tell whether the status is current. */
+    public void reportLease(String namespaceAndName) {
+        lease = namespaceAndName;
     }
 
     public OperatorMetrics metrics() {
@@ -229,7 +240,8 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
                     .withUnreadableNamespaces(
                             namespaces.unreadable(ensemble.getSpec().tenants()));
             admin.update(observed);
-            if (!polled && !observed.pods().isEmpty()) {
+            if (identifyingLabels.restore(observed)
+                    || (!polled && !observed.pods().isEmpty())) {
                 poller.setPods(id, observed.pods().values());
                 forgetIfDeleted(ensemble, context);
                 return UpdateControl.<Ensemble>noUpdate().rescheduleAfter(CACHE_DELAY);
@@ -240,8 +252,16 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
             removedPvcs.write(Objects.requireNonNull(observer).cachedPvcs(ensemble), observed.names());
             boolean labeled = roles.write(RoleLabelPlanner.changes(observed), observed.names());
             Outcome outcome = steps.runNext(observed);
-            if (outcome.decision().step() instanceof Step.UpdateMetadata) {
+            if (outcome.decision().step() instanceof Step.UpdateMetadata
+                    || outcome.decision().step() instanceof Step.Adopt) {
                 secrets.forget(id); // No watch reports the change of a Secret.
+            }
+            if (outcome.decision().step() instanceof Step.Adopt
+                    && outcome.problem().isEmpty()) {
+                // A status would report an outage, because orphaned members do not count yet.
+                optionalObjects.forget(id);
+                forgetIfDeleted(ensemble, context);
+                return UpdateControl.<Ensemble>noUpdate().rescheduleAfter(CACHE_DELAY);
             }
             Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
             EnsembleStatus status = StatusWriter.status(
@@ -250,7 +270,8 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
                     outcome.problem(),
                     ensemble.getStatus(),
                     ensemble.getMetadata().getGeneration(),
-                    now);
+                    now,
+                    lease);
             status = backups.addTo(status, ensemble, now);
             poller.track(
                     id, observed.pods().values(), isSettled(outcome.decision().step()));
@@ -322,6 +343,25 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
      * @return false if a concurrent update caused a conflict, so that the write must be retried
      */
     private boolean update(Ensemble ensemble, EnsembleStatus status, Context<Ensemble> context) {
+        try {
+            return write(ensemble, status, context);
+        } catch (KubernetesClientException e) {
+            if (!Objects.toString(e.getMessage(), "").contains("field not declared in schema")) {
+                throw e;
+            }
+            // An installation that manages its own CRDs may still have those of the last release.
+            return write(ensemble, withoutNewestFields(status, context), context);
+        }
+    }
+
+    private static EnsembleStatus withoutNewestFields(EnsembleStatus status, Context<Ensemble> context) {
+        KubernetesSerialization json = context.getClient().getKubernetesSerialization();
+        return json.convertValue(
+                json.convertValue(status, ObjectNode.class).remove(List.of("operatorLease", "claimPolicy")),
+                EnsembleStatus.class);
+    }
+
+    private boolean write(Ensemble ensemble, EnsembleStatus status, Context<Ensemble> context) {
         EnsembleStatus before = ensemble.getStatus();
         if (status.equals(before)) {
             return true;
@@ -336,8 +376,10 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
         update.setStatus(status);
         try {
             Ensemble stored = context.resourceOperations().serverSideApplyPrimaryStatus(update);
-            if (isStalled(stored.getStatus()) && !isStalled(status)) {
-                faults.replaceConditions(ensemble, status.conditions());
+            if ((isStalled(stored.getStatus()) && !isStalled(status))
+                    || (status.problems() == null
+                            && ProblemStatuses.of(stored.getStatus()).findAny().isPresent())) {
+                faults.replaceReport(ensemble, status);
             }
         } catch (KubernetesClientException e) {
             if (e.getCode() == HttpURLConnection.HTTP_NOT_FOUND || e.getCode() == HttpURLConnection.HTTP_CONFLICT) {

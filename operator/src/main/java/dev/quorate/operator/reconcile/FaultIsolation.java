@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.quorate.crds.Condition;
 import dev.quorate.crds.Condition.Status;
+import dev.quorate.crds.Ensemble;
+import dev.quorate.crds.EnsembleStatus;
 import dev.quorate.crds.QuorateResource;
 import dev.quorate.operator.act.Actuator;
 import dev.quorate.operator.plan.state.Problem;
@@ -51,7 +53,7 @@ public final class FaultIsolation<P extends QuorateResource<?, ?>> {
 
     /**
      * @param failedConditions the conditions of a failed resource, by type; they must include Ready, and the
-     *     reconciler must write or {@linkplain #replaceConditions remove} them all when it succeeds. Stalled applies only
+     *     reconciler must write or {@linkplain #replaceReport remove} them all when it succeeds. Stalled applies only
      *     to a spec that cannot be decoded
      * @param onFault drops what the operator still exports about the resource
      */
@@ -149,6 +151,9 @@ public final class FaultIsolation<P extends QuorateResource<?, ?>> {
         LOG.warn("{}", message);
         ObjectNode status = JsonNodeFactory.instance.objectNode().put("observedGeneration", generation);
         status.set("conditions", convert(after.values(), JsonNode.class));
+        if (resource instanceof Ensemble) {
+            status.set("problems", convert(List.of(ProblemStatuses.ofReason(reason, false, message)), JsonNode.class));
+        }
         try {
             patchStatus(resource, status);
         } catch (KubernetesClientException e) {
@@ -157,10 +162,12 @@ public final class FaultIsolation<P extends QuorateResource<?, ?>> {
         events.warn(resource, Objects.requireNonNull(after.get("Ready")), now);
     }
 
-    /** A server-side apply does not remove a condition that this class has written with a merge patch. */
-    void replaceConditions(P resource, List<Condition> conditions) {
-        patchStatus(
-                resource, JsonNodeFactory.instance.objectNode().set("conditions", convert(conditions, JsonNode.class)));
+    /** A server-side apply does not remove a condition or problem that this class has written with a merge patch. */
+    void replaceReport(P resource, EnsembleStatus status) {
+        ObjectNode patch = JsonNodeFactory.instance.objectNode();
+        patch.set("conditions", convert(status.conditions(), JsonNode.class));
+        patch.set("problems", status.problems() == null ? null : convert(status.problems(), JsonNode.class));
+        patchStatus(resource, patch);
     }
 
     private Map<String, Condition> conditions(P resource) {

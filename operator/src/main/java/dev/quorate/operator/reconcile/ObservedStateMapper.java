@@ -128,6 +128,7 @@ final class ObservedStateMapper {
         String createdAt = pod.getMetadata().getCreationTimestamp();
         Set<ObservedPod.Flag> flags = Flags.where(ObservedPod.Flag.class, flag -> switch (flag) {
             case OURS -> owner.controls(pod.getMetadata());
+            case OWNERLESS -> pod.getMetadata().getOwnerReferences().isEmpty();
             case READY -> isReady(pod);
             case STARTED -> ObservedPod.hasStarted(pod);
             case CRASHING -> isCrashing(pod);

@@ -6,6 +6,7 @@ import dev.quorate.crds.Condition;
 import dev.quorate.crds.Condition.Status;
 import dev.quorate.crds.EnsembleStatus;
 import dev.quorate.crds.MemberStatus;
+import dev.quorate.crds.StorageSpec.ClaimPolicy;
 import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.config.PodInputs;
 import dev.quorate.operator.desired.meta.ClusterIdentity;
@@ -24,6 +25,7 @@ import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.state.Problem.Severity;
 import dev.quorate.operator.plan.step.Decision;
 import dev.quorate.operator.plan.step.Step;
+import dev.quorate.operator.plan.storage.BootstrapRules;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,13 +46,14 @@ record StatusWriter(
         List<Problem> problems,
         @Nullable EnsembleStatus before,
         long generation,
-        Instant now) {
-
+        Instant now,
+        @Nullable String lease) {
     /**
      * Returns the status to report.
      *
      * @param failure why the step was not executed, or empty
      * @param before the previous status
+     * @param lease the operator's Lease, or null
      */
     static EnsembleStatus status(
             ObservedState observed,
@@ -58,7 +61,8 @@ record StatusWriter(
             Optional<Problem> failure,
             @Nullable EnsembleStatus before,
             long generation,
-            Instant now) {
+            Instant now,
+            @Nullable String lease) {
         List<Problem> problems = new ArrayList<>(Diagnosis.of(observed));
         // A refused backup has the fuller explanation of the same hold.
         failure.map(Problem::reason)
@@ -67,7 +71,7 @@ record StatusWriter(
         // A deferred problem blocks nothing, so it goes last.
         failure.ifPresent(
                 problem -> problems.add(problem.severity() == Severity.DEFERRED ? problems.size() : 0, problem));
-        return new StatusWriter(observed, decision, problems, before, generation, now).write();
+        return new StatusWriter(observed, decision, problems, before, generation, now, lease).write();
     }
 
     private EnsembleStatus write() {
@@ -76,6 +80,8 @@ record StatusWriter(
         int ready = (int) members.stream().filter(MemberStatus::ready).count();
         Optional<Integer> leader = leader();
         Health health = ObservedHealth.of(observed);
+        Condition available = available(leader);
+        boolean lacksQuorum = observed.isBootstrapped() && available.reason().equals(StatusReason.NoQuorum.name());
         return new EnsembleStatus(
                 generation,
                 identity().map(ClusterIdentity::clusterId).orElse(null),
@@ -89,16 +95,25 @@ record StatusWriter(
                         .toList(),
                 binding(),
                 members,
-                withStalled(List.of(
-                        available(leader), ready(ready, ids.size()), progressing(), degraded(health), initialized())),
+                withStalled(
+                        List.of(available, ready(ready, ids.size()), progressing(), degraded(health), initialized())),
                 Diagnosis.tls(observed),
                 ready + "/" + observed.spec().replicas(),
                 null, // BackupHealth adds it
                 image(),
                 replaced(),
                 featureLevel(),
-                ProblemStatuses.problems(health),
-                ProblemStatuses.tolerance(health));
+                ProblemStatuses.problems(health, problems, lacksQuorum),
+                ProblemStatuses.tolerance(health),
+                lease,
+                claimPolicy());
+    }
+
+    /** The chart's admission policy refuses to delete an Ensemble while this is Delete and the spec says Retain. */
+    private ClaimPolicy claimPolicy() {
+        return BootstrapRules.releasePvcs(observed).isPresent()
+                ? ClaimPolicy.Delete
+                : observed.spec().storage().claimPolicy();
     }
 
     /** As kstatus recommends, the condition is absent unless it is True. */

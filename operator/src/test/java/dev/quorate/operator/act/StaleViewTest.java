@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.operator.act.StubApiServer.Reply;
 import dev.quorate.operator.desired.meta.ClusterIdentity;
+import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.plan.step.Step;
 import dev.quorate.operator.plan.step.Step.StartMembers.Start;
 import io.fabric8.kubernetes.api.model.IntOrString;
@@ -27,7 +28,9 @@ class StaleViewTest {
     /** Serves an Ensemble with one PVC, which has three initial members and a node that is not ready. */
     private static String respond(String path) {
         if (path.contains("/ensembles/")) {
-            return StubApiServer.ENSEMBLE;
+            return """
+                    {"apiVersion":"quorate.dev/v1alpha1","kind":"Ensemble","metadata":{"uid":"cr"},
+                     "spec":{"storage":{"claimPolicy":"Retain"}}}""";
         }
         if (path.contains("/nodes/")) {
             return "{\"apiVersion\":\"v1\",\"kind\":\"Node\",\"metadata\":{\"name\":\"n\"},\"status\":{\"conditions\":["
@@ -66,6 +69,35 @@ class StaleViewTest {
     @Test
     void noLearnerIsAddedToAnotherCluster() throws IOException {
         assertSkipped(new Step.AddLearners(LARGER, List.of()));
+    }
+
+    @Test
+    void pvcGetsNoOwnerUnlessThePolicyIsStillDelete() throws IOException {
+        var owner = new Owner("zk", "cr").reference();
+        assertSkipped(new Step.SetPvcOwners(List.of(new Step.SetPvcOwners.Ownership("data-zk-1", "1", owner))));
+    }
+
+    @Test
+    void pvcGetsNoOwnerBeforeTheStatusAnnouncesIt() throws IOException {
+        var ownership = new Step.SetPvcOwners.Ownership("data-zk-1", "1", new Owner("zk", "cr").reference());
+        try (var api = new StubApiServer(request -> Reply.ok("""
+                {"apiVersion":"quorate.dev/v1alpha1","kind":"Ensemble","metadata":{"uid":"cr"},
+                 "spec":{"storage":{"claimPolicy":"Delete"}},"status":{"claimPolicy":"Retain"}}"""))) {
+            assertThatThrownBy(() -> api.perform(new Step.SetPvcOwners(List.of(ownership))))
+                    .isInstanceOf(StaleViewException.class)
+                    .hasMessageContaining("status.claimPolicy");
+        }
+    }
+
+    @Test
+    void pvcIsNotDeletedUnlessThePolicyIsStillDelete() throws IOException {
+        try (var api = new StubApiServer(
+                request -> Reply.ok(respond(request.getRequestURI().getPath())))) {
+            var step = new Step.DeletePvc("data-zk-1", "c", 1, new Step.Contact(2, "p", "127.0.0.1"));
+            assertThatThrownBy(() -> api.perform(step))
+                    .isInstanceOf(StaleViewException.class)
+                    .hasMessageContaining("claimPolicy");
+        }
     }
 
     @Test

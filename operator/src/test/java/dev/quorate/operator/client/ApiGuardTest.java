@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Timeout(60)
 class ApiGuardTest {
-    private final LeaseFence fence = new LeaseFence(InstantSource.fixed(Instant.EPOCH), () -> 0);
+    private final LeaseFence fence = new LeaseFence(LeaseTimes.DEFAULT, InstantSource.fixed(Instant.EPOCH), () -> 0);
     private final List<String> received = new CopyOnWriteArrayList<>();
     private HttpServer server;
     private KubernetesClient connection;

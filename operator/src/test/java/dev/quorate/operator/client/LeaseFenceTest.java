@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class LeaseFenceTest {
     private Instant wall = Instant.parse("2026-01-01T00:00:00Z");
     private long monotonicNs = Long.MAX_VALUE - 1; // The clock's origin is arbitrary, so it may wrap.
-    private final LeaseFence fence = new LeaseFence(() -> wall, () -> monotonicNs);
+    private final LeaseFence fence = new LeaseFence(LeaseTimes.DEFAULT, () -> wall, () -> monotonicNs);
 
     private void pass(long wallSeconds, long monotonicSeconds) {
         wall = wall.plusSeconds(wallSeconds);

@@ -11,6 +11,8 @@ import dev.quorate.operator.plan.step.Step;
 import dev.quorate.operator.reconcile.access.AccessCheck;
 import dev.quorate.operator.reconcile.access.AccessPolicy;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
+import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import java.util.ArrayList;
@@ -37,6 +39,9 @@ import org.jspecify.annotations.Nullable;
 final class ClusterModel {
     static final ResourceNames NAMES = new ResourceNames("ns", "zk");
     private static final int NODES = 3;
+
+    /** A controller that is no Ensemble, and that keeps existing. */
+    static final OwnerReference OTHER_OWNER = new OwnerReference("apps/v1", true, true, "StatefulSet", "zk", "other");
 
     static final class Member {
         final String uid;
@@ -279,9 +284,12 @@ final class ClusterModel {
                 .removeIf(object -> !owner.controls(object.getMetadata())
                         && !object.getMetadata().getOwnerReferences().isEmpty()
                         && object.getMetadata().getOwnerReferences().stream()
-                                .noneMatch(reference -> living.contains(reference.getUid())));
+                                .noneMatch(reference ->
+                                        living.contains(reference.getUid()) || reference.equals(OTHER_OWNER)));
         List.copyOf(pods.entrySet()).stream()
-                .filter(pod -> !owner.controls(pod.getValue().pod.getMetadata()))
+                .filter(pod -> pod.getValue().pod.getMetadata().getOwnerReferences().stream()
+                        .anyMatch(reference -> !reference.equals(OTHER_OWNER)
+                                && !reference.getUid().equals(owner.uid())))
                 .forEach(pod -> deletePod(pod.getKey()));
     }
 
@@ -569,6 +577,22 @@ final class ClusterModel {
             highestId = 0;
             level = 1;
         }
+    }
+
+    /** Deletes the Ensemble with {@code --cascade=orphan} and recreates it under the same name. */
+    void ensembleOrphaned() {
+        Stream.concat(pods.values().stream().map(member -> member.pod), objects.values().stream())
+                .filter(object -> owner.controls(object.getMetadata()))
+                .forEach(ClusterModel::setOwners);
+        Stream.concat(pvcs.values().stream(), logPvcs.values().stream()).forEach(pvc -> pvc.owned = false);
+        owner = new Owner("zk", uid());
+        bootstrapped = null;
+    }
+
+    static void setOwners(HasMetadata object, OwnerReference... owners) {
+        object.setMetadata(new ObjectMetaBuilder(object.getMetadata())
+                .withOwnerReferences(owners)
+                .build());
     }
 
     boolean anyPvcLost() {

@@ -37,12 +37,12 @@ class LifeCycleRulesTest {
         cluster.spec = Specs.spec(3, "i:1");
         cluster.reconcile();
         assertThat(cluster.isBootstrapped()).isFalse();
+        assertThat(stuckBootstrapMessage()).contains("capacity for zk-4, zk-5").doesNotContain("delete");
+        Objects.requireNonNull(cluster.pvcs.get(5)).capacity = null;
         assertThat(stuckBootstrapMessage())
                 .contains(
-                        "capacity for zk-4, zk-5, or if the ensemble never served,",
+                        "or start over, since nothing is stored yet:",
                         "delete pvc --ignore-not-found data-zk-1 data-zk-2 data-zk-3 data-zk-4 data-zk-5,");
-        Objects.requireNonNull(cluster.pvcs.get(5)).capacity = null;
-        assertThat(stuckBootstrapMessage()).contains("or start over, since nothing is stored yet:");
         cluster.rejected.clear();
         cluster.nowMs += 60_000; // the longest backoff
         cluster.reconcile();

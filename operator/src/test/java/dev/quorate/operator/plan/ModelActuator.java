@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -114,6 +115,11 @@ final class ModelActuator {
             case Step.RecordNodes note -> note.notes().forEach(this::note);
             case Step.RecordInputs note -> note.notes().forEach(each -> note(each.pvc(), each.inputs(), decidedFor));
             case Step.SetPvcOwners own -> own.pvcs().forEach(this::own);
+            case Step.Adopt adopt -> {
+                if (sameEnsemble) {
+                    adopt.orphans().forEach(this::adopt);
+                }
+            }
             case Step.UpdateMetadata update -> update.changes().forEach(this::patch);
             case Step.StopMembers stop -> {
                 if (sameEnsemble && Boolean.TRUE.equals(cluster.spec.hibernated())) {
@@ -224,6 +230,16 @@ final class ModelActuator {
                 }
             }
         }
+    }
+
+    private void adopt(Step.Adopt.Orphan orphan) {
+        Stream.concat(
+                        cluster.pods.values().stream()
+                                .filter(member -> member.uid.equals(orphan.uid()))
+                                .map(member -> member.pod),
+                        Stream.ofNullable(cluster.objects.get(orphan.kind() + "/" + orphan.name())))
+                .filter(object -> object.getMetadata().getOwnerReferences().isEmpty())
+                .forEach(object -> ClusterModel.setOwners(object, cluster.owner.reference()));
     }
 
     private void patch(Step.UpdateMetadata.Change change) {

@@ -92,7 +92,8 @@ final class ModelObserver {
                 pvc.uid,
                 flags,
                 new ObservedPvc.Ownership(
-                        pvc.owned ? PvcOwner.THIS_ENSEMBLE : PvcOwner.NONE, Integer.toString(pvc.version)),
+                        pvc.foreign ? PvcOwner.ANOTHER : pvc.owned ? PvcOwner.THIS_ENSEMBLE : PvcOwner.NONE,
+                        Integer.toString(pvc.version)),
                 new ObservedPvc.Recorded(pvc.identity, pvc.bootstrapMark, inputs, pvc.restore),
                 new ObservedPvc.Volume(pvc.size, pvc.capacity, pvc.className, pvc.stalledExpansion, pvc.pendingRequest),
                 new ObservedPvc.Host(pvc.node, cluster.nodeState(pvc.node)));
@@ -128,6 +129,7 @@ final class ModelObserver {
         String trouble = trouble(id, member, pvc);
         Set<ObservedPod.Flag> flags = Flags.where(ObservedPod.Flag.class, flag -> switch (flag) {
             case OURS -> cluster.owner.controls(member.pod.getMetadata());
+            case OWNERLESS -> member.pod.getMetadata().getOwnerReferences().isEmpty();
             case READY -> ready;
             case STARTED -> member.started;
             case CRASHING -> cluster.isBad(member);

@@ -13,6 +13,10 @@ final class ModelPvc {
     String bootstrapMark;
 
     boolean owned;
+
+    /** Whether another controller owns it. */
+    boolean foreign;
+
     boolean separateLog;
     boolean fullMemoryRequest;
 

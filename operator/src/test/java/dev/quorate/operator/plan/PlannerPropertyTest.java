@@ -16,6 +16,7 @@ import dev.quorate.operator.plan.state.IdentityResolver;
 import dev.quorate.operator.plan.state.MaintenanceWindows;
 import dev.quorate.operator.plan.state.Membership;
 import dev.quorate.operator.plan.state.ObservedState;
+import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.state.Problem.Reason;
 import dev.quorate.operator.plan.step.Decision;
 import dev.quorate.operator.plan.step.Step;
@@ -23,10 +24,12 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
@@ -128,6 +131,47 @@ class PlannerPropertyTest {
     @Test
     void stepsAreSafeAndConvergeWhileOptionalFieldsChange() {
         Seeds.playAll(0, VARIANT_SEEDS / 2, seed -> play(new Random(seed), SpecOptions::change));
+    }
+
+    /** Users also orphan the ensemble's objects, and other controllers take some of them. */
+    @Test
+    void followingTheAdviceCostsNeitherTheQuorumNorTheData() {
+        var followed = new ConcurrentSkipListSet<Reason>();
+        Seeds.playAll(0, VARIANT_SEEDS, seed -> playAdvice(new Random(seed), followed));
+        assertThat(followed).contains(Reason.ForeignObject, Reason.CredentialsIncomplete, Reason.ClaimTerminating);
+    }
+
+    private void playAdvice(Random random, Set<Reason> followed) {
+        var cluster = new ClusterModel(random.nextInt(3) * 2 + 1, new Owner("zk", "first"));
+        converge(cluster);
+        var administrator = new ModelAdministrator(cluster);
+        for (int round = 0; round < ROUNDS; round++) {
+            injectFault(cluster, random);
+            injectOwnershipFault(cluster, random);
+            List<Problem> problems = Diagnosis.of(cluster.observe());
+            if (!problems.isEmpty() && random.nextBoolean()) {
+                Problem problem = problems.get(random.nextInt(problems.size()));
+                administrator.follow(problem);
+                followed.add(problem.reason());
+            }
+            new ModelActuator(cluster).perform(plan(cluster.observe()));
+        }
+    }
+
+    private static void injectOwnershipFault(ClusterModel cluster, Random random) {
+        int id = random.nextInt(3) + 1;
+        int fault = random.nextInt(30);
+        if (fault == 0 && cluster.pvcs.values().stream().anyMatch(pvc -> !pvc.removed && pvc.bootstrapMark != null)) {
+            cluster.ensembleOrphaned();
+        } else if (fault == 1 && cluster.pods.containsKey(id)) {
+            ClusterModel.setOwners(Objects.requireNonNull(cluster.pods.get(id)).pod, ClusterModel.OTHER_OWNER);
+        } else if (fault == 2 && cluster.pvcs.containsKey(id)) {
+            Objects.requireNonNull(cluster.pvcs.get(id)).foreign = true;
+        } else if (fault == 3) {
+            cluster.credentialsReturn();
+        } else if (fault == 4) {
+            cluster.pvcDeleted(id);
+        }
     }
 
     private void play(Random random) {

@@ -93,7 +93,7 @@ class EnsembleMetricsTest {
     private void report(int leader, String rule, Optional<Problem> failure) {
         ObservedState observed = observed(leader);
         var decision = new Decision(rule, new Step.Done());
-        EnsembleStatus status = StatusWriter.status(observed, decision, failure, null, 1, NOON);
+        EnsembleStatus status = StatusWriter.status(observed, decision, failure, null, 1, NOON, null);
         metrics.report(observed, decision, status, failure, NOON);
     }
 

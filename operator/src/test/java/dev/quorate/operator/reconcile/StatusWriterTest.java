@@ -249,7 +249,7 @@ class StatusWriterTest {
         String command = NAMES.kubectl() + "delete pod zk-1";
         var problem = new Problem(other.reason(), Explanation.of("Run ").thenCommand(command));
 
-        EnsembleStatus status = StatusWriter.status(observed, DONE, Optional.of(problem), null, 1, NOON);
+        EnsembleStatus status = StatusWriter.status(observed, DONE, Optional.of(problem), null, 1, NOON, null);
 
         assertThat(condition(status, "Ready").message()).startsWith("Run " + command + " # Also: " + other.message());
     }
@@ -339,19 +339,20 @@ class StatusWriterTest {
     @Test
     void refusedStepIsReportedAsDegraded() {
         var failure = new Problem(Problem.Reason.StepFailed, "The API server refused: quota");
-        EnsembleStatus status =
-                StatusWriter.status(observed(SPEC, Set.of(1, 2, 3), 0), DONE, Optional.of(failure), null, 1, NOON);
+        EnsembleStatus status = StatusWriter.status(
+                observed(SPEC, Set.of(1, 2, 3), 0), DONE, Optional.of(failure), null, 1, NOON, null);
         assertCondition(status, "Degraded", Status.True, "StepFailed");
     }
 
     @Test
     void overriddenFieldIsReportedWithoutDegrading() {
         var held = Optional.of(new Problem(Problem.Reason.FieldHeld, "Another writer overrides a label"));
-        EnsembleStatus status = StatusWriter.status(observed(SPEC, Set.of(1, 2, 3), 0), DONE, held, null, 1, NOON);
+        EnsembleStatus status =
+                StatusWriter.status(observed(SPEC, Set.of(1, 2, 3), 0), DONE, held, null, 1, NOON, null);
         assertCondition(status, "Ready", Status.True, "FieldHeld");
         assertCondition(status, "Degraded", Status.False, "Sound");
         assertCondition(
-                StatusWriter.status(observed(SPEC, Set.of(1, 2), 0), DONE, held, null, 1, NOON),
+                StatusWriter.status(observed(SPEC, Set.of(1, 2), 0), DONE, held, null, 1, NOON, null),
                 "Ready",
                 Status.False,
                 "MemberNotReady");
@@ -361,10 +362,10 @@ class StatusWriterTest {
     void transitionTimeChangesOnlyWithTheStatus() {
         EnsembleStatus before = status(observed(SPEC, Set.of(1, 2, 3), 0), DONE, null);
         EnsembleStatus same = StatusWriter.status(
-                observed(SPEC, Set.of(1, 2, 3), 0), DONE, Optional.empty(), before, 1, NOON.plusSeconds(60));
+                observed(SPEC, Set.of(1, 2, 3), 0), DONE, Optional.empty(), before, 1, NOON.plusSeconds(60), null);
         assertThat(same).isEqualTo(before);
         EnsembleStatus after = StatusWriter.status(
-                observed(SPEC, Set.of(1, 2), 0), DONE, Optional.empty(), before, 1, NOON.plusSeconds(60));
+                observed(SPEC, Set.of(1, 2), 0), DONE, Optional.empty(), before, 1, NOON.plusSeconds(60), null);
         assertThat(condition(after, "Ready").lastTransitionTime()).isEqualTo("2026-01-01T12:01:00Z");
         assertThat(condition(after, "Available").lastTransitionTime()).isEqualTo("2026-01-01T12:00:00Z");
     }
@@ -476,6 +477,10 @@ class StatusWriterTest {
         EnsembleSpec invalid = SPEC.toBuilder().config(Map.of("no", "setting")).build();
         EnsembleStatus stalled = status(observed(invalid, Set.of(1, 2, 3), 0), DONE, null);
         assertCondition(stalled, "Stalled", Status.True, "InvalidSpec");
+        assertThat(stalled.problems()).extracting(ProblemStatus::code).contains("InvalidSpec");
+        assertThat(ProblemStatuses.begun(null, stalled))
+                .extracting(ProblemStatus::code)
+                .doesNotContain("InvalidSpec");
         assertThat(Events.transitions(null, stalled))
                 .extracting(Condition::type)
                 .doesNotContain("Stalled");
@@ -506,6 +511,47 @@ class StatusWriterTest {
         assertThat(isStalled(failing(reason, failing(reason, null, 0), 86_400))).isFalse();
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void problemsListEachReasonThatNeedsAPerson(Problem.Reason reason) {
+        boolean needsPerson =
+                reason.severity() == Problem.Severity.BROKEN || reason.severity() == Problem.Severity.NEEDS_ACTION;
+
+        assertThat(ProblemStatuses.of(failing(reason, null, 0))
+                        .anyMatch(problem -> problem.code().equals(reason.name())))
+                .isEqualTo(needsPerson);
+    }
+
+    @Test
+    void ensembleWithoutAServingMemberHasACriticalProblem() {
+        assertThat(status(observed(SPEC, Set.of(), 0), DONE, null).problems())
+                .first()
+                .returns("NoQuorum", ProblemStatus::code)
+                .returns("critical", ProblemStatus::severity);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10000, false", "60000, true"})
+    void membersThatFindNoLeaderForLongPointToTheNetwork(long unreadyMs, boolean advised) {
+        ObservedState down = observed(SPEC, Set.of(), 0);
+        var pods = new TreeMap<>(down.pods());
+        pods.replaceAll((id, pod) -> new TestPod(pod).unreadyFor(unreadyMs).build());
+        var reports = new TreeMap<Integer, MemberReport>();
+        pods.keySet()
+                .forEach(id -> reports.put(
+                        id,
+                        new TestReport(id)
+                                .role(Role.LOOKING, 0)
+                                .flag(MemberReport.Flag.IN_SYNC, false)
+                                .build()));
+
+        EnsembleStatus status =
+                status(new TestState(down).pods(pods).reports(reports).build(), DONE, null);
+
+        assertThat(condition(status, "Ready").message().contains("NetworkPolicies"))
+                .isEqualTo(advised);
+    }
+
     private static EnsembleStatus failing(Problem.Reason reason, @Nullable EnsembleStatus before, int afterSeconds) {
         return StatusWriter.status(
                 observed(SPEC, Set.of(1, 2, 3), 0),
@@ -513,7 +559,8 @@ class StatusWriterTest {
                 Optional.of(new Problem(reason, "The cause")),
                 before,
                 1,
-                NOON.plusSeconds(afterSeconds));
+                NOON.plusSeconds(afterSeconds),
+                null);
     }
 
     private static boolean isStalled(EnsembleStatus status) {
@@ -522,7 +569,7 @@ class StatusWriterTest {
     }
 
     private static EnsembleStatus status(ObservedState observed, Decision decision, @Nullable EnsembleStatus before) {
-        return StatusWriter.status(observed, decision, Optional.empty(), before, 1, NOON);
+        return StatusWriter.status(observed, decision, Optional.empty(), before, 1, NOON, null);
     }
 
     private static void assertCondition(EnsembleStatus status, String type, Status value, String reason) {

@@ -62,7 +62,7 @@ public final class PlacementRules {
             return Optional.empty();
         }
         return observed.pods().values().stream()
-                .filter(pod -> membership.running().contains(pod.id()) && isRepelled(pod))
+                .filter(pod -> pod.ours() && membership.running().contains(pod.id()) && isRepelled(pod))
                 .flatMap(pod -> unblock(observed, membership, pod).stream())
                 .findFirst();
     }

@@ -4,6 +4,7 @@ import dev.quorate.crds.StorageSpec.ClaimPolicy;
 import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.plan.state.DivergenceHold;
 import dev.quorate.operator.plan.state.Membership;
+import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedPvc;
 import dev.quorate.operator.plan.state.ObservedPvc.NodeState;
 import dev.quorate.operator.plan.state.ObservedState;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Rules that move the ensemble from its current to its target membership.
@@ -115,10 +117,16 @@ public final class ScaleRules {
      * <p>The budget thus grows before labels are added and shrinks after they are removed. Otherwise a labeled new
      * member could hide a missing voter. Terminating Pods, which may stay forever on a lost node, are not counted, and
      * Kubernetes does not count them either.
+     *
+     * <p>While an eviction would cost a voter its volume, the budget covers one more, and so allows no eviction.
      */
     public static int budgetedVoters(ObservedState observed, Membership membership) {
+        boolean closed = allowsNoEviction(observed, membership);
         if (!membership.known() && observed.isBootstrapped()) {
-            return liveBudget(observed).orElse(membership.voters().size());
+            int labeled = (int) observed.pods().values().stream()
+                    .filter(ObservedPod::isLabeledVoter)
+                    .count();
+            return Math.max(liveBudget(observed).orElse(membership.voters().size()), closed ? labeled + 1 : 0);
         }
         var voters = new TreeSet<>(membership.voters());
         if (isDue(observed, membership)) {
@@ -127,7 +135,19 @@ public final class ScaleRules {
         observed.pods().values().stream()
                 .filter(pod -> pod.isLabeledVoter() && !pod.terminating())
                 .forEach(pod -> voters.add(pod.id()));
-        return voters.size();
+        return voters.size() + (closed ? 1 : 0);
+    }
+
+    /** A Pod that repels its successor is an exception, because only its eviction lets the replacement start. */
+    private static boolean allowsNoEviction(ObservedState observed, Membership membership) {
+        List<ObservedPod> losing = membership.voters().stream()
+                .filter(observed::losesVolume)
+                .flatMap(id -> Stream.ofNullable(observed.pods().get(id)))
+                .filter(pod -> !pod.terminating() && !pod.terminal())
+                .toList();
+        boolean needsEviction = membership.voters().size() > 1
+                && losing.stream().anyMatch(pod -> pod.origin().placement().repelsSuccessor());
+        return observed.isBootstrapped() && !losing.isEmpty() && !needsEviction;
     }
 
     /** Returns the number of voters that the live budget covers. It is kept while the membership is unknown. */
@@ -179,7 +199,7 @@ public final class ScaleRules {
         Optional<Step> pod = retired.stream()
                 .filter(id -> observed.pods().containsKey(id))
                 .map(id -> Objects.requireNonNull(observed.pods().get(id)))
-                .filter(each -> !each.terminating())
+                .filter(each -> each.ours() && !each.terminating())
                 .findFirst()
                 .map(each -> new Step.DeleteRemovedPod(each.id(), each.name(), each.uid(), leader.get()));
         return pod.or(() -> unusedPvc(observed, retired)
@@ -214,6 +234,7 @@ public final class ScaleRules {
     }
 
     private static Optional<ObservedPvc> pvc(ObservedState observed, int id) {
-        return Optional.ofNullable(observed.pvcs().get(id));
+        return Optional.ofNullable(observed.pvcs().get(id))
+                .filter(pvc -> pvc.ownership().owner() != ObservedPvc.PvcOwner.ANOTHER);
     }
 }

@@ -109,7 +109,7 @@ public final class ObjectRules {
                         desired.supportingObjects(ScaleRules.budgetedVoters(observed, membership)).stream())
                 .filter(which)
                 .filter(object -> observed.live(object)
-                        .filter(live -> !Drift.between(object, live))
+                        .filter(live -> observed.isForeign(live) || !Drift.between(object, live))
                         .isEmpty())
                 .toList();
     }

@@ -74,10 +74,11 @@ public final class OptionalObjects {
         return needed.stream()
                 .filter(object -> !observed.owner().controls(object.getMetadata()))
                 .findFirst()
-                .map(object -> new Problem(
-                        Problem.Reason.ForeignObject,
-                        object.getKind() + " " + object.getMetadata().getName()
-                                + " has a name that this ensemble needs, but another owner. The operator does not "
-                                + "modify it. Delete it, or give it another name"));
+                .map(
+                        object -> new Problem(
+                                Problem.Reason.ForeignObject,
+                                object.getKind() + " " + object.getMetadata().getName()
+                                        + " has a name that this ensemble needs, but another owner. The operator does not "
+                                        + "modify it, and waits until the name is free. If no other application uses it, remove it"));
     }
 }

@@ -115,7 +115,7 @@ public final class MemberRules {
     public static Optional<Step> removeTerminalPod(
             ObservedState observed, DesiredState desired, Membership membership) {
         return observed.pods().values().stream()
-                .filter(pod -> pod.terminal() && !pod.terminating() && !observed.isBackingOff(pod))
+                .filter(pod -> pod.ours() && pod.terminal() && !pod.terminating() && !observed.isBackingOff(pod))
                 .findFirst()
                 .map(pod -> new Step.DeleteObject(
                         "Pod", pod.name(), pod.uid(), "it has terminated and will be recreated on the same PVC"));
@@ -155,6 +155,7 @@ public final class MemberRules {
                         !observed.pods().containsKey(id) && observed.pvcs().containsKey(id))
                 .map(id -> Objects.requireNonNull(observed.pvcs().get(id)))
                 .filter(pvc -> !pvc.removed()
+                        && pvc.ownership().owner() != PvcOwner.ANOTHER
                         && !pvc.terminating()
                         && !observed.hasLostLog(pvc.id())
                         && !pvc.host().mayRunOldProcess())
@@ -169,14 +170,18 @@ public final class MemberRules {
     public static Optional<Step> labels(ObservedState observed, DesiredState desired, Membership membership) {
         var changes = new TreeMap<String, Map<String, @Nullable String>>();
         boolean bootstrapped = observed.isBootstrapped();
-        if (bootstrapped && !membership.known()) {
+        boolean foreignBudget = observed.live(
+                        "PodDisruptionBudget", observed.names().disruptionBudget())
+                .filter(observed::isForeign)
+                .isPresent();
+        if (foreignBudget || (bootstrapped && !membership.known())) {
             return Optional.empty();
         }
         Step.Contact leader = MemberContacts.leader(observed).orElse(null);
         for (ObservedPod pod : observed.pods().values()) {
             String voter = ScaleRules.isVoterSoon(observed, membership, pod.id()) ? "true" : null;
             boolean confirmed = voter != null || leader != null || !bootstrapped;
-            if (!Objects.equals(voter, pod.labels().voter()) && !pod.terminating() && confirmed) {
+            if (!Objects.equals(voter, pod.labels().voter()) && pod.ours() && !pod.terminating() && confirmed) {
                 var label = new TreeMap<String, @Nullable String>();
                 label.put(Labels.VOTER, voter);
                 changes.put(pod.name(), label);

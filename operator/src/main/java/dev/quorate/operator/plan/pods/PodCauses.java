@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Explains why a member's Pod is not serving. The node comes first, because its state causes most other symptoms. */
 public final class PodCauses {
+    /** Far longer than an election, or than DNS takes to publish a new Pod. */
+    private static final long NO_LEADER_MS = 45_000;
+
     private PodCauses() {}
 
     /** Returns why Kubernetes does not run the Pod, or null if it reports no cause. */
@@ -39,7 +42,22 @@ public final class PodCauses {
                 : withUnboundPvcs(
                         observed,
                         pod,
-                        Explanation.of(progress(pod, observed.report(pod.id()).orElse(null))));
+                        Explanation.of(
+                                progress(pod, observed.report(pod.id()).orElse(null)) + networkAdvice(observed, pod)));
+    }
+
+    /** Follows the last member's cause if all members respond to the operator, and none has found a leader for long. */
+    private static String networkAdvice(ObservedState observed, ObservedPod pod) {
+        boolean allAlone = observed.pods().values().stream()
+                .allMatch(each -> each.status().unreadyMs() > NO_LEADER_MS
+                        && observed.report(each.id())
+                                .map(MemberReport::election)
+                                .filter(election -> election.leader() == 0 && election.exclusionReason() == null)
+                                .isPresent());
+        return allAlone && observed.pods().size() > 1 && observed.pods().lastKey() == pod.id()
+                ? ". The members do not seem to reach each other: check that NetworkPolicies allow them ingress and egress"
+                        + " on port 2888, and egress to DNS"
+                : "";
     }
 
     /** The scheduler names neither the PVC nor its StorageClass. */

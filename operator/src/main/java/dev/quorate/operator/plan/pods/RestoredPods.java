@@ -24,16 +24,22 @@ public final class RestoredPods {
     public static Optional<Step> remove(ObservedState observed) {
         return observed.pods().values().stream()
                 .filter(pod -> !pod.ours() && !pod.terminating() && !pod.started())
-                .filter(pod -> MemberRules.waitsForAdmission(observed, pod) && isRestored(observed, pod))
+                .filter(pod -> MemberRules.waitsForAdmission(observed, pod)
+                        && isRestored(observed, pod)
+                        && hasItsFiles(observed, pod))
                 .findFirst()
                 .map(pod -> new Step.DeleteObject(
                         "Pod", pod.name(), pod.uid(), "Velero has restored it, and a restored Pod cannot start"));
     }
 
-    private static boolean isRestored(ObservedState observed, ObservedPod member) {
+    public static boolean isRestored(ObservedState observed, ObservedPod member) {
         return observed.live("Pod", member.name()).orElse(null) instanceof Pod pod
                 && pod.getMetadata().getLabels().containsKey(RESTORE_LABEL)
-                && pod.getMetadata().getOwnerReferences().isEmpty()
+                && pod.getMetadata().getOwnerReferences().isEmpty();
+    }
+
+    private static boolean hasItsFiles(ObservedState observed, ObservedPod member) {
+        return observed.live("Pod", member.name()).orElse(null) instanceof Pod pod
                 && pod.getSpec().getInitContainers().stream()
                         .map(Container::getName)
                         .filter(RESTORE_HELPERS::contains)

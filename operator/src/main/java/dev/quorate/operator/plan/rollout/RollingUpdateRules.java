@@ -131,9 +131,13 @@ public final class RollingUpdateRules {
         if (next == null || next.terminating() || !RollingUpdate.areInSync(observed, membership)) {
             return Optional.empty();
         }
-        Optional<Step> restart = MaintenanceWindows.isOpen(observed) && observed.areReady(membership, next.id())
-                ? evict(observed, desired, next)
-                : restartUnready(observed, desired, membership, next);
+        // While a PVC is being deleted the budget refuses every eviction, and the replacement waits for this Pod.
+        boolean blocksReplacement =
+                !next.ready() && membership.voters().stream().anyMatch(observed::losesVolume);
+        Optional<Step> restart =
+                MaintenanceWindows.isOpen(observed) && observed.areReady(membership, next.id()) && !blocksReplacement
+                        ? evict(observed, desired, next)
+                        : restartUnready(observed, desired, membership, next);
         return restart.flatMap(step -> MemberContacts.afterHandOver(observed, membership, next.id(), step));
     }
 

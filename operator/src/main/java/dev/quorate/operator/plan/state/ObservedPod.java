@@ -28,6 +28,8 @@ public record ObservedPod(
     public enum Flag {
         /** This Ensemble is its controller. */
         OURS,
+        /** It has no owner reference, as after an orphaning deletion of its Ensemble. */
+        OWNERLESS,
         /** Its Ready condition is true. */
         READY,
         /** Its container has run at some time. */

@@ -5,6 +5,7 @@ import dev.quorate.operator.desired.PodEquivalence;
 import dev.quorate.operator.desired.config.InputHash;
 import dev.quorate.operator.desired.config.PodInputs;
 import dev.quorate.operator.desired.meta.ClusterIdentity;
+import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.desired.meta.ResourceNames;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -351,6 +352,16 @@ public record ObservedState(
                 .filter(object -> object.getKind().equals(kind)
                         && object.getMetadata().getName().equals(name))
                 .findFirst();
+    }
+
+    /** Whether an object has another controller, or has none and lacks the ensemble's label. */
+    public boolean isForeign(HasMetadata live) {
+        return live.getMetadata().getOwnerReferences().stream()
+                .filter(reference -> Boolean.TRUE.equals(reference.getController()))
+                .findFirst()
+                .map(controller -> !controller.getUid().equals(owner().uid()))
+                .orElseGet(() -> !names().ensemble()
+                        .equals(live.getMetadata().getLabels().get(Labels.ENSEMBLE)));
     }
 
     /** Whether the member reports that it is in sync and its Pod is Ready. */

@@ -49,6 +49,7 @@ public sealed interface Step {
                 case RecordRequirementsMet unused -> StepReason.NoteInputs;
                 case RecordInputs unused -> StepReason.NoteInputs;
                 case SetPvcOwners unused -> StepReason.OwnClaims;
+                case Adopt unused -> StepReason.Adopt;
                 case UpdateMetadata unused -> StepReason.UpdateMetadata;
                 case StopMembers unused -> StepReason.StopMembers;
                 case LabelPods unused -> StepReason.LabelPods;
@@ -238,6 +239,20 @@ public sealed interface Step {
         @Override
         public String summary() {
             return "Recording on the PVCs the spec with which each member is Ready";
+        }
+    }
+
+    /** Makes the Ensemble the owner of objects that have none. */
+    record Adopt(List<Orphan> orphans) implements Action {
+        /** An object that is adopted if it still has this uid and no owner. */
+        public record Orphan(String kind, String name, String uid) {}
+
+        @Override
+        public String summary() {
+            return "Adopting "
+                    + orphans.stream()
+                            .map(orphan -> orphan.kind() + " " + orphan.name())
+                            .collect(Collectors.joining(", "));
         }
     }
 

@@ -31,6 +31,7 @@ public enum StepReason {
     NoteInputs,
     /** The operator sets or removes the owner references of PVCs. */
     OwnClaims,
+    Adopt,
     /** The operator updates the common labels and annotations of objects. */
     UpdateMetadata,
     /** The operator stops all members for hibernation. */

@@ -13,11 +13,13 @@ import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.state.Problem.Reason;
 import dev.quorate.operator.plan.step.Step;
+import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Rules that bootstrap an ensemble exactly once and keep the ownership of its PVCs in line with the spec. */
 public final class BootstrapRules {
@@ -58,19 +60,20 @@ public final class BootstrapRules {
                 || observed.spec().voters() >= identity.initialMembers().size()) {
             return Optional.empty();
         }
-        boolean empty = missing.stream().anyMatch(id -> hasNoVolume(observed, id));
+        Explanation capacity = Explanation.of(
+                "The PVCs were created for " + identity.initialMembers().size()
+                        + " voters, and all of them must run once to bootstrap the ensemble "
+                        + "before spec.replicas can be lowered. Provide capacity for "
+                        + observed.names().pods(missing));
+        if (missing.stream().noneMatch(id -> hasNoVolume(observed, id))) {
+            // The members may have bootstrapped and served while no operator was watching.
+            return Optional.of(new Problem(
+                    Reason.FoundersMissing,
+                    capacity.then(", or see \"A new ensemble does not become Ready\" in the manual")));
+        }
         return Optional.of(new Problem(
                 Reason.FoundersMissing,
-                Explanation.of("The PVCs were created for "
-                                + identity.initialMembers().size()
-                                + " voters, and all of them must run once to bootstrap the ensemble "
-                                + "before spec.replicas can be lowered. Provide capacity for "
-                                + observed.names().pods(missing)
-                                + ", or "
-                                + (empty
-                                        ? "start over, since nothing is stored yet"
-                                        : "if the ensemble never served, start over")
-                                + ": ")
+                capacity.then(", or start over, since nothing is stored yet: ")
                         .thenCommand(observed.names().kubectl() + "delete ensemble "
                                 + observed.names().ensemble() + " && "
                                 + observed.names().kubectl() + "delete pvc --ignore-not-found "
@@ -106,19 +109,33 @@ public final class BootstrapRules {
                 : Optional.empty();
     }
 
-    /**
-     * Makes the Ensemble the owner of its PVCs if {@code claimPolicy} is {@code Delete}, and releases them otherwise.
-     */
+    /** Makes the Ensemble the owner of its members' PVCs if {@code claimPolicy} is {@code Delete}. */
     public static Optional<Step> ownPvcs(ObservedState observed, DesiredState desired, Membership membership) {
-        boolean delete = observed.spec().storage().claimPolicy() == ClaimPolicy.Delete;
-        PvcOwner wanted = delete ? PvcOwner.THIS_ENSEMBLE : PvcOwner.NONE;
-        List<Step.SetPvcOwners.Ownership> changes = Stream.concat(
-                        observed.memberPvcs().stream(), LogVolumeRules.ofMembers(observed))
-                .filter(pvc -> pvc.ownership().owner() != wanted && !pvc.terminating())
+        return observed.spec().storage().claimPolicy() == ClaimPolicy.Delete
+                ? setOwner(
+                        Stream.concat(observed.memberPvcs().stream(), LogVolumeRules.ofMembers(observed)),
+                        PvcOwner.NONE,
+                        desired.owner().reference())
+                : Optional.empty();
+    }
+
+    /** Releases all PVCs if {@code claimPolicy} is {@code Retain}, including those of removed members. */
+    public static Optional<Step> releasePvcs(ObservedState observed) {
+        return observed.spec().storage().claimPolicy() == ClaimPolicy.Retain
+                ? setOwner(
+                        Stream.concat(
+                                observed.pvcs().values().stream(),
+                                observed.planningInputs().logPvcs().values().stream()),
+                        PvcOwner.THIS_ENSEMBLE,
+                        null)
+                : Optional.empty();
+    }
+
+    private static Optional<Step> setOwner(Stream<ObservedPvc> pvcs, PvcOwner from, @Nullable OwnerReference to) {
+        List<Step.SetPvcOwners.Ownership> changes = pvcs.filter(
+                        pvc -> pvc.ownership().owner() == from && !pvc.terminating())
                 .map(pvc -> new Step.SetPvcOwners.Ownership(
-                        pvc.name(),
-                        pvc.ownership().resourceVersion(),
-                        delete ? desired.owner().reference() : null))
+                        pvc.name(), pvc.ownership().resourceVersion(), to))
                 .toList();
         return changes.isEmpty() ? Optional.empty() : Optional.of(new Step.SetPvcOwners(changes));
     }

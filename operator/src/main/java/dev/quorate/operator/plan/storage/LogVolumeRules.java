@@ -46,7 +46,8 @@ public final class LogVolumeRules {
                         + (exists ? " is being deleted. " : " is gone. ")
                         + (observed.isBootstrapped()
                                 ? "The operator replaces the member if the others have a quorum"
-                                : "Delete PVC " + observed.names().pvc(id) + " and Pod "
+                                : "Only if you are sure that the ensemble never served, delete PVC "
+                                        + observed.names().pvc(id) + " and Pod "
                                         + observed.names().pod(id) + " too, so that both PVCs are created again")));
     }
 

@@ -66,7 +66,7 @@ public final class TenantPlanner {
                     new Report(
                             TenantReason.ForeignObject,
                             "Secret " + state.name().secret() + " exists, and does not belong to this resource. The"
-                                    + " operator does not modify it. Delete it, or choose another name"));
+                                    + " operator does not modify it. Give this resource another name, or ask the owner of the Secret to remove it"));
         }
         return obstacle(state, grants, served).orElseGet(() -> provide(state, grants, served, newPassword));
     }

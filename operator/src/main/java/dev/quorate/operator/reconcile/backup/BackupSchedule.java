@@ -16,6 +16,7 @@ import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.reconcile.access.AccessCheck;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
@@ -96,7 +97,7 @@ record BackupSchedule(KubernetesClient client, Ensemble ensemble, Owner owner, B
                 .adaptToOpenShift(ensemble.getSpec().podTemplate());
         var wanted = client.resource(cronJob);
         CronJob live = wanted.get();
-        if (live != null && !owner.controls(live.getMetadata())) {
+        if (live != null && !isOurs(live)) {
             return false;
         }
         wanted.fieldManager(Actuator.FIELD_MANAGER).forceConflicts().serverSideApply();
@@ -105,8 +106,17 @@ record BackupSchedule(KubernetesClient client, Ensemble ensemble, Owner owner, B
 
     private void deleteCronJob(Collection<CronJob> cached) {
         cached.stream()
-                .filter(cronJob -> owner.controls(cronJob.getMetadata()))
+                .filter(this::isOurs)
                 .forEach(cronJob -> client.resource(cronJob).delete());
+    }
+
+    /** An orphaned CronJob of an earlier Ensemble counts too. Applying it adopts it. */
+    private boolean isOurs(CronJob cronJob) {
+        ObjectMeta metadata = cronJob.getMetadata();
+        return owner.controls(metadata)
+                || (metadata.getOwnerReferences().isEmpty()
+                        && metadata.getName().equals(jobs.names().backupSchedule())
+                        && owner.name().equals(metadata.getLabels().get(Labels.BACKUP_OF)));
     }
 
     /** Creates the record of each new Job, and deletes the records of backups that retention has deleted. */

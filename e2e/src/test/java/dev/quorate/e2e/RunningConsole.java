@@ -1,0 +1,55 @@
+package dev.quorate.e2e;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.function.Consumer;
+
+/** The web console in a thread of this JVM, and a client that has signed in to it. */
+public final class RunningConsole implements AutoCloseable {
+    private final HttpClient http = HttpClient.newHttpClient();
+    private final Thread thread;
+    private final String origin;
+    private final String key;
+
+    /** @param command runs {@code ui} with this standard output until it is interrupted */
+    public RunningConsole(Consumer<OutputStream> command) throws IOException, InterruptedException {
+        var out = new ByteArrayOutputStream();
+        thread = Thread.ofPlatform().daemon().start(() -> command.accept(out));
+        await().atMost(Duration.ofMinutes(6)).until(() -> out.toString(UTF_8).endsWith("\n"));
+        String[] address = out.toString(UTF_8).strip().split("/#token=", 2);
+        origin = address[0];
+        key = post("sign-in", address[1], "");
+    }
+
+    public JsonNode overview() throws IOException, InterruptedException {
+        String reply = post("overview", key, "{\"timeMs\":0}");
+        return new ObjectMapper().readTree(reply.lines().toList().getLast()).required("result");
+    }
+
+    private String post(String call, String secret, String body) throws IOException, InterruptedException {
+        var request = HttpRequest.newBuilder(URI.create(origin + "/api/" + call))
+                .header("Authorization", "Bearer " + secret)
+                .header("Origin", origin)
+                .POST(HttpRequest.BodyPublishers.ofString(body));
+        return http.send(request.build(), HttpResponse.BodyHandlers.ofString()).body();
+    }
+
+    @Override
+    public void close() throws InterruptedException {
+        try (http) {
+            thread.interrupt();
+            thread.join();
+        }
+    }
+}
