@@ -94,7 +94,7 @@ final class ZooKeeperProcess implements AutoCloseable {
         return Trees.connect(address);
     }
 
-    private static String classPath(String release) {
+    static String classPath(String release) {
         String own = System.getProperty("java.class.path");
         if (release.equals(CURRENT)) {
             return own;

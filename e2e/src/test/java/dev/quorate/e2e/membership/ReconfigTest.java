@@ -191,7 +191,7 @@ class ReconfigTest extends MembershipTestBase {
                     "server.2=a:1:2",
                     "server.2=a:1:2:boss;3",
                     "server.2=a:1:1;3",
-                    "server.2=a:1:2;3;4")) {
+                    "server.2=a:1:2;3;4;5")) {
                 assertThatThrownBy(() -> admin.client.reconfigure(bad, null, null, -1, null))
                         .as(bad)
                         .isInstanceOf(KeeperException.BadArgumentsException.class);

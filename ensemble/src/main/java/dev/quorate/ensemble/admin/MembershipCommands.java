@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.admin;
 
+import dev.quorate.ensemble.tree.TlsAddresses;
 import dev.quorate.admin.AdminJson;
 import dev.quorate.admin.LevelRequest;
 import dev.quorate.admin.MalformedBodyException;
@@ -73,7 +74,8 @@ public final class MembershipCommands {
                 incremental ? null : join(request.members()),
                 Objects.requireNonNullElse(request.fromVersion(), (long) Command.ANY_VERSION));
         try {
-            validate(command, view.status().membership().configuration());
+            var current = view.status().membership().configuration();
+            validate(TlsAddresses.remove(command, current), current);
         } catch (InvalidServerLineException e) {
             return badArguments(String.valueOf(e.getMessage()));
         }

@@ -45,6 +45,10 @@ final class ConfigFile {
 
     private final Set<String> warnings = new LinkedHashSet<>();
     private final Set<String> ignoredKeys = new TreeSet<>();
+    /** The values of ZooKeeper's keys that are not declared settings, from the file or from a flag. */
+    private final Map<String, String> undeclared = new TreeMap<>();
+    /** The keys whose values the server has chosen. */
+    private final Set<String> chosen = new TreeSet<>();
     /** Warnings that are also reported with the problems, because a misspelled key may be their cause. */
     private final List<String> spellingHints = new ArrayList<>();
     /** The hints for misspelled keys that demand security, by the intended key. They are problems unless it is set. */
@@ -70,6 +74,11 @@ final class ConfigFile {
         var names = new TreeSet<>(flags.stringPropertyNames());
         names.stream().filter(ZooKeeperKeys::isSettingFlag).forEach(flag -> addFlag(flag, flags));
         names.stream().filter(flag -> !ZooKeeperKeys.isSettingFlag(flag)).forEach(flag -> checkBareFlag(flag, flags));
+        if (Boolean.parseBoolean(flags.getProperty("com.sun.net.ssl.checkRevocation"))) {
+            // ZooKeeper 3.10 takes the default of both keys from this flag of the JDK.
+            lines.putIfAbsent(Settings.CLIENT_TLS.crl().key(), "true");
+            lines.putIfAbsent(Settings.QUORUM_TLS.crl().key(), "true");
+        }
         unmetDemands.forEach((key, hint) -> {
             if (!lines.containsKey(key)) {
                 warnings.remove(hint);
@@ -147,6 +156,19 @@ final class ConfigFile {
     /** Sets a value that the server has chosen. */
     void set(String key, String value) {
         lines.setProperty(key, value);
+        chosen.add(key);
+    }
+
+    /** Removes the value if it comes from {@link #set}. */
+    void unsetIfChosen(Setting<?> setting) {
+        if (chosen.remove(setting.key())) {
+            lines.remove(setting.key());
+        }
+    }
+
+    /** Returns the value of a key of ZooKeeper that is not a declared setting, or an empty string. */
+    String undeclared(String key) {
+        return undeclared.getOrDefault(key, "");
     }
 
     boolean isFromVariables() {
@@ -352,6 +374,7 @@ final class ConfigFile {
             problem(source + ": " + rejection);
         } else if (ZooKeeperKeys.contains(key)) {
             ignoredKeys.add(source(key));
+            undeclared.put(key, value);
         } else {
             warnOfUnknown(
                     key,

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 /** Builds a {@link Config} from a zoo.cfg and the environment, and checks the rules that span several settings. */
 final class ConfigReader {
     private static final int MAX_NETWORK_THREADS = 8;
+    private static final String METRICS_HTTPS_PORT = "metricsProvider.httpsPort";
     private final ConfigFile file;
     private final Map<String, String> environment;
     private final @Nullable String bind;
@@ -300,10 +301,21 @@ final class ConfigReader {
 
     private @Nullable InetSocketAddress secureClientAddress(@Nullable ServerLine own) {
         int port = values.get(Settings.SECURE_CLIENT_PORT);
+        var host = file.text(Settings.SECURE_CLIENT_PORT_ADDRESS);
+        if (own != null && own.tlsPort() != 0) {
+            if (port >= 0 && port != own.tlsPort()) {
+                file.problem("secureClientPort=" + port + " differs from the TLS port " + own.tlsPort()
+                        + " in this member's server.N line: make them equal or remove one");
+            }
+            port = own.tlsPort();
+            host = own.tlsHost().isEmpty() ? host : own.tlsHost();
+            file.set(Settings.SECURE_CLIENT_PORT.key(), Integer.toString(port));
+            // An image's default must not add a plaintext port to a line that has only a TLS address.
+            file.unsetIfChosen(Settings.CLIENT_PORT);
+        }
         if (port < 0) {
             return null;
         }
-        var host = file.text(Settings.SECURE_CLIENT_PORT_ADDRESS);
         // Requiring TLS on the client port must not open that port on further interfaces.
         boolean replacesClientPort =
                 hasNoPlainPort(own, port) && (file.has(Settings.CLIENT_PORT) || (own != null && own.clientPort() != 0));
@@ -346,6 +358,13 @@ final class ConfigReader {
     private @Nullable InetSocketAddress metricsAddress(@Nullable InetSocketAddress admin) {
         int port = values.get(Settings.METRICS_PORT);
         boolean enabled = values.get(Settings.METRICS_PROVIDER).endsWith("PrometheusMetricsProvider");
+        if (enabled && file.undeclared(METRICS_HTTPS_PORT).matches("\\+?\\d+")) {
+            // ZooKeeper opens a plaintext port beside the HTTPS port only if httpPort is set.
+            enabled = file.has(Settings.METRICS_PORT);
+            file.warning(METRICS_HTTPS_PORT + " has no effect: "
+                    + (enabled ? "the metrics port serves only plain HTTP" : "the metrics port stays closed")
+                    + (admin == null ? "" : ". The admin port serves /metrics without authentication"));
+        }
         boolean isAdminPort = admin != null && admin.getPort() == port;
         return enabled && !isAdminPort ? address(file.text(Settings.METRICS_ADDRESS), port) : null;
     }

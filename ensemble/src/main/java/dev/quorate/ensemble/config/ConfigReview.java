@@ -32,9 +32,17 @@ public record ConfigReview(
     /** The value of {@code jute.maxbuffer} if the file sets none. */
     public static final int DEFAULT_MAX_BUFFER_BYTES = SettingValues.DEFAULTS.get(Settings.JUTE_MAXBUFFER);
 
-    /** Returns all lines of the file and of its dynamic configuration, without judging them. */
+    /**
+     * Returns all lines of the file and of its dynamic configuration, without judging them. A TLS port that all
+     * {@code server.N} lines share is also returned as {@code secureClientPort}.
+     */
     public static Map<String, String> lines(Path path) throws ConfigException {
-        return new ConfigFile(path, new Properties()).lines();
+        var file = new ConfigFile(path, new Properties());
+        var tlsPorts = file.servers().stream().map(ServerLine::tlsPort).distinct().toList();
+        if (tlsPorts.size() == 1 && tlsPorts.getFirst() != 0 && !file.has(Settings.SECURE_CLIENT_PORT)) {
+            file.set(Settings.SECURE_CLIENT_PORT.key(), tlsPorts.getFirst().toString());
+        }
+        return file.lines();
     }
 
     /** @throws ConfigException if the file cannot be read at all */

@@ -134,6 +134,7 @@ final class TlsConfigReader {
      * @param needsTrust whether the certificates of other parties are verified
      */
     private TlsSettings.@Nullable Profile profile(TlsKeys keys, Setting<?> cause, boolean needsTrust) {
+        checkServerTrustStore(keys);
         var options = options(keys);
         var key = store(keys.keyFile(), keys.keyStore());
         var trust = store(keys.caFile(), keys.trustStore());
@@ -160,6 +161,17 @@ final class TlsConfigReader {
         } catch (TlsFileException unusable) {
             file.problem(cause + " needs its TLS files, but " + unusable.getMessage());
             return null;
+        }
+    }
+
+    /** ZooKeeper 3.10 verifies incoming connections with this store. The general one may admit other certificates. */
+    private void checkServerTrustStore(TlsKeys keys) {
+        var general = keys.trustStore().location();
+        var key = general.key().replace("trustStore.", "server.trustStore.");
+        var location = file.undeclared(key);
+        if (!location.isEmpty() && !location.equals(file.text(general))) {
+            file.problem(key + ": a separate trust store for incoming connections is not supported: name the CAs to"
+                    + " trust in " + general + ", and remove this setting");
         }
     }
 

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists the keys that a ZooKeeper 3.9 server reads, so that they are not reported as unknown. A key in this list has no
+ * Lists the keys that a ZooKeeper 3.10 server reads, so that they are not reported as unknown. A key in this list has no
  * effect, unless {@code Settings} declares it or {@link UnsupportedSettings} rejects it.
  */
 final class ZooKeeperKeys {
@@ -35,6 +35,7 @@ final class ZooKeeperKeys {
             netty.server.outstandingHandshake.limit maxResponseCacheSize maxGetChildrenResponseCacheSize
             intBufferStartingSizeBytes jute.maxbuffer.extrasize watchManagerName watcherCleanThreadsNum
             watcherCleanThreshold watcherCleanIntervalInSeconds maxInProcessingDeadWatchers bitHashCacheSize
+            multiRead.maxOps multiRead.maxResponseBytes
             """;
     private static final String THROTTLING = """
             connection_throttle_tokens connection_throttle_fill_time connection_throttle_fill_count
@@ -80,12 +81,19 @@ final class ZooKeeperKeys {
             requireKerberosConfig kerberos.canonicalizeHostNames kerberos.minReLoginTimeMs
             quorum.auth.enableSasl quorum.auth.learnerRequireSasl
             quorum.auth.serverRequireSasl quorum.auth.learner.saslLoginContext quorum.auth.server.saslLoginContext
-            quorum.auth.kerberos.servicePrincipal
+            quorum.auth.kerberos.servicePrincipal kerberos.shutdownTimeoutMs
+            ssl.client.keyStore.location ssl.client.keyStore.password ssl.client.keyStore.passwordPath
+            ssl.client.keyStore.type ssl.quorum.client.keyStore.location ssl.quorum.client.keyStore.password
+            ssl.quorum.client.keyStore.passwordPath ssl.quorum.client.keyStore.type
+            ssl.server.trustStore.location ssl.server.trustStore.password ssl.server.trustStore.passwordPath
+            ssl.server.trustStore.type ssl.quorum.server.trustStore.location ssl.quorum.server.trustStore.password
+            ssl.quorum.server.trustStore.passwordPath ssl.quorum.server.trustStore.type
             """;
     /** Scripts pass the same flags to the server and to its command-line client. */
     private static final String JAVA_CLIENT = """
             client.secure clientCnxnSocket disableAutoWatchReset request.timeout sasl.client sasl.clientconfig
-            sasl.client.username sasl.client.canonicalize.hostname
+            sasl.client.username sasl.client.canonicalize.hostname sasl.client.allowReverseDnsLookup
+            shuffleDnsResponse hostProvider.dnsSrvRefreshIntervalSeconds
             """;
 
     /** The administrator's guide lists settings under these names, although ZooKeeper reads other ones. */

@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.member;
 
+import dev.quorate.ensemble.tree.TlsAddresses;
 import dev.quorate.ensemble.logging.LogText;
 import dev.quorate.ensemble.logging.RateLimitedLog;
 import dev.quorate.ensemble.tree.ReconfigParser;
@@ -67,7 +68,7 @@ final class ReconfigLog {
 
     private static String invalidReason(Command.Reconfig reconfig, Configuration configuration) {
         try {
-            ReconfigParser.requestedMembers(reconfig, configuration);
+            ReconfigParser.requestedMembers(TlsAddresses.remove(reconfig, configuration), configuration);
             return "the request is invalid";
         } catch (InvalidServerLineException e) {
             return LogText.quote(e.getMessage());

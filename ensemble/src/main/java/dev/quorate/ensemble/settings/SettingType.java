@@ -1,5 +1,7 @@
 package dev.quorate.ensemble.settings;
 
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -25,6 +27,8 @@ record SettingType<T>(
         Function<String, @Nullable T> parser,
         Function<String, @Nullable T> substitute,
         Setting.@Nullable Range range) {
+    private static final Pattern INTERVAL = Pattern.compile("([+-]?\\d{1,10})(ms|s|m|h|d)");
+
     static final SettingType<Path> PATH = new SettingType<>("a path", SettingType::parsePath);
     static final SettingType<String> TEXT = new SettingType<>("text", text -> text);
     static final SettingType<String> HOST = new SettingType<>("a host name or address", text -> text);
@@ -85,6 +89,26 @@ record SettingType<T>(
             }
             return number < min ? whenTooLow : max;
         });
+    }
+
+    /** A number of hours, or a number with one of ZooKeeper's time units, which is rounded down to hours. */
+    static SettingType<Integer> hours(int max) {
+        var plain = clamped(0, max, "hours");
+        Function<String, @Nullable Integer> parser = text -> {
+            var interval = INTERVAL.matcher(text.toLowerCase(Locale.ROOT));
+            if (!interval.matches()) {
+                return plain.parser().apply(text);
+            }
+            TimeUnit unit = switch (interval.group(2)) {
+                case "ms" -> TimeUnit.MILLISECONDS;
+                case "s" -> TimeUnit.SECONDS;
+                case "m" -> TimeUnit.MINUTES;
+                case "h" -> TimeUnit.HOURS;
+                default -> TimeUnit.DAYS;
+            };
+            return Math.clamp(unit.toHours(Long.parseLong(interval.group(1))), 0, max);
+        };
+        return new SettingType<>(plain.accepted(), parser, plain.substitute(), plain.range());
     }
 
     static SettingType<Long> number(long min, long max, String unit) {

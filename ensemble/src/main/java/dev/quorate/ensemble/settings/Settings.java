@@ -521,9 +521,9 @@ public final class Settings {
             IGNORED);
     public static final Setting<Integer> PURGE_INTERVAL = define(
             "autopurge.purgeInterval",
-            clamped(0, 1_000_000, "hours"),
+            SettingType.hours(1_000_000),
             "0",
-            "Old files are purged after each snapshot.",
+            "Old files are purged after each snapshot. The number may have the unit `ms`, `s`, `m`, `h` or `d`.",
             IGNORED);
 
     private Settings() {}

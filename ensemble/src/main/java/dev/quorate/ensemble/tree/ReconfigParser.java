@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.tree;
 
+import java.util.Set;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.FeatureLevel;
 import dev.quorate.ensemble.tree.model.InvalidServerLineException;
@@ -55,6 +56,12 @@ public final class ReconfigParser {
 
     static List<ServerLine> lines(Command.Reconfig reconfig, Configuration configuration)
             throws InvalidServerLineException {
+        return lines(reconfig, configuration, Set.of());
+    }
+
+    /** @param tlsOnly the ids of the members that may join without a client port */
+    static List<ServerLine> lines(Command.Reconfig reconfig, Configuration configuration, Set<Integer> tlsOnly)
+            throws InvalidServerLineException {
         // A connection to a wildcard address reaches the local host, which is right only if all members run there.
         boolean wildcardIsLoopback = configuration.level() >= FeatureLevel.TWO
                 && configuration.members().stream().allMatch(ReconfigParser::isOnLoopback);
@@ -66,7 +73,7 @@ public final class ReconfigParser {
         for (ConfigMember member : configuration.members()) {
             current.add(ServerLine.parse(member.id(), member.address()));
         }
-        return ServerLines.applyChanges(current, reconfig.joining(), reconfig.leaving(), wildcardIsLoopback);
+        return ServerLines.applyChanges(current, reconfig.joining(), reconfig.leaving(), wildcardIsLoopback, tlsOnly);
     }
 
     private static boolean isOnLoopback(ConfigMember member) {

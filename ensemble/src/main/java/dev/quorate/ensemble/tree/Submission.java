@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.tree;
 
+import dev.quorate.ensemble.tree.model.InvalidServerLineException;
 import dev.quorate.ensemble.tree.model.Acl;
 import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Caller;
@@ -11,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A request in the form in which its origin submits it. Two requests that ZooKeeper accepts fail under the frozen rules
+ * A request in the form in which its origin submits it. Some requests that ZooKeeper accepts fail under the frozen rules
  * of feature levels 1 and 2. The origin expresses them in those rules, so every release computes the same outcome.
  * The origin also chooses the znodes that the deletion of a tenant removes next.
  */
@@ -19,7 +20,11 @@ public record Submission(Caller caller, Command command) {
     static Submission of(TreeState state, Caller caller, Command command) {
         if (command instanceof Command.Reconfig reconfig && state.membership != null) {
             Configuration current = state.membership.configuration();
-            return new Submission(caller, SharedLoopback.mark(reconfig, current));
+            try {
+                return new Submission(caller, SharedLoopback.mark(TlsAddresses.remove(reconfig, current), current));
+            } catch (InvalidServerLineException refusedWhenApplied) {
+                return new Submission(caller, command);
+            }
         }
         if (command instanceof Command.DeleteTenant delete && delete.deleteData()) {
             Tenant tenant = state.tenants.tenants().named(delete.name());

@@ -3,9 +3,12 @@ package dev.quorate.ensemble.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.ensemble.net.tls.PortMode;
 import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.tree.model.ServerLine;
 import dev.quorate.ensemble.zab.MemberIds;
+import dev.quorate.testkit.TestCa;
+import java.net.InetSocketAddress;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -168,6 +171,46 @@ class ZooKeeperFilesTest {
         assertThatThrownBy(() -> load(line + TWO)).hasMessageContaining("mutually exclusive");
         Files.writeString(dynamic, TWO + "weight.1=2\ntickTime=5\n");
         assertThatThrownBy(() -> load(line)).hasMessageContainingAll("weighted quorums", "move tickTime");
+    }
+
+    @Test
+    void tlsAddressComesFromTheDynamicFileAndIsNotPublished() throws Exception {
+        Files.writeString(folder.resolve("myid"), "1");
+        var dynamic = Files.writeString(folder.resolve("zoo.cfg.dynamic"), TWO.replace(";2181", ";2181;2281"));
+        var config = load(tlsLines() + "dynamicConfigFile=" + dynamic);
+
+        assertThat(config.tls().secureClientPort()).isEqualTo(new InetSocketAddress(2281));
+        assertThat(config.servers().getLast().text()).isEqualTo("127.0.0.1:2801:3801:participant;127.0.0.1:2181");
+        assertThat(ConfigReview.of(Files.writeString(folder.resolve("zoo.cfg"), "server.1=a:1:2;3;4"))
+                        .settings())
+                .contains("secureClientPort=4");
+    }
+
+    @Test
+    void defaultClientPortIsNotAddedToALineWithOnlyTls() throws Exception {
+        var text = "dataDir=" + folder + "\n" + tlsLines() + "server.1=localhost:1:2;;2281";
+        var file = new ConfigFile(Files.writeString(folder.resolve("zoo.cfg"), text), new Properties());
+        file.set("clientPort", "2181"); // as the image does
+
+        assertThat(new ConfigReader(file, Map.of(), null).read().tls().clientPort())
+                .isEqualTo(PortMode.TLS);
+    }
+
+    @Test
+    void revocationFlagOfTheJdkIsTheDefaultOfCrl() throws Exception {
+        var flags = new Properties();
+        flags.setProperty("com.sun.net.ssl.checkRevocation", "true");
+        var config = load("clientPort=1\nssl.quorum.crl=false", Map.of(), flags);
+
+        assertThat(config.get(Settings.CLIENT_TLS.crl())).isTrue();
+        assertThat(config.get(Settings.QUORUM_TLS.crl())).isFalse();
+    }
+
+    private String tlsLines() throws Exception {
+        var ca = new TestCa("ca");
+        var own = ca.issue("CN=member", "localhost");
+        return "ssl.keyStore.location=" + Files.writeString(folder.resolve("keys"), own.keyPem() + own.certificatePem())
+                + "\nssl.trustStore.location=" + Files.writeString(folder.resolve("trust"), ca.pem()) + "\n";
     }
 
     @Test

@@ -39,7 +39,10 @@ class ServerLinesTest {
             a:1:2:observer:4 => is not understood
             a:1:2; => is not understood
             a:1:2;b:3:4 => is not understood
-            a:1:2;3;4 => is not understood
+            a:1:2;3;4;5 => is not understood
+            a:1:2;3;a:b:4 => is not understood
+            a:1:2;3;[a => is not understood
+            a:1:2;;0 => port 0 is not between
             :1:2 => is not understood
             a/b:1:2 => is not understood
             [::1:2 => is not understood
@@ -83,6 +86,7 @@ class ServerLinesTest {
             server.1=a:1:2:observer => no participant would be left
             server.1=0.0.0.0:1:2 => other members cannot connect to 0.0.0.0: write its host name
             server.1=[::]:1:2 => other members cannot connect to ::
+            server.1=a:1:2;3;4 => is not understood
             version=5 => no participant would be left""")
     void invalidListIsRejectedWithAHint(String members, String expected) {
         assertThatThrownBy(() -> ServerLines.parseAll(members))

@@ -100,6 +100,35 @@ class SubmissionTest {
         assertThat(acceptedAddresses()).containsExactly(line(2, client), line(3, client));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"2181;2281", "0.0.0.0:2181;[::1]:2281"})
+    void tlsAddressIsRemovedBeforeTheRequestIsLogged(String client) {
+        var request = new Command.Reconfig("", "", "server.1=" + line(1, client) + "\nserver.2=" + line(2, client), -1);
+
+        assertFailed(tree.apply(root, request), ErrorCode.BAD_ARGUMENTS); // as in every release
+        assertThat(submit(root, request)).isInstanceOf(Outcome.ChangeAccepted.class);
+        assertThat(acceptedAddresses()).containsExactly(line(1, "zk-1:2181"), line(2, "zk-2:2181"));
+    }
+
+    @Test
+    void memberWithOnlyATlsAddressJoinsWithoutAClientAddress() {
+        commit("2181");
+        var joining = "server.3=" + line(3, ";2281") + ",server.4=" + line(4, "2181;2281");
+
+        assertThat(submit(root, new Command.Reconfig(joining, "1", null, -1)))
+                .isInstanceOf(Outcome.ChangeAccepted.class);
+        assertThat(acceptedAddresses())
+                .containsExactly(line(2, "zk-2:2181"), "zk-3:2888:3888:participant", line(4, "zk-4:2181"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {";2181", ";2281", "2281;2281"})
+    void requestThatWouldLeavePlaintextInPlaceOfTlsIsRefused(String client) {
+        commit("2181");
+        var request = new Command.Reconfig("server.2=" + line(2, client), "", null, -1);
+        assertFailed(submit(root, request), ErrorCode.BAD_ARGUMENTS);
+    }
+
     @Test
     void membersOnOneHostStillNeedTheirOwnClientAddress() {
         var request = new Command.Reconfig("", "", "server.1=a:1:2;127.0.0.1:5,server.2=a:3:4;127.0.0.1:5", -1);

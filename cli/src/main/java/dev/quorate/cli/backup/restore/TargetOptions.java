@@ -1,5 +1,6 @@
 package dev.quorate.cli.backup.restore;
 
+import dev.quorate.ensemble.tree.TlsAddresses;
 import dev.quorate.cli.command.Positive;
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
@@ -168,7 +169,7 @@ public final class TargetOptions {
 
     private List<ServerLine> parseMembers() {
         try {
-            return memberLines.isEmpty() ? List.of() : ServerLines.parseAll(String.join("\n", memberLines));
+            return memberLines.isEmpty() ? List.of() : ServerLines.parseAll(TlsAddresses.remove(String.join("\n", memberLines)));
         } catch (InvalidServerLineException e) {
             throw new CliException(ExitCode.USAGE, "--member: " + e.getMessage(), e);
         }

@@ -50,6 +50,16 @@ class SourceTest {
     }
 
     @Test
+    void readsLinesWithATlsAddress() throws IOException {
+        String voters = "server.1=a:1:2;2181;2281\nserver.2=b:1:2|c:1:2;b:2182;b:2281\nserver.3=d:1:2;;2281\n";
+        Source source = read(voters);
+
+        assertThat(source.servers()).extracting(SourceServer::clientPort).containsExactly(2181, 2182, 0);
+        assertThat(Source.lines(folder.resolve("zoo.cfg"))).containsEntry("secureClientPort", "2281");
+        source.requireSameVoters(voters + "version=100000000");
+    }
+
+    @Test
     void readsLinesWithTabsAndAFinalSemicolon() throws IOException {
         assertThat(read(SERVERS.replace(":3888\n", ":\t3888;\n")).servers())
                 .isEqualTo(read(SERVERS).servers());

@@ -7,8 +7,8 @@ import java.util.Locale;
 
 /**
  * A member's address in ZooKeeper's format: {@code
- * server.N=host:peerPort:electionPort[:role][;[clientHost:]clientPort]}. Host names are never resolved here, so a line
- * means the same on every member at any time.
+ * server.N=host:peerPort:electionPort[:role][;[clientHost:]clientPort][;[tlsHost:]tlsPort]}. Host names are never
+ * resolved here, so a line means the same on every member at any time.
  *
  * @param id the member id for N, see {@link MemberIds}
  * @param host the host at which other members reach it; an IPv6 address has no brackets
@@ -16,9 +16,11 @@ import java.util.Locale;
  * @param observer true if the member has no vote
  * @param clientHost the bind address of the client port; empty if it is a wildcard or not specified
  * @param clientPort 0 if not specified
+ * @param tlsHost the bind address of the secure client port; empty if it is a wildcard or not specified
+ * @param tlsPort 0 if not specified. The TLS address is never replicated, so {@link #text} omits it
  */
 public record ServerLine(
-        int id, String host, int peerPort, int electionPort, boolean observer, String clientHost, int clientPort) {
+        int id, String host, int peerPort, int electionPort, boolean observer, String clientHost, int clientPort, String tlsHost, int tlsPort) {
     private static final int MAX_HOST_LENGTH = 255;
     private static final String FORM = "host:peerPort:electionPort[:participant|:observer][;[clientHost:]clientPort]";
 
@@ -35,14 +37,18 @@ public record ServerLine(
             throw new InvalidServerLineException(
                     key + "=" + value + ": several addresses for one member are not supported, name one");
         }
-        int semicolon = text.indexOf(';');
-        boolean oneClient = semicolon < 0 || (text.indexOf(';', semicolon + 1) < 0 && !text.endsWith(";"));
-        List<String> server = parts(semicolon < 0 ? text : text.substring(0, semicolon));
-        List<String> client = semicolon < 0 ? List.of() : parts(text.substring(semicolon + 1));
+        String[] addresses = text.split(";", -1);
+        List<String> server = parts(addresses[0]);
+        boolean hasTls = addresses.length == 3;
+        boolean hasClient = addresses.length == 2 || (hasTls && !addresses[1].isEmpty());
+        List<String> client = hasClient ? parts(addresses[1]) : List.of();
+        List<String> tls = hasTls ? parts(addresses[2]) : List.of();
         if (server.size() < 3
                 || server.size() > 4
                 || client.size() > 2
-                || !oneClient
+                || addresses.length > 3
+                || text.endsWith(";")
+                || (hasTls && tls.size() != 1 && (tls.size() != 2 || !isHost(tls.getFirst())))
                 || !isHost(server.getFirst())
                 || (client.size() == 2 && !isHost(client.getFirst()))) {
             throw new InvalidServerLineException(key + "=" + value + " is not understood: write " + FORM);
@@ -54,15 +60,20 @@ public record ServerLine(
                     key + "=" + value + ": the peer port and the election port must be different");
         }
         boolean observer = server.size() == 4 && isObserver(key, value, server.get(3));
-        String clientHost = client.size() == 2 ? client.getFirst() : "";
         return new ServerLine(
                 id,
                 server.getFirst(),
                 peerPort,
                 electionPort,
                 observer,
-                isWildcard(clientHost) ? "" : clientHost,
-                client.isEmpty() ? 0 : port(key, client.getLast()));
+                bindHost(client),
+                client.isEmpty() ? 0 : port(key, client.getLast()),
+                bindHost(tls),
+                tls.isEmpty() ? 0 : port(key, tls.getLast()));
+    }
+
+    private static String bindHost(List<String> address) {
+        return address.size() == 2 && !isWildcard(address.getFirst()) ? address.getFirst() : "";
     }
 
     /** Parses the address of the member with this id. */
@@ -112,17 +123,17 @@ public record ServerLine(
 
     /** Returns a copy as a voter or as an observer. */
     public ServerLine withVote(boolean vote) {
-        return new ServerLine(id, host, peerPort, electionPort, !vote, clientHost, clientPort);
+        return new ServerLine(id, host, peerPort, electionPort, !vote, clientHost, clientPort, tlsHost, tlsPort);
     }
 
     /** Returns a copy with another host. The client address follows, unless it has its own host. */
     public ServerLine withHost(String other) {
-        return new ServerLine(id, other, peerPort, electionPort, observer, clientHost, clientPort);
+        return new ServerLine(id, other, peerPort, electionPort, observer, clientHost, clientPort, tlsHost, tlsPort);
     }
 
     /** Returns a copy with another host for the client port. */
     public ServerLine withClientHost(String other) {
-        return new ServerLine(id, host, peerPort, electionPort, observer, other, clientPort);
+        return new ServerLine(id, host, peerPort, electionPort, observer, other, clientPort, tlsHost, tlsPort);
     }
 
     /** Returns the text after {@code server.N=}, with a client address that clients can connect to. */

@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.tree.model;
 
+import java.util.Set;
 import dev.quorate.ensemble.zab.MemberIds;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,6 +65,17 @@ public final class ServerLines {
     public static List<ServerLine> applyChanges(
             List<ServerLine> present, @Nullable String joining, @Nullable String leaving, boolean wildcardIsLoopback)
             throws InvalidServerLineException {
+        return applyChanges(present, joining, leaving, wildcardIsLoopback, Set.of());
+    }
+
+    /** @param tlsOnly the ids of the members that may join without a client port */
+    public static List<ServerLine> applyChanges(
+            List<ServerLine> present,
+            @Nullable String joining,
+            @Nullable String leaving,
+            boolean wildcardIsLoopback,
+            Set<Integer> tlsOnly)
+            throws InvalidServerLineException {
         TreeMap<Integer, ServerLine> members = new TreeMap<>();
         for (ServerLine member : present) {
             members.put(member.id(), member);
@@ -83,7 +95,7 @@ public final class ServerLines {
             }
             ServerLine member =
                     parseReachable(line.substring(0, equals).strip(), line.substring(equals + 1), wildcardIsLoopback);
-            if (member.clientPort() == 0) {
+            if (member.clientPort() == 0 && !tlsOnly.contains(member.id())) {
                 throw new InvalidServerLineException(line + " has no client port: add ;clientPort");
             }
             members.put(member.id(), member);
@@ -106,6 +118,10 @@ public final class ServerLines {
     private static ServerLine parseReachable(String key, String value, boolean wildcardIsLoopback)
             throws InvalidServerLineException {
         ServerLine member = ServerLine.parse(key, value);
+        if (member.tlsPort() != 0) {
+            // Releases up to 0.4.0 reject a logged request with a TLS address, and all members must decide alike.
+            throw new InvalidServerLineException(key + "=" + value + " is not understood: remove the TLS address");
+        }
         if (ServerLine.isWildcard(member.host())) {
             if (wildcardIsLoopback) {
                 return member.withHost(member.host().contains(":") ? "::1" : "127.0.0.1");

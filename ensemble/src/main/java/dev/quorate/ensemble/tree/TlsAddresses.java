@@ -1,0 +1,90 @@
+package dev.quorate.ensemble.tree;
+
+import dev.quorate.ensemble.tree.model.Command;
+import dev.quorate.ensemble.tree.model.InvalidServerLineException;
+import dev.quorate.ensemble.tree.model.ServerLine;
+import dev.quorate.ensemble.tree.model.ServerLines;
+import dev.quorate.ensemble.zab.ConfigMember;
+import dev.quorate.ensemble.zab.Configuration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Removes the TLS addresses of ZooKeeper 3.10 from the lines of a reconfig before its origin submits it. The replicated
+ * configuration has no TLS addresses: each member takes its own from its configuration file.
+ */
+public final class TlsAddresses {
+    private TlsAddresses() {}
+
+    /**
+     * Returns the request to log, which is the given one unless it has a TLS address.
+     *
+     * @throws InvalidServerLineException if a line is invalid, or if a plaintext port would stay in place of a TLS port
+     */
+    public static Command.Reconfig remove(Command.Reconfig request, Configuration current)
+            throws InvalidServerLineException {
+        String all = request.newMembers();
+        var secured = new ArrayList<ServerLine>();
+        String list = remove(all == null ? Objects.requireNonNullElse(request.joining(), "") : all, secured);
+        if (secured.isEmpty()) {
+            return request;
+        }
+        var tlsOnly = new HashSet<Integer>();
+        for (ServerLine line : secured) {
+            checkNoPlaintextRemains(line, current.member(line.id()));
+            if (line.clientPort() == 0) {
+                tlsOnly.add(line.id());
+            }
+        }
+        long version = request.fromVersion();
+        if (all != null) {
+            return new Command.Reconfig(request.joining(), request.leaving(), list, version);
+        }
+        var incremental = new Command.Reconfig(list, request.leaving(), null, version);
+        if (tlsOnly.isEmpty() || (version != Command.ANY_VERSION && version != current.version())) {
+            return incremental;
+        }
+        // Only a complete list may have a line without a client port. It is right only for the version it comes from.
+        String complete = ServerLines.text(ReconfigParser.lines(incremental, current, tlsOnly));
+        return new Command.Reconfig("", "", complete, current.version());
+    }
+
+    /** Returns a list of {@code server.N=...} lines without their TLS addresses. */
+    public static String remove(String list) throws InvalidServerLineException {
+        return remove(list, new ArrayList<>());
+    }
+
+    /** @param secured receives the lines that have a TLS address */
+    private static String remove(String list, List<ServerLine> secured) throws InvalidServerLineException {
+        var items = new ArrayList<String>();
+        for (String item : list.split("[,\r\n]", -1)) {
+            String text = item.strip();
+            int equals = text.indexOf('=');
+            if (equals < 0 || text.indexOf(';') == text.lastIndexOf(';')) {
+                items.add(text);
+                continue;
+            }
+            String key = text.substring(0, equals).strip();
+            ServerLine line = ServerLine.parse(key, text.substring(equals + 1));
+            if (line.clientPort() == line.tlsPort()) {
+                throw new InvalidServerLineException(text + ": the client port and the TLS port must be different");
+            }
+            secured.add(line);
+            items.add(text.substring(0, line.clientPort() == 0 ? text.indexOf(';') : text.lastIndexOf(';')));
+        }
+        return String.join(",", items);
+    }
+
+    /** A reconfig can move a member's plaintext port, but cannot close it. */
+    private static void checkNoPlaintextRemains(ServerLine line, @Nullable ConfigMember member)
+            throws InvalidServerLineException {
+        if (line.clientPort() == 0 && member != null && member.address().contains(";")) {
+            throw new InvalidServerLineException(ServerLine.key(line.id()) + " has only a TLS address, but a reconfig"
+                    + " cannot close its client port. Restart the member with that line in its configuration file,"
+                    + " then send a complete list in which it has no client address");
+        }
+    }
+}
