@@ -82,6 +82,9 @@ class AdminToolsTest {
                             "zk_server_state\tstandalone\n",
                             "zk_cnt_updatelatency\t1\n",
                             "zk_connection_request_count\t1\n",
+                            "zk_op_count_create\t1\n",
+                            "zk_op_count_get_data\t1\n",
+                            "zk_op_count_delete\t0\n",
                             "zk_ephemerals_count\t1\n",
                             "zk_cnt_dbinittime\t1\n",
                             "zk_pending_syncs\t0\n")

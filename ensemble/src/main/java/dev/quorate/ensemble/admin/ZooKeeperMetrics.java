@@ -1,5 +1,7 @@
 package dev.quorate.ensemble.admin;
 
+import java.util.Locale;
+import dev.quorate.ensemble.metrics.RequestType;
 import com.sun.management.UnixOperatingSystemMXBean;
 import dev.quorate.ensemble.admin.Metric.Counter;
 import dev.quorate.ensemble.admin.Metric.Counts;
@@ -31,6 +33,7 @@ public record ZooKeeperMetrics(
     List<Metric> list(MemberView view) {
         var metrics = new ArrayList<Metric>();
         addClientMetrics(metrics);
+        addRequestCounts(metrics);
         addSessionMetrics(metrics);
         addReplicationMetrics(metrics);
         if (view.isLeader()) {
@@ -83,6 +86,19 @@ public record ZooKeeperMetrics(
                 "unsuccessful_handshake",
                 "Number of TLS handshakes of clients that failed or timed out.",
                 handshakes.failed().getAsLong()));
+    }
+
+    private void addRequestCounts(List<Metric> metrics) {
+        long total = 0;
+        for (var type : RequestType.values()) {
+            long count = clients.answered(type).sum();
+            total += count;
+            if (type != RequestType.OTHER) {
+                var name = type.name().toLowerCase(Locale.ROOT);
+                metrics.add(new Counter("op_count_" + name, "Number of answered " + name + " requests.", count));
+            }
+        }
+        metrics.add(new Counter("op_count_total", "Number of answered requests, without connect requests.", total));
     }
 
     private void addSessionMetrics(List<Metric> metrics) {

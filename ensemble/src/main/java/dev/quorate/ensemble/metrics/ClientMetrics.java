@@ -1,5 +1,8 @@
 package dev.quorate.ensemble.metrics;
 
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
@@ -28,4 +31,17 @@ public final class ClientMetrics {
 
     public final LongAdder handshakeTimeouts = new LongAdder();
     public final LongAdder authFailures = new LongAdder();
+
+    private final Map<RequestType, LongAdder> answered = new EnumMap<>(RequestType.class);
+
+    public ClientMetrics() {
+        for (var type : RequestType.values()) {
+            answered.put(type, new LongAdder());
+        }
+    }
+
+    /** Returns the counter of the answered requests of a type. */
+    public LongAdder answered(RequestType type) {
+        return Objects.requireNonNull(answered.get(type));
+    }
 }

@@ -123,6 +123,7 @@ final class ConnectionMeter {
         (runOperation.isUpdate ? metrics.updateLatencyNs : metrics.readLatencyNs).record(latencyNs, runReplies);
         metrics.latencyNs.record(latencyNs);
         metrics.totalReplyBytes.add(runBytes);
+        metrics.answered(runOperation.type).add(runReplies);
         stats.onReplies(runReplies, runOperation.name(), runXid, runZxid, latencyNs, nowNs);
         runReplies = 0;
         runBytes = 0;

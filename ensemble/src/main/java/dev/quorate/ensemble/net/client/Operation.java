@@ -1,39 +1,43 @@
 package dev.quorate.ensemble.net.client;
 
+import dev.quorate.ensemble.metrics.RequestType;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.Request;
 
 /** The kind of a request, named with the abbreviation that ZooKeeper's {@code cons} prints. */
 enum Operation {
-    CREA(true),
-    DELE(true),
-    SETD(true),
-    SETA(true),
-    CHEC(true),
-    MULT(true),
-    RECO(true),
-    CLOS(true),
-    SYNC(true),
-    PING(false),
-    EXIS(false),
-    GETD(false),
-    GETC(false),
-    GETA(false),
-    GETE(false),
-    GETACN(false),
-    HOMI(false),
-    MLTR(false),
-    ADDW(false),
-    REMW(false),
-    CHKW(false),
-    SETW(false),
+    CREA(true, RequestType.CREATE),
+    DELE(true, RequestType.DELETE),
+    SETD(true, RequestType.SET_DATA),
+    SETA(true, RequestType.SET_ACL),
+    CHEC(true, RequestType.CHECK),
+    MULT(true, RequestType.MULTI),
+    RECO(true, RequestType.RECONFIG),
+    CLOS(true, RequestType.CLOSE_SESSION),
+    SYNC(true, RequestType.SYNC),
+    PING(false, RequestType.PING),
+    EXIS(false, RequestType.EXISTS),
+    GETD(false, RequestType.GET_DATA),
+    GETC(false, RequestType.GET_CHILDREN),
+    GETA(false, RequestType.GET_ACL),
+    GETE(false, RequestType.GET_EPHEMERALS),
+    GETACN(false, RequestType.GET_ALL_CHILDREN_NUMBER),
+    HOMI(false, RequestType.WHO_AM_I),
+    MLTR(false, RequestType.MULTI_READ),
+    ADDW(false, RequestType.ADD_WATCH),
+    REMW(false, RequestType.REMOVE_WATCHES),
+    CHKW(false, RequestType.CHECK_WATCHES),
+    SETW(false, RequestType.SET_WATCHES),
     /** ZooKeeper has no abbreviation for the request. */
-    NA(false);
+    NA(false, RequestType.OTHER);
 
     /** Whether the request goes through the leader. */
     final boolean isUpdate;
 
-    Operation(boolean isUpdate) {
+    final RequestType type;
+
+    Operation(boolean isUpdate, RequestType type) {
+        this.type = type;
         this.isUpdate = isUpdate;
     }
 
