@@ -1,5 +1,6 @@
 package dev.quorate.ensemble;
 
+import dev.quorate.ensemble.logging.SafetyLog;
 import dev.quorate.admin.BuildInfo;
 import dev.quorate.admin.Routes;
 import dev.quorate.admin.TlsStatus;
@@ -220,7 +221,13 @@ public final class Server implements AutoCloseable {
     /** @param disk creates the disk, given a consumer for the duration of each fsync in nanoseconds */
     static Server start(Config config, Function<LongConsumer, Disk> disk, Fatal fatal)
             throws IOException, BindFailedException {
-        config.warnings().forEach(LOG::warn);
+        for (String warning : config.warnings()) {
+            if (config.safetyWarnings().contains(warning)) {
+                SafetyLog.warn(warning);
+            } else {
+                LOG.warn(warning);
+            }
+        }
         if (!config.ignoredKeys().isEmpty()) {
             LOG.info("These ZooKeeper settings have no effect here: {}", String.join(", ", config.ignoredKeys()));
         }

@@ -27,7 +27,7 @@ final class ClientAuthChecks {
                 file.problem("Cannot write quorate.auditFile " + unwritable.getMessage());
             }
         } else if (file.has(Settings.AUDIT_FILE)) {
-            file.warning("quorate.auditFile has no effect without audit.enable=true");
+            file.safetyWarning("quorate.auditFile has no effect without audit.enable=true");
         }
     }
 
@@ -45,12 +45,12 @@ final class ClientAuthChecks {
             }
             case "digest" -> {
                 if (values.get(Settings.DIGEST_ENABLED)) {
-                    file.warning(key + " admits every client that sends a digest password, whatever the password");
+                    file.safetyWarning(key + " admits every client that sends a digest password, whatever the password");
                 } else {
                     file.problem(key + " lists digest, but " + Settings.DIGEST_ENABLED + " is false");
                 }
             }
-            case "ip" -> file.warning(key + " admits every client, because each one has an ip identity");
+            case "ip" -> file.safetyWarning(key + " admits every client, because each one has an ip identity");
             default -> file.problem(key + " lists the unknown scheme \"" + scheme + "\": use sasl, x509, digest or ip");
         }
     }

@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.config;
 
+import java.util.Set;
 import dev.quorate.ensemble.auth.SaslSettings;
 import dev.quorate.ensemble.member.client.admission.ClientLimits;
 import dev.quorate.ensemble.net.peer.TransportSettings;
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param sasl null if this member does not offer SASL
  * @param dropIn whether the member runs in the drop-in image
  * @param warnings problems that do not prevent a start, to be logged once logging is configured
+ * @param safetyWarnings those of the warnings that are logged at every level
  * @param ignoredKeys the keys of ZooKeeper that are set and have no effect here
  */
 public record Config(
@@ -43,6 +45,7 @@ public record Config(
         @Nullable SaslSettings sasl,
         boolean dropIn,
         List<String> warnings,
+        Set<String> safetyWarnings,
         List<String> ignoredKeys) {
 
     /**

@@ -44,6 +44,7 @@ final class ConfigFile {
     private final List<String> unresolved = new ArrayList<>();
 
     private final Set<String> warnings = new LinkedHashSet<>();
+    private final Set<String> safetyWarnings = new LinkedHashSet<>();
     private final Set<String> ignoredKeys = new TreeSet<>();
     /** The values of ZooKeeper's keys that are not declared settings, from the file or from a flag. */
     private final Map<String, String> undeclared = new TreeMap<>();
@@ -287,6 +288,16 @@ final class ConfigFile {
 
     void warning(String warning) {
         warnings.add(warning);
+    }
+
+    /** Records a warning that the member is less protected than it looks. It is logged at every level. */
+    void safetyWarning(String warning) {
+        warning(warning);
+        safetyWarnings.add(warning);
+    }
+
+    Set<String> safetyWarnings() {
+        return Set.copyOf(safetyWarnings);
     }
 
     /** Records a variable that has no effect. */

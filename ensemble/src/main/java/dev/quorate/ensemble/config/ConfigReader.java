@@ -114,6 +114,7 @@ final class ConfigReader {
                 sasl,
                 dropIn,
                 file.warnings(),
+                file.safetyWarnings(),
                 file.ignoredKeys());
         ImageDemands.check(file, environment, config);
         file.throwProblems();
@@ -361,7 +362,7 @@ final class ConfigReader {
         if (enabled && file.undeclared(METRICS_HTTPS_PORT).matches("\\+?\\d+")) {
             // ZooKeeper opens a plaintext port beside the HTTPS port only if httpPort is set.
             enabled = file.has(Settings.METRICS_PORT);
-            file.warning(METRICS_HTTPS_PORT + " has no effect: "
+            file.safetyWarning(METRICS_HTTPS_PORT + " has no effect: "
                     + (enabled ? "the metrics port serves only plain HTTP" : "the metrics port stays closed")
                     + (admin == null ? "" : ". The admin port serves /metrics without authentication"));
         }
@@ -432,7 +433,7 @@ final class ConfigReader {
         }
         lacksPeerAuth = !authDisabled && !members.stream().allMatch(ServerLine::isLoopback);
         if (lacksPeerAuth && dropIn && !asksForAuthentication(tls)) {
-            file.warning("MEMBERS DO NOT AUTHENTICATE EACH OTHER: any process that reaches the peer port bypasses ACLs"
+            file.safetyWarning("MEMBERS DO NOT AUTHENTICATE EACH OTHER: any process that reaches the peer port bypasses ACLs"
                     + " and tenants. Set " + VariableTable.PEER_KEY + " to the same secret on all members");
         } else if (lacksPeerAuth && inline != null) {
             file.problem("Members must authenticate each other: set " + VariableTable.PEER_KEY
@@ -443,7 +444,7 @@ final class ConfigReader {
                     + " (sslQuorum=true without portUnification), or set"
                     + " quorate.peerAuth=none if only members can reach the peer ports");
         } else if (!lacksPeerAuth && (members.size() > 1 || (own == null && !members.isEmpty()))) {
-            file.warning("MEMBERS DO NOT AUTHENTICATE EACH OTHER"
+            file.safetyWarning("MEMBERS DO NOT AUTHENTICATE EACH OTHER"
                     + (authDisabled ? " (quorate.peerAuth=none)" : ", since every server.N is a loopback address")
                     + ": any process that reaches a peer port can change the data");
         }

@@ -60,7 +60,7 @@ final class SaslConfigReader {
             return null;
         }
         if (hasPasswords && Boolean.parseBoolean(file.lines().get("fips-mode"))) {
-            file.warning("fips-mode=true has no effect: this member offers DIGEST-MD5. To stop that, remove its users");
+            file.safetyWarning("fips-mode=true has no effect: this member offers DIGEST-MD5. To stop that, remove its users");
         }
         if (file.has(Settings.SASL_SUPER_PASSWORD)) {
             // As in ZooKeeper, it replaces the password of a user that the JAAS file must list.
@@ -94,7 +94,7 @@ final class SaslConfigReader {
             if (section != null) {
                 return section;
             }
-            file.warning("The JAAS file " + jaasFile + " has no section " + name + ", so it configures no SASL");
+            file.safetyWarning("The JAAS file " + jaasFile + " has no section " + name + ", so it configures no SASL");
         } catch (IOException unusable) {
             file.problem("Cannot read the JAAS file " + jaasFile + ": " + TextFiles.describe(unusable));
         }

@@ -107,7 +107,7 @@ final class TlsConfigReader {
                 || file.has(keys.keyFile())
                 || file.has(keys.keyStore().location());
         if (values.get(unification) && !hasCertificate) {
-            file.warning(unification + " has no effect without a TLS certificate: " + askForCertificate(keys));
+            file.safetyWarning(unification + " has no effect without a TLS certificate: " + askForCertificate(keys));
         }
         return values.get(unification) && hasCertificate;
     }

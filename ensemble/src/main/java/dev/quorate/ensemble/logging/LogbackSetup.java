@@ -1,9 +1,7 @@
 package dev.quorate.ensemble.logging;
 
-import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.encoder.JsonEncoder;
-import ch.qos.logback.classic.filter.ThresholdFilter;
 import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
@@ -31,21 +29,14 @@ public final class LogbackSetup extends ContextAwareBase implements Configurator
         var encoder = format == Logging.Format.JSON ? jsonEncoder() : textEncoder(loggers);
         encoder.setContext(loggers);
         encoder.start();
-        // Applies the level to io.netty too, which has a level of its own.
-        var threshold = new ThresholdFilter();
-        threshold.setLevel(level.name());
-        threshold.start();
         var appender = new ConsoleAppender<ILoggingEvent>();
         appender.setContext(loggers);
         appender.setName("stderr");
         appender.setTarget("System.err");
         appender.setEncoder(encoder);
-        appender.addFilter(threshold);
         appender.start();
-        loggers.getLogger("io.netty").setLevel(Level.WARN);
-        var root = loggers.getLogger(Logger.ROOT_LOGGER_NAME);
-        root.setLevel(Level.toLevel(level.name()));
-        root.addAppender(appender);
+        Logging.changeLevel(loggers, level);
+        loggers.getLogger(Logger.ROOT_LOGGER_NAME).addAppender(appender);
     }
 
     private static Encoder<ILoggingEvent> textEncoder(LoggerContext loggers) {

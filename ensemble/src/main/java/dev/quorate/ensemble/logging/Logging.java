@@ -1,7 +1,6 @@
 package dev.quorate.ensemble.logging;
 
 import ch.qos.logback.classic.LoggerContext;
-import ch.qos.logback.classic.filter.ThresholdFilter;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintStream;
@@ -111,11 +110,8 @@ public final class Logging {
     }
 
     static void changeLevel(LoggerContext context, Level level) {
-        var root = context.getLogger(Logger.ROOT_LOGGER_NAME);
-        root.setLevel(ch.qos.logback.classic.Level.toLevel(level.name()));
-        root.iteratorForAppenders()
-                .forEachRemaining(appender -> appender.getCopyOfAttachedFiltersList().stream()
-                        .filter(ThresholdFilter.class::isInstance)
-                        .forEach(filter -> ((ThresholdFilter) filter).setLevel(level.name())));
+        context.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(ch.qos.logback.classic.Level.toLevel(level.name()));
+        var nettyLevel = level == Level.ERROR ? Level.ERROR : Level.WARN;
+        context.getLogger("io.netty").setLevel(ch.qos.logback.classic.Level.toLevel(nettyLevel.name()));
     }
 }

@@ -206,6 +206,14 @@ class ZooKeeperFilesTest {
         assertThat(config.get(Settings.QUORUM_TLS.crl())).isFalse();
     }
 
+    @Test
+    void openPeerPortIsASafetyWarning() throws Exception {
+        var config = load(TWO + "unknown=1", Map.of("QUORATE_ID", "1"), new Properties());
+
+        assertThat(config.warnings()).hasSize(2);
+        assertThat(config.safetyWarnings()).singleElement().asString().startsWith("MEMBERS DO NOT AUTHENTICATE");
+    }
+
     private String tlsLines() throws Exception {
         var ca = new TestCa("ca");
         var own = ca.issue("CN=member", "localhost");

@@ -94,6 +94,15 @@ class LoggingTest {
                 .contains("Shown");
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void safetyWarningIsLoggedAtEveryLevel(Level level) {
+        assertThat(capture(level, Format.TEXT, loggers -> SafetyLog.warn(loggers, "Open port")))
+                .singleElement()
+                .asString()
+                .contains(" WARN ", "Open port");
+    }
+
     private static List<String> capture(Level level, Format format, Consumer<LoggerContext> events) {
         var loggers = new LoggerContext();
         loggers.setMDCAdapter(new LogbackMDCAdapter());
