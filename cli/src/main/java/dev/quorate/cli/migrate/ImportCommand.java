@@ -36,7 +36,7 @@ import picocli.CommandLine.Option;
         name = "import",
         header = "Start a new ensemble from the files of Apache ZooKeeper.",
         description = {
-            "It reads the directories of stopped ZooKeeper servers, 3.4 to 3.9, and never writes to them. It fills the"
+            "It reads the directories of stopped ZooKeeper servers, 3.4 to 3.10, and never writes to them. It fills the"
                     + " empty data directory of one member with the newest history, including the sessions.",
             "Run it for each member, with the same directories, members, cluster id and secret."
         })

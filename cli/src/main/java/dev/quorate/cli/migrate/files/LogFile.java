@@ -99,7 +99,7 @@ final class LogFile implements Closeable {
         int written = Arrays.mismatch(header, 0, SIGNATURE.length, SIGNATURE, 0, SIGNATURE.length);
         if (written >= 0) {
             if (!Arrays.equals(header, Arrays.copyOf(Arrays.copyOf(SIGNATURE, written), FILE_HEADER_BYTES))) {
-                throw ServerFiles.damaged(file + " is not a log of ZooKeeper 3.4 to 3.9");
+                throw ServerFiles.damaged(file + " is not a log of ZooKeeper 3.4 to 3.10");
             }
             requireOnlyZeros(written == 0 ? "an empty header" : "an incomplete header");
             return false;

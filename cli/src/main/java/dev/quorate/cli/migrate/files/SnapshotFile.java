@@ -71,7 +71,7 @@ record SnapshotFile(
         var header = new FileHeader();
         header.deserialize(archive, "header");
         if (header.getMagic() != FileSnap.SNAP_MAGIC || header.getVersion() != FORMAT) {
-            throw new IOException("it is not a snapshot of ZooKeeper 3.4 to 3.9");
+            throw new IOException("it is not a snapshot of ZooKeeper 3.4 to 3.10");
         }
         ZooKeeperState state = ZooKeeperState.read(archive);
         checkSeal(in, archive);

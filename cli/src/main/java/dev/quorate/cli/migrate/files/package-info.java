@@ -1,4 +1,4 @@
-/** Reads and writes the files of Apache ZooKeeper 3.4 to 3.9. */
+/** Reads and writes the files of Apache ZooKeeper 3.4 to 3.10. */
 @NullMarked
 package dev.quorate.cli.migrate.files;
 
