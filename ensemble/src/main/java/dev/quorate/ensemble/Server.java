@@ -1,6 +1,5 @@
 package dev.quorate.ensemble;
 
-import dev.quorate.ensemble.logging.SafetyLog;
 import dev.quorate.admin.BuildInfo;
 import dev.quorate.admin.Routes;
 import dev.quorate.admin.TlsStatus;
@@ -33,6 +32,7 @@ import dev.quorate.ensemble.lifecycle.SecurityServices;
 import dev.quorate.ensemble.lifecycle.WatermarkThread;
 import dev.quorate.ensemble.logging.Logging;
 import dev.quorate.ensemble.logging.RecentLog;
+import dev.quorate.ensemble.logging.SafetyLog;
 import dev.quorate.ensemble.member.Loop;
 import dev.quorate.ensemble.member.Member;
 import dev.quorate.ensemble.member.WatermarkTicks;

@@ -88,7 +88,8 @@ class ZooKeeperSettingsTest {
     }
 
     private static String expand(String settings) {
-        String clientPort = settings.matches("(?i).*(clientPort=|server\\.1=|dynamicConfig).*") ? "" : "clientPort=2181 ";
+        String clientPort =
+                settings.matches("(?i).*(clientPort=|server\\.1=|dynamicConfig).*") ? "" : "clientPort=2181 ";
         return ("dataDir=$DIR initLimit=10 syncLimit=5 standaloneEnabled=true reconfigEnabled=false " + clientPort
                         + settings)
                 .replace("$TLS", "ssl.keyStore.location=$DIR/key.pem ssl.trustStore.location=$DIR/ca.pem")
@@ -116,7 +117,8 @@ class ZooKeeperSettingsTest {
             // The parser of server lines reads only the system property.
             System.setProperty("zookeeper.multiAddress.enabled", lines.getProperty("multiAddress.enabled", "false"));
             Class<?> parser = zooKeeper.loadClass("org.apache.zookeeper.server.quorum.QuorumPeerConfig");
-            parser.getMethod("parse", String.class).invoke(parser.getConstructor().newInstance(), file.toString());
+            parser.getMethod("parse", String.class)
+                    .invoke(parser.getConstructor().newInstance(), file.toString());
         } finally {
             System.setProperties(system);
         }

@@ -1,12 +1,12 @@
 package dev.quorate.ensemble.admin;
 
-import dev.quorate.ensemble.tree.TlsAddresses;
 import dev.quorate.admin.AdminJson;
 import dev.quorate.admin.LevelRequest;
 import dev.quorate.admin.MalformedBodyException;
 import dev.quorate.admin.ReconfigRequest;
 import dev.quorate.admin.ReconfigResponse;
 import dev.quorate.ensemble.member.replica.OutcomeCallback;
+import dev.quorate.ensemble.tree.TlsAddresses;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.ErrorCode;
 import dev.quorate.ensemble.tree.model.FeatureLevel;

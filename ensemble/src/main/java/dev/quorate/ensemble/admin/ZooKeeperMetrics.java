@@ -1,7 +1,5 @@
 package dev.quorate.ensemble.admin;
 
-import java.util.Locale;
-import dev.quorate.ensemble.metrics.RequestType;
 import com.sun.management.UnixOperatingSystemMXBean;
 import dev.quorate.ensemble.admin.Metric.Counter;
 import dev.quorate.ensemble.admin.Metric.Counts;
@@ -11,10 +9,12 @@ import dev.quorate.ensemble.metrics.ClientMetrics;
 import dev.quorate.ensemble.metrics.Latencies;
 import dev.quorate.ensemble.metrics.Range;
 import dev.quorate.ensemble.metrics.ReplicationMetrics;
+import dev.quorate.ensemble.metrics.RequestType;
 import dev.quorate.ensemble.metrics.SessionMetrics;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.LongSupplier;
 
 /**

@@ -45,7 +45,8 @@ final class ClientAuthChecks {
             }
             case "digest" -> {
                 if (values.get(Settings.DIGEST_ENABLED)) {
-                    file.safetyWarning(key + " admits every client that sends a digest password, whatever the password");
+                    file.safetyWarning(
+                            key + " admits every client that sends a digest password, whatever the password");
                 } else {
                     file.problem(key + " lists digest, but " + Settings.DIGEST_ENABLED + " is false");
                 }

@@ -1,6 +1,5 @@
 package dev.quorate.ensemble.config;
 
-import java.util.Set;
 import dev.quorate.ensemble.auth.SaslSettings;
 import dev.quorate.ensemble.member.client.admission.ClientLimits;
 import dev.quorate.ensemble.net.peer.TransportSettings;
@@ -18,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.Set;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 

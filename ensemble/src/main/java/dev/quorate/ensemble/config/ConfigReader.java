@@ -433,8 +433,9 @@ final class ConfigReader {
         }
         lacksPeerAuth = !authDisabled && !members.stream().allMatch(ServerLine::isLoopback);
         if (lacksPeerAuth && dropIn && !asksForAuthentication(tls)) {
-            file.safetyWarning("MEMBERS DO NOT AUTHENTICATE EACH OTHER: any process that reaches the peer port bypasses ACLs"
-                    + " and tenants. Set " + VariableTable.PEER_KEY + " to the same secret on all members");
+            file.safetyWarning(
+                    "MEMBERS DO NOT AUTHENTICATE EACH OTHER: any process that reaches the peer port bypasses ACLs"
+                            + " and tenants. Set " + VariableTable.PEER_KEY + " to the same secret on all members");
         } else if (lacksPeerAuth && inline != null) {
             file.problem("Members must authenticate each other: set " + VariableTable.PEER_KEY
                     + " to the same secret on all of them. Create it with: head -c 32 /dev/urandom | base64");

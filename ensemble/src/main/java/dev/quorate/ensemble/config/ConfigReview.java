@@ -38,7 +38,8 @@ public record ConfigReview(
      */
     public static Map<String, String> lines(Path path) throws ConfigException {
         var file = new ConfigFile(path, new Properties());
-        var tlsPorts = file.servers().stream().map(ServerLine::tlsPort).distinct().toList();
+        var tlsPorts =
+                file.servers().stream().map(ServerLine::tlsPort).distinct().toList();
         if (tlsPorts.size() == 1 && tlsPorts.getFirst() != 0 && !file.has(Settings.SECURE_CLIENT_PORT)) {
             file.set(Settings.SECURE_CLIENT_PORT.key(), tlsPorts.getFirst().toString());
         }

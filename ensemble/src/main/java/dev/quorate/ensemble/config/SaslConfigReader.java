@@ -60,7 +60,8 @@ final class SaslConfigReader {
             return null;
         }
         if (hasPasswords && Boolean.parseBoolean(file.lines().get("fips-mode"))) {
-            file.safetyWarning("fips-mode=true has no effect: this member offers DIGEST-MD5. To stop that, remove its users");
+            file.safetyWarning(
+                    "fips-mode=true has no effect: this member offers DIGEST-MD5. To stop that, remove its users");
         }
         if (file.has(Settings.SASL_SUPER_PASSWORD)) {
             // As in ZooKeeper, it replaces the password of a user that the JAAS file must list.

@@ -1,9 +1,9 @@
 package dev.quorate.ensemble.member;
 
-import dev.quorate.ensemble.tree.TlsAddresses;
 import dev.quorate.ensemble.logging.LogText;
 import dev.quorate.ensemble.logging.RateLimitedLog;
 import dev.quorate.ensemble.tree.ReconfigParser;
+import dev.quorate.ensemble.tree.TlsAddresses;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.ErrorCode;
 import dev.quorate.ensemble.tree.model.InvalidServerLineException;

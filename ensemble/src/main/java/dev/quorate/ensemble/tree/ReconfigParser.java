@@ -1,6 +1,5 @@
 package dev.quorate.ensemble.tree;
 
-import java.util.Set;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.FeatureLevel;
 import dev.quorate.ensemble.tree.model.InvalidServerLineException;
@@ -10,6 +9,7 @@ import dev.quorate.ensemble.zab.ConfigMember;
 import dev.quorate.ensemble.zab.Configuration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Parses a reconfig request and computes the member list that it asks for. The result depends only on the request and

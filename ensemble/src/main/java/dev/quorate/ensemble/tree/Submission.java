@@ -1,10 +1,10 @@
 package dev.quorate.ensemble.tree;
 
-import dev.quorate.ensemble.tree.model.InvalidServerLineException;
 import dev.quorate.ensemble.tree.model.Acl;
 import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.Command;
+import dev.quorate.ensemble.tree.model.InvalidServerLineException;
 import dev.quorate.ensemble.tree.model.Tenant;
 import dev.quorate.ensemble.zab.Configuration;
 import java.nio.charset.StandardCharsets;

@@ -1,12 +1,12 @@
 package dev.quorate.cli.backup.restore;
 
-import dev.quorate.ensemble.tree.TlsAddresses;
 import dev.quorate.cli.command.Positive;
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.ensemble.config.ConfigException;
 import dev.quorate.ensemble.offline.NewMember;
 import dev.quorate.ensemble.offline.OfflineTree;
+import dev.quorate.ensemble.tree.TlsAddresses;
 import dev.quorate.ensemble.tree.model.FeatureLevel;
 import dev.quorate.ensemble.tree.model.InvalidServerLineException;
 import dev.quorate.ensemble.tree.model.ServerLine;
@@ -169,7 +169,9 @@ public final class TargetOptions {
 
     private List<ServerLine> parseMembers() {
         try {
-            return memberLines.isEmpty() ? List.of() : ServerLines.parseAll(TlsAddresses.remove(String.join("\n", memberLines)));
+            return memberLines.isEmpty()
+                    ? List.of()
+                    : ServerLines.parseAll(TlsAddresses.remove(String.join("\n", memberLines)));
         } catch (InvalidServerLineException e) {
             throw new CliException(ExitCode.USAGE, "--member: " + e.getMessage(), e);
         }

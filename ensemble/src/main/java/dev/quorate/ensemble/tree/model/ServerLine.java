@@ -20,7 +20,15 @@ import java.util.Locale;
  * @param tlsPort 0 if not specified. The TLS address is never replicated, so {@link #text} omits it
  */
 public record ServerLine(
-        int id, String host, int peerPort, int electionPort, boolean observer, String clientHost, int clientPort, String tlsHost, int tlsPort) {
+        int id,
+        String host,
+        int peerPort,
+        int electionPort,
+        boolean observer,
+        String clientHost,
+        int clientPort,
+        String tlsHost,
+        int tlsPort) {
     private static final int MAX_HOST_LENGTH = 255;
     private static final String FORM = "host:peerPort:electionPort[:participant|:observer][;[clientHost:]clientPort]";
 

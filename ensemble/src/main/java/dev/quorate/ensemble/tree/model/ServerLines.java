@@ -1,9 +1,9 @@
 package dev.quorate.ensemble.tree.model;
 
-import java.util.Set;
 import dev.quorate.ensemble.zab.MemberIds;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
