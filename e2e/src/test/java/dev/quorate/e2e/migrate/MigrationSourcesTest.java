@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.quorate.admin.MigrationStatus.Phase;
 import dev.quorate.e2e.process.EnsembleProcesses;
 import dev.quorate.e2e.process.MemberProcess;
+import dev.quorate.testkit.FreePorts;
 import dev.quorate.testkit.TestCa;
 import java.io.File;
 import java.io.IOException;
@@ -65,6 +66,25 @@ class MigrationSourcesTest {
     void olderRelease(String release) throws Exception {
         try (var hosts = new HostMigration(folder, prepare(release))) {
             migrateAndCompare(hosts, !release.startsWith("3.4"));
+        }
+    }
+
+    /** The leader repeats the TLS addresses in the configuration that it sends. */
+    @Test
+    @Tag("full")
+    void serverLinesWithTlsAddresses() throws Exception {
+        var servers = prepare("3.10.0");
+        for (int id = 1; id <= 3; id++) {
+            String line = "(?m)^server\\." + id + "=.*";
+            String addresses = ";127.0.0.1:" + servers.member(id).clientPort() + ";127.0.0.1:" + FreePorts.next();
+            editConfigs(servers, text -> text.replaceFirst(line, "$0" + addresses));
+        }
+        editConfigs(
+                servers,
+                text -> text + "\nserverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory\n"
+                        + "autopurge.purgeInterval=30m\n");
+        try (var hosts = new HostMigration(folder, servers)) {
+            migrateAndCompare(hosts, true);
         }
     }
 
