@@ -156,5 +156,10 @@ leftOut:
        PortAssignmentTest, TestableZooKeeper]
   - reason: Build a server or an ensemble from ZooKeeper's classes in their own JVM.
     classes: [ClientCnxnSocketFragilityTest, ClientRequestTimeoutTest, EnforceAuthenticationTest]
+  - reason: Exist only in ZooKeeper 3.10, which zookeeper.version in pom.xml can select.
+    classes:
+      [ConfigWatcherPathTest, DropwizardMetricsOptionalArchTest, HostProviderSelectionTest, LoginAuditTest,
+       LoginAuditConcurrentInitializationTest, LoginAuditDisabledTest, LoginAuditInitializationFailureTest,
+       LoginAuditInitializationTest, NettyOptionalArchTest, ShellTest]
   - reason: Each of the others in this package is left out for one of the reasons above.
     classes: [test.*]
