@@ -8,7 +8,6 @@ import dev.quorate.ensemble.zab.ConfigMember;
 import dev.quorate.ensemble.zab.Configuration;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +27,8 @@ public final class TlsAddresses {
             throws InvalidServerLineException {
         String all = request.newMembers();
         var secured = new ArrayList<ServerLine>();
-        String list = remove(all == null ? Objects.requireNonNullElse(request.joining(), "") : all, secured);
+        String list = ServerLines.removeTlsAddresses(
+                all == null ? Objects.requireNonNullElse(request.joining(), "") : all, secured);
         if (secured.isEmpty()) {
             return request;
         }
@@ -50,32 +50,6 @@ public final class TlsAddresses {
         // Only a complete list may have a line without a client port. It is right only for the version it comes from.
         String complete = ServerLines.text(ReconfigParser.lines(incremental, current, tlsOnly));
         return new Command.Reconfig("", "", complete, current.version());
-    }
-
-    /** Returns a list of {@code server.N=...} lines without their TLS addresses. */
-    public static String remove(String list) throws InvalidServerLineException {
-        return remove(list, new ArrayList<>());
-    }
-
-    /** @param secured receives the lines that have a TLS address */
-    private static String remove(String list, List<ServerLine> secured) throws InvalidServerLineException {
-        var items = new ArrayList<String>();
-        for (String item : list.split("[,\r\n]", -1)) {
-            String text = item.strip();
-            int equals = text.indexOf('=');
-            if (equals < 0 || text.indexOf(';') == text.lastIndexOf(';')) {
-                items.add(text);
-                continue;
-            }
-            String key = text.substring(0, equals).strip();
-            ServerLine line = ServerLine.parse(key, text.substring(equals + 1));
-            if (line.clientPort() == line.tlsPort()) {
-                throw new InvalidServerLineException(text + ": the client port and the TLS port must be different");
-            }
-            secured.add(line);
-            items.add(text.substring(0, line.clientPort() == 0 ? text.indexOf(';') : text.lastIndexOf(';')));
-        }
-        return String.join(",", items);
     }
 
     /** A reconfig can move a member's plaintext port, but cannot close it. */

@@ -6,7 +6,6 @@ import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.ensemble.config.ConfigException;
 import dev.quorate.ensemble.offline.NewMember;
 import dev.quorate.ensemble.offline.OfflineTree;
-import dev.quorate.ensemble.tree.TlsAddresses;
 import dev.quorate.ensemble.tree.model.FeatureLevel;
 import dev.quorate.ensemble.tree.model.InvalidServerLineException;
 import dev.quorate.ensemble.tree.model.ServerLine;
@@ -171,7 +170,7 @@ public final class TargetOptions {
         try {
             return memberLines.isEmpty()
                     ? List.of()
-                    : ServerLines.parseAll(TlsAddresses.remove(String.join("\n", memberLines)));
+                    : ServerLines.parseAll(ServerLines.removeTlsAddresses(String.join("\n", memberLines)));
         } catch (InvalidServerLineException e) {
             throw new CliException(ExitCode.USAGE, "--member: " + e.getMessage(), e);
         }

@@ -103,6 +103,32 @@ public final class ServerLines {
         return validate(List.copyOf(members.values()));
     }
 
+    /** Returns a list of {@code server.N=...} lines without their TLS addresses. */
+    public static String removeTlsAddresses(String list) throws InvalidServerLineException {
+        return removeTlsAddresses(list, new ArrayList<>());
+    }
+
+    /** @param secured receives the lines that have a TLS address */
+    public static String removeTlsAddresses(String list, List<ServerLine> secured) throws InvalidServerLineException {
+        var items = new ArrayList<String>();
+        for (String item : list.split("[,\r\n]", -1)) {
+            String text = item.strip();
+            int equals = text.indexOf('=');
+            if (equals < 0 || text.indexOf(';') == text.lastIndexOf(';')) {
+                items.add(text);
+                continue;
+            }
+            String key = text.substring(0, equals).strip();
+            ServerLine line = ServerLine.parse(key, text.substring(equals + 1));
+            if (line.clientPort() == line.tlsPort()) {
+                throw new InvalidServerLineException(text + ": the client port and the TLS port must be different");
+            }
+            secured.add(line);
+            items.add(text.substring(0, line.clientPort() == 0 ? text.indexOf(';') : text.lastIndexOf(';')));
+        }
+        return String.join(",", items);
+    }
+
     /** Formats the lines as in {@code /zookeeper/config}, each with a line break, and without {@code version=}. */
     public static String text(List<ServerLine> members) {
         StringBuilder text = new StringBuilder();
