@@ -142,7 +142,23 @@ class PeerTlsTest {
     /** ZooKeeper skipped its check of a peer whose identity had no host. The same kind: CVE-2018-8012. */
     @Test
     void cve_2023_44981_certificateWithoutAnyHostIsRefused() throws Exception {
-        assertHostIsChecked(TLS_ONLY + "\n" + peerKey(), ca.issue("CN=" + HOST));
+        assertHostIsChecked(TLS_ONLY + "\n" + peerKey(), ca.issue("O=" + HOST));
+    }
+
+    @Test
+    void commonNameOfAnotherHostIsRefused() throws Exception {
+        assertHostIsChecked(TLS_ONLY + "\n" + peerKey(), ca.issue("CN=localhost"));
+    }
+
+    @Test
+    void commonNameCountsWithoutAlternativeNames() throws Exception {
+        addServerLines(HOST);
+        var first = start(1, ca.issue("CN=" + HOST), TLS_ONLY + "\nstandaloneEnabled=false")
+                .awaitServing();
+        addServerLines("localhost");
+        var joiner = start(2, ca.issue("CN=localhost, O=Example"), TLS_ONLY);
+        first.reconfig("{\"add\": [\"" + serverLines.getLast() + "\"]}");
+        joiner.awaitServing();
     }
 
     @Test

@@ -17,13 +17,17 @@ import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.Stream;
+import javax.naming.NamingException;
+import javax.naming.ldap.LdapName;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a certificate's fingerprint and host names, and matches it with a host or key. It uses no network. */
 public final class Certificates {
     private static final int DNS_NAME = 2;
     private static final int IP_ADDRESS = 7;
+    private static final String ALTERNATIVE_NAMES_OID = "2.5.29.17";
 
     private Certificates() {}
 
@@ -41,14 +45,50 @@ public final class Certificates {
      * stands for exactly the first label. The common name never counts.
      */
     public static boolean isValidFor(X509Certificate certificate, String host) {
+        return matches(dnsNames(certificate), names(certificate, IP_ADDRESS), host);
+    }
+
+    /** As in ZooKeeper, the common name of a peer's certificate counts if it has no subject alternative name. */
+    public static boolean isValidForPeer(X509Certificate certificate, String host) {
+        var commonName = commonNameAsHost(certificate).stream().toList();
+        return isValidFor(certificate, host) || matches(commonName, commonName, host);
+    }
+
+    /** Returns the hosts that {@link #isValidForPeer} accepts. */
+    public static List<String> peerHosts(X509Certificate certificate) {
+        return commonNameAsHost(certificate).map(List::of).orElseGet(() -> hosts(certificate));
+    }
+
+    /** Returns the most specific common name, unless the certificate has a subject alternative name of any type. */
+    public static Optional<String> commonNameAsHost(X509Certificate certificate) {
+        if (certificate.getExtensionValue(ALTERNATIVE_NAMES_OID) != null) {
+            return Optional.empty();
+        }
+        try {
+            var subject = new LdapName(certificate.getSubjectX500Principal().getName());
+            for (var part : subject.getRdns().reversed()) {
+                var commonName = part.toAttributes().get("cn");
+                if (commonName != null) {
+                    return commonName.get() instanceof String name && !name.isBlank()
+                            ? Optional.of(name)
+                            : Optional.empty();
+                }
+            }
+            return Optional.empty();
+        } catch (NamingException malformed) {
+            return Optional.empty();
+        }
+    }
+
+    private static boolean matches(List<String> dnsNames, List<String> addresses, String host) {
         var address = parseAddress(host);
         if (address != null) {
-            return names(certificate, IP_ADDRESS).stream().anyMatch(name -> address.equals(parseAddress(name)));
+            return addresses.stream().anyMatch(name -> address.equals(parseAddress(name)));
         }
         var wanted = normalize(host);
         int dot = wanted.indexOf('.');
         var wildcard = dot > 0 ? "*" + wanted.substring(dot) : wanted;
-        return dnsNames(certificate).stream()
+        return dnsNames.stream()
                 .map(Certificates::normalize)
                 .anyMatch(name -> name.equals(wanted) || name.equals(wildcard));
     }

@@ -90,13 +90,13 @@ final class TlsConfigReader {
             return;
         }
         var certificate = profile.initial().certificate();
-        boolean fits = ServerLine.isWildcard(own.host())
-                ? !Certificates.hosts(certificate).isEmpty()
-                : Certificates.isValidFor(certificate, own.host());
-        if (!fits) {
+        var hosts = Certificates.peerHosts(certificate);
+        boolean anyHost = ServerLine.isWildcard(own.host());
+        if (anyHost ? hosts.isEmpty() : !Certificates.isValidForPeer(certificate, own.host())) {
             file.warning("Other members will refuse this member's TLS certificate, which "
-                    + Certificates.describeHosts(certificate) + ": issue one with the subject alternative name of "
-                    + ServerLine.key(own.id()) + ", " + own.host() + ", or set "
+                    + (hosts.isEmpty() ? Certificates.describeHosts(certificate) : "is valid for " + hosts)
+                    + ": issue one with the subject alternative name of " + ServerLine.key(own.id())
+                    + (anyHost ? " in their lists" : ", " + own.host()) + ", or set "
                     + Settings.QUORUM_TLS.hostnameVerification() + "=false on all members");
         }
     }

@@ -38,7 +38,12 @@ class TlsConfigTest {
 
     @Test
     void certificateThatDoesNotNameTheOwnHostIsExplained() throws Exception {
-        assertThat(warnings(ca.issue("CN=a"), "", ca.pem(), ""))
+        assertThat(warnings(ca.issue("O=x, CN=a"), "", ca.pem(), "")).isEmpty();
+        assertThat(warnings(ca.issue("CN=b, CN=a"), "", ca.pem(), ""))
+                .singleElement()
+                .asString()
+                .contains("is valid for [b]");
+        assertThat(warnings(ca.issue("O=a"), "", ca.pem(), ""))
                 .singleElement()
                 .asString()
                 .contains("has no subject alternative name", "ssl.quorum.hostnameVerification=false");
@@ -46,7 +51,7 @@ class TlsConfigTest {
                 .singleElement()
                 .asString()
                 .contains("is valid for [other]", "server.1, a");
-        assertThat(warnings(ca.issue("CN=a"), "", ca.pem(), "ssl.quorum.hostnameVerification=false"))
+        assertThat(warnings(ca.issue("CN=b"), "", ca.pem(), "ssl.quorum.hostnameVerification=false"))
                 .isEmpty();
     }
 

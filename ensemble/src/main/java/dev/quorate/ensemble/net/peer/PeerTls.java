@@ -83,19 +83,22 @@ public final class PeerTls {
                 .map(PeerAddress::host)
                 .distinct()
                 .toList();
-        if (hosts.isEmpty() || hosts.stream().anyMatch(host -> Certificates.isValidFor(chain.getFirst(), host))) {
+        if (hosts.isEmpty() || hosts.stream().anyMatch(host -> Certificates.isValidForPeer(chain.getFirst(), host))) {
             return null;
         }
         return "the certificate of member " + MemberIds.number(id) + " has no subject alternative name for "
                 + LogText.quote(hosts.getFirst()) + ". It is valid for "
-                + LogText.quote(Certificates.hosts(chain.getFirst()).toString())
+                + LogText.quote(Certificates.peerHosts(chain.getFirst()).toString())
                 + ". Issue one that has, or set ssl.quorum.hostnameVerification=false";
     }
 
     private void checkCaller(X509Certificate certificate, InetAddress from) throws CertificateException {
         if (verifiesAccepted
                 && !hasPeerKey
-                && known.stream().noneMatch(member -> Certificates.isValidFor(certificate, member.host()))) {
+                && known.stream().noneMatch(member -> Certificates.isValidForPeer(certificate, member.host()))
+                && Certificates.commonNameAsHost(certificate)
+                        .filter(name -> HostCheck.resolvesTo(name, from))
+                        .isEmpty()) {
             HostCheck.requireAddress(certificate, from);
         }
     }

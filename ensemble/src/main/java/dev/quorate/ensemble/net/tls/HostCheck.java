@@ -31,7 +31,8 @@ public interface HostCheck {
         }
     }
 
-    private static boolean resolvesTo(String name, InetAddress address) {
+    /** A wildcard resolves to nothing. */
+    static boolean resolvesTo(String name, InetAddress address) {
         try {
             return !name.startsWith("*")
                     && List.of(InetAddress.getAllByName(name)).contains(address);
