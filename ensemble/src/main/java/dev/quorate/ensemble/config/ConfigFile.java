@@ -55,6 +55,9 @@ final class ConfigFile {
     /** The hints for misspelled keys that demand security, by the intended key. They are problems unless it is set. */
     private final Map<String, String> unmetDemands = new TreeMap<>();
 
+    /** The key that each problem with an unsupported setting is about. */
+    private final Map<String, String> rejections = new TreeMap<>();
+
     /** @param flags the system properties, of which those that ZooKeeper reads are settings */
     ConfigFile(Path file, Properties flags) throws ConfigException {
         this(load(file, "pass the path of a zoo.cfg"), null, flags);
@@ -280,6 +283,21 @@ final class ConfigFile {
         problems.add(problem);
     }
 
+    /** Removes a problem, and returns whether it was recorded. */
+    boolean withdraw(String problem) {
+        return problems.remove(problem);
+    }
+
+    /** Returns the key of each unsupported setting by its problem, which starts with the key, flag or variable. */
+    Map<String, String> rejections() {
+        return Collections.unmodifiableMap(rejections);
+    }
+
+    /** Returns the hints for misspelled keys that demand security. */
+    List<String> unmetDemands() {
+        return List.copyOf(unmetDemands.values());
+    }
+
     /** Records a problem that passes once DNS knows a name. */
     void unresolved(String problem) {
         problem(problem);
@@ -383,6 +401,7 @@ final class ConfigFile {
         var rejection = UnsupportedSettings.rejection(key, value, others);
         if (rejection != null) {
             problem(source + ": " + rejection);
+            rejections.put(source + ": " + rejection, key);
         } else if (ZooKeeperKeys.contains(key)) {
             ignoredKeys.add(source(key));
             undeclared.put(key, value);

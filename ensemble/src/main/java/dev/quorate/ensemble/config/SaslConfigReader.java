@@ -7,6 +7,7 @@ import dev.quorate.ensemble.settings.SettingValues;
 import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.tree.model.AuthIdentity;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -97,9 +98,26 @@ final class SaslConfigReader {
             }
             file.safetyWarning("The JAAS file " + jaasFile + " has no section " + name + ", so it configures no SASL");
         } catch (IOException unusable) {
-            file.problem("Cannot read the JAAS file " + jaasFile + ": " + TextFiles.describe(unusable));
+            file.problem("Cannot read the JAAS file " + jaasFile + ": " + describe(unusable));
         }
         return List.of();
+    }
+
+    /** Some of ZooKeeper's images run as root, which can read every file. */
+    private static String describe(IOException failure) {
+        return TextFiles.describe(failure)
+                + (failure instanceof AccessDeniedException
+                        ? ". The member runs as user " + user() + ": let that user read the file, with chown or chmod"
+                        : "");
+    }
+
+    /** A container's user often has no name. */
+    private static Object user() {
+        try {
+            return Files.getAttribute(Path.of("/proc/self"), "unix:uid");
+        } catch (IOException notLinux) {
+            return System.getProperty("user.name");
+        }
     }
 
     private void addModule(JaasFile.Module module) {
@@ -141,7 +159,7 @@ final class SaslConfigReader {
             }
             kerberos = new KerberosService(principal, keytabFile);
         } catch (IOException unreadable) {
-            file.problem("Cannot read the keytab " + keytab + ": " + TextFiles.describe(unreadable));
+            file.problem("Cannot read the keytab " + keytab + ": " + describe(unreadable));
         } catch (InvalidPathException invalid) {
             file.problem("The JAAS option keyTab is not a path: " + keytab);
         } catch (IllegalArgumentException unusable) {

@@ -38,7 +38,8 @@ public final class ScriptFlags {
     /** A word that may hide a {@code -D} flag. */
     private static final Pattern OPAQUE = Pattern.compile("@.*|-XX:VMOptionsFile=.*|[\"']+-D.*");
 
-    private static final Pattern JVM_OPTION = Pattern.compile("-(X|javaagent|agent).*");
+    /** Ignoring the initial heap size needs no warning, because the heap grows on demand. */
+    private static final Pattern JVM_OPTION = Pattern.compile("-(X(?!ms)|javaagent|agent).*");
 
     private final Map<String, String> properties = new TreeMap<>();
     private final List<String> problems = new ArrayList<>();
