@@ -13,6 +13,10 @@ case ${2:-} in
 esac
 # shellcheck source=images/src/main/drop-in/bin/common.sh
 . /opt/quorate/bin/common.sh
+case ${1:-} in
+  start | restart) run_env_files prepare "$1" ;;
+  status | stop) run_env_files owner "$1" ;;
+esac
 
 pid_file=${ZOOPIDFILE:-/tmp/zookeeper_server.pid}
 log_file=${ZOO_LOG_DIR:-/logs}/zookeeper.out
@@ -23,8 +27,10 @@ is_running() { [ -s "$pid_file" ] && grep -qas dev.quorate.ensemble "/proc/$(<"$
 start() {
   if is_running; then echo "The member already runs as process $(<"$pid_file")." && exit 1; fi
   mkdir -p "$(dirname "$log_file")"
-  : >"$log_file" # the loop below may read it before the background process has emptied it
-  nohup /opt/quorate/bin/start >"$log_file" 2>&1 </dev/null &
+  # The member's user may have put links at these paths, which root must not write through.
+  rm -f "$log_file" "$pid_file"
+  set -o noclobber
+  { nohup /opt/quorate/bin/start 2>&1 </dev/null & } >"$log_file"
   echo $! >"$pid_file"
   until grep -qs 'binding to port' "$log_file" || helper dev.quorate.ensemble.DropIn status >/dev/null; do
     if ! kill -0 $! 2>/dev/null; then cat "$log_file" && echo "Starting zookeeper ... FAILED TO START" && exit 1; fi

@@ -20,13 +20,16 @@ public final class DropIn {
 
     private DropIn() {}
 
-    /** @param args {@code prepare}, which root runs before the member and which prints UID:GID, or {@code status} */
+    /**
+     * @param args {@code status}; {@code owner}, which prints the member's UID:GID; or {@code prepare}, with which root
+     *     also hands that user the folders
+     */
     public static void main(String[] args) {
         ScriptFlags.addTo(System.getProperties(), System.getenv());
         var container = ContainerConfig.ofThisProcess();
         try {
-            if (args[0].equals("prepare")) {
-                var owner = prepare(container);
+            if (!args[0].equals("status")) {
+                var owner = owner(container, args[0].equals("prepare"));
                 System.out.println(owner.uid() + ":" + owner.gid());
             } else {
                 var status = status(container.load(System.getProperty("quorate.bind"), System.getProperties()));
@@ -39,7 +42,7 @@ public final class DropIn {
         }
     }
 
-    private static FolderOwner prepare(ContainerConfig container) throws IOException {
+    private static FolderOwner owner(ContainerConfig container, boolean handOver) throws IOException {
         ContainerConfig.Plan plan;
         try {
             plan = container.plan().orElse(null);
@@ -50,7 +53,9 @@ public final class DropIn {
             return FolderOwner.OFFICIAL;
         }
         var owner = FolderOwner.of(plan.folders(), container.usualOwner(plan.folders()));
-        owner.take(plan.folders(), plan.mounts());
+        if (handOver) {
+            owner.take(plan.folders(), plan.mounts());
+        }
         return owner;
     }
 

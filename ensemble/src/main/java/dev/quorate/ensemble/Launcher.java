@@ -14,6 +14,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
@@ -60,7 +61,7 @@ public final class Launcher {
             System.exit(ExitCode.USAGE.code());
         }
         var flags = addedFlags(args);
-        heapWarning(containerBytes(), nextHeapBytes(flags, Runtime.getRuntime().maxMemory()))
+        heapWarning(containerBytes(), nextHeapBytes(flags, Runtime.getRuntime().maxMemory()), () -> heapRemedy(flags))
                 .ifPresent(System.err::println);
         if (!flags.isEmpty()) {
             try {
@@ -174,12 +175,22 @@ public final class Launcher {
     }
 
     /** The limits follow a heap that the user chose, so they do not keep the member within its container. */
-    static Optional<String> heapWarning(long containerBytes, long heapBytes) {
+    static Optional<String> heapWarning(long containerBytes, long heapBytes, Supplier<String> remedy) {
         return containerBytes == 0 || heapBytes < containerBytes
                 ? Optional.empty()
                 : Optional.of("The heap of " + (heapBytes >> 20) + " MiB does not fit the memory limit of "
-                        + (containerBytes >> 20) + " MiB, so the kernel may kill this member. Remove -Xmx to let"
-                        + " the member size its heap, or raise the limit");
+                        + (containerBytes >> 20) + " MiB, so the kernel may kill this member. " + remedy.get()
+                        + " to let the member size its heap, or raise the limit");
+    }
+
+    private static String heapRemedy(List<String> addedFlags) {
+        var container = ContainerConfig.ofThisProcess();
+        return container
+                .heapFlag()
+                .filter(addedFlags::contains)
+                .flatMap(flag -> container.heapVariable())
+                .map(name -> name.matches(".*(FLAGS|OPTS|ARGS)") ? "Remove -Xmx from " + name : "Unset " + name)
+                .orElse("Remove -Xmx");
     }
 
     /**

@@ -45,9 +45,10 @@ class LauncherTest {
 
     @Test
     void heapThatExceedsTheContainerGetsAWarning() {
-        assertThat(Launcher.heapWarning(GIB, 2 * GIB).orElseThrow()).contains("2048 MiB", "1024 MiB", "-Xmx");
-        assertThat(Launcher.heapWarning(GIB, GIB / 2)).isEmpty();
-        assertThat(Launcher.heapWarning(0, GIB)).isEmpty();
+        assertThat(Launcher.heapWarning(GIB, 2 * GIB, () -> "Remove -Xmx").orElseThrow())
+                .contains("2048 MiB", "1024 MiB", "-Xmx");
+        assertThat(Launcher.heapWarning(GIB, GIB / 2, () -> "")).isEmpty();
+        assertThat(Launcher.heapWarning(0, GIB, () -> "")).isEmpty();
     }
 
     @Test

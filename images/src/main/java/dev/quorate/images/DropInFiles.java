@@ -63,6 +63,7 @@ record DropInFiles(Path root) {
                     "etc/confluent/docker/run",
                     "etc/confluent/docker/launch",
                     "usr/bin/zookeeper-server-start",
+                    "usr/bin/zookeeper-server-start.sh",
                     "usr/bin/start-zk.sh"),
             "zkCli.sh -server",
             List.of("usr/bin/zookeeper-shell"),

@@ -75,6 +75,11 @@ record ImageTar(BaseImage base, String name, Architecture architecture, Instant 
                 .addEnvironmentVariable("ZOO_CONF_DIR", "/conf")
                 .addEnvironmentVariable("ZOO_DATA_DIR", "/data")
                 .addEnvironmentVariable("ZOO_DATA_LOG_DIR", "/datalog")
+                .addEnvironmentVariable("ZOO_LOG_DIR", "/logs")
+                .addEnvironmentVariable("ZOO_PORT", "2181")
+                .addEnvironmentVariable("ZOO_USER", "zookeeper")
+                .addEnvironmentVariable("ZOOCFGDIR", "/conf")
+                .addEnvironmentVariable("JAVA_HOME", "/opt/java")
                 .addEnvironmentVariable("ZK_HOME", "/opt/zookeeper")
                 .setUser(ROOT);
         return write(image, tar, cache);

@@ -60,6 +60,7 @@ class DropInTest {
             bash /usr/bin/start-zk.sh  | /opt/zookeeper-3.4.13/data | --init=false     | 1000:1000
             /entrypoint.sh /run.sh     | /bitnami                   | --read-only      | 1001:0
             /etc/confluent/docker/run  | /var/lib/zookeeper         | --user=4711:4712 | 4711:4712
+            zookeeper-server-start.sh  | /tmp/zookeeper             | --init=false     | 1000:1000
             start                      | /zookeeper/data            | --user=zookeeper | 1000:1000
             --container                | /data                      | --cap-drop=ALL   | 0:0
             """)
@@ -76,6 +77,78 @@ class DropInTest {
                 + " stat -c 'owner: %u' /other";
         containers.start("zk", List.of(containers.volume("/data")), "sh", "-c", script);
         containers.awaitLog("zk", "owner: 0");
+    }
+
+    @Test
+    void noCommandRunsAnEnvironmentFileAsRoot() throws Exception {
+        var script = """
+                echo 'id -u >>/tmp/users; JVMFLAGS=-Dzookeeper.maxClientCnxns=7' >/conf/java.env
+                install -m 666 /dev/null /tmp/users && chmod 700 /data && exec zkServer.sh start-foreground""";
+        containers.start("zk", List.of(containers.volume("/data")), "sh", "-c", script);
+        containers.awaitLog("zk", BOUND);
+        containers.shell("zk", "cub zk-ready localhost 200 && zkServer.sh status && quorate-health && zkCli.sh ls /");
+        assertThat(containers.shell("zk", "cat /tmp/users").lines()).containsExactly("1000", "1000", "1000", "1000");
+    }
+
+    @Test
+    void memberThatMustStayRootRefusesAnEnvironmentFile() throws Exception {
+        var script = "echo 'echo sourced' >/conf/java.env; zkServer.sh start; echo exit code $?";
+        containers.start("zk", List.of("--cap-drop=ALL"), "sh", "-c", script);
+        assertThat(containers.awaitLog("zk", "exit code"))
+                .contains("/conf/java.env is never run as root", "exit code 1")
+                .doesNotContain("sourced");
+    }
+
+    /** The member's user can write zoo.cfg and the log folder. */
+    @Test
+    void rootGivesAwayNoProgramsAndWritesThroughNoLink() throws Exception {
+        var script = """
+                echo kept >/secret && ln -s /secret /logs/zookeeper.out
+                for folder in /opt/zookeeper /usr/local/sbin; do
+                  printf '%s\\n' clientPort=2181 dataDir=$folder >/conf/zoo.cfg
+                  zkServer.sh start && zkServer.sh stop
+                done
+                echo result: $(stat -c %u /opt/zookeeper /usr/local/sbin) $(head -1 /secret)""";
+        containers.start("zk", List.of(), "sh", "-c", script);
+        assertThat(containers.awaitLog("zk", "result:")).contains("result: 0 0 kept");
+    }
+
+    @Test
+    void shellLogsInAsBitnamisClientUser() throws Exception {
+        var password = "a\"b\\c";
+        containers.start(
+                "zk",
+                List.of(
+                        "--env=ZOO_ENABLE_AUTH=yes",
+                        "--env=ZOO_SERVER_USERS=app",
+                        "--env=ZOO_SERVER_PASSWORDS=" + password,
+                        "--env=ZOO_CLIENT_USER=app",
+                        "--env=ZOO_CLIENT_PASSWORD=" + password));
+        containers.awaitLog("zk", BOUND);
+        assertThat(containers.shell("zk", "cub zk-ready localhost 200 && zkCli.sh ls /"))
+                .contains("[zookeeper]");
+    }
+
+    @Test
+    void healthCheckMayUseTheOfficialImagesVariables() throws Exception {
+        containers.start("zk", List.of(containers.volume("/data")));
+        assertThat(containers.awaitLog("zk", BOUND)).doesNotContain("ZOO_");
+        containers.shell(
+                "zk",
+                "set -u; nc -z localhost $ZOO_PORT && id $ZOO_USER && ls $ZOOCFGDIR $ZOO_LOG_DIR $JAVA_HOME/bin/java");
+    }
+
+    @Test
+    void unreadableJaasFileNamesTheUserAndTheRemedy() throws Exception {
+        var options = List.of("--env=JVMFLAGS=-Djava.security.auth.login.config=/jaas.conf");
+        containers.start("zk", options, "sh", "-c", "install -m 600 /dev/null /jaas.conf && exec start-zk.sh");
+        containers.awaitLog("zk", "permission denied. The member runs as user 1000: let that user read the file");
+    }
+
+    @Test
+    void heapWarningNamesTheVariable() throws Exception {
+        containers.start("zk", List.of("--env=ZOO_HEAP_SIZE=1024", "--memory=384m"));
+        assertThat(containers.awaitLog("zk", "does not fit the memory limit")).contains("Unset ZOO_HEAP_SIZE to let");
     }
 
     @Test

@@ -41,8 +41,21 @@ public final class ContainerConfig {
     private static final String CLUSTER_ID = "QUORATE_CLUSTER_ID";
 
     /** The drop-in image sets these for users' scripts, as the official image does, so they choose nothing. */
-    private static final Map<String, String> PRESET =
-            Map.of(VariableTable.CONF_DIR, "/conf", "ZOO_DATA_DIR", "/data", "ZOO_DATA_LOG_DIR", "/datalog");
+    private static final Map<String, String> PRESET = Map.of(
+            VariableTable.CONF_DIR,
+            "/conf",
+            VariableTable.SCRIPT_CONF_DIR,
+            "/conf",
+            VariableTable.OLD_PORT,
+            "2181",
+            "ZOO_DATA_DIR",
+            "/data",
+            "ZOO_DATA_LOG_DIR",
+            "/datalog",
+            "ZOO_LOG_DIR",
+            "/logs",
+            "ZOO_USER",
+            "zookeeper");
 
     /**
      * What a member will open, before its volumes are checked.
@@ -107,17 +120,27 @@ public final class ContainerConfig {
 
     /** Returns the {@code -Xmx} flag that the variables ask for, with the precedence of bin/quorate-server. */
     public Optional<String> heapFlag() {
+        return heap().map(Map.Entry::getValue);
+    }
+
+    /** Returns the variable that the {@link #heapFlag} comes from. */
+    public Optional<String> heapVariable() {
+        return heap().map(Map.Entry::getKey);
+    }
+
+    private Optional<Map.Entry<String, String>> heap() {
         if (translation == null) {
             return Optional.empty();
         }
-        var sizes = Stream.of(environment.getOrDefault("ZK_SERVER_HEAP", ""), translation.value(VariableTable.HEAP_MIB))
-                .map(mebibytes -> "-Xmx" + mebibytes + "m");
-        var flags = ScriptFlags.VARIABLES.stream()
-                .map(name ->
-                        TextFiles.unquote(environment.getOrDefault(name, "").strip()))
-                .flatMap(text -> Stream.of(text.split("\\s+")));
+        var sizes = Stream.of(
+                Map.entry("ZK_SERVER_HEAP", "-Xmx" + environment.getOrDefault("ZK_SERVER_HEAP", "") + "m"),
+                Map.entry(VariableTable.HEAP_MIB, "-Xmx" + translation.value(VariableTable.HEAP_MIB) + "m"));
+        var flags = ScriptFlags.VARIABLES.stream().flatMap(name -> {
+            var text = TextFiles.unquote(environment.getOrDefault(name, "").strip());
+            return Stream.of(text.split("\\s+")).map(flag -> Map.entry(name, flag));
+        });
         return Stream.concat(sizes, flags)
-                .filter(flag -> flag.matches("-Xmx[1-9]\\d*[kKmMgGtT]?"))
+                .filter(flag -> flag.getValue().matches("-Xmx[1-9]\\d*[kKmMgGtT]?"))
                 .reduce((earlier, later) -> later);
     }
 
@@ -177,6 +200,9 @@ public final class ContainerConfig {
         var resolved = new HashMap<>(environment);
         resolved.putAll(variables.variables());
         resolved.put(ID, Integer.toString(plan.number()));
+        if (dropIn) {
+            IgnoredSecurity.removeDemands(file, variables, resolved);
+        }
         return new ConfigReader(file, resolved, bind, variables.secrets(), dropIn).read();
     }
 
@@ -204,6 +230,9 @@ public final class ContainerConfig {
                 file.warning("THIS MEMBER SERVES ALONE: " + mounted + " lists no members, and replaces the variable"
                         + " that does");
             }
+        }
+        if (dropIn) {
+            IgnoredSecurity.tolerate(file, variables);
         }
         configFolders(variables).forEach(folder -> scripts.check(file, folder, flags));
         return file;

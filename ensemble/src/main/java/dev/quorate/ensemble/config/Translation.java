@@ -29,6 +29,7 @@ final class Translation {
     /** @param source the variable that the value comes from */
     private record Line(String source, String value) {}
 
+    private final boolean dropIn;
     private final List<Row> rows;
     private final Map<String, String> notUnderstood = new TreeMap<>();
     private final Map<String, String> variables = new TreeMap<>();
@@ -38,11 +39,13 @@ final class Translation {
     private final Map<String, String> users = new HashMap<>();
     private final List<String> problems = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
+    private final List<String> securityWarnings = new ArrayList<>();
     private final List<String> ignored = new ArrayList<>();
     private @Nullable Line memberId;
     private @Nullable String peerKey;
 
     Translation(Map<String, String> environment, boolean dropIn) {
+        this.dropIn = dropIn;
         rows = VariableTable.ROWS.stream()
                 .filter(row -> dropIn || row.image() != Image.DROP_IN)
                 .toList();
@@ -164,12 +167,20 @@ final class Translation {
 
     void unknown(String name, String value) {
         notUnderstood.put(name, value);
-        if (SECURITY_NAME.matcher(name).matches() && !value.matches("(?i)no|false|0|none")) {
+        var noEffect = "The variable " + name + " is not known and has no effect";
+        if (!SECURITY_NAME.matcher(name).matches() || value.matches("(?i)no|false|0|none")) {
+            warn(noEffect);
+        } else if (dropIn && originalStarts()) {
+            securityWarnings.add(noEffect);
+        } else {
             refuse("The variable " + name + " is not known, and may be meant to turn security on: use one from"
                     + " docs/reference/image.md, or unset it");
-        } else {
-            warn("The variable " + name + " is not known and has no effect");
         }
+    }
+
+    /** Bitnami's image does not start unless its variables ask for a login or waive it. */
+    private boolean originalStarts() {
+        return !uses(Image.BITNAMI) || isOn(VariableTable.AUTH) || isOn(VariableTable.ANONYMOUS);
     }
 
     void ignore(String name) {
@@ -260,6 +271,7 @@ final class Translation {
     private void report(ConfigFile file) {
         problems.forEach(file::problem);
         warnings.forEach(file::warning);
+        securityWarnings.forEach(warning -> IgnoredSecurity.warn(file, warning));
         ignored.forEach(file::ignore);
     }
 }

@@ -29,9 +29,10 @@ public final class VariableTable {
     static final String CONFLUENT_DATA_DIR = "ZOOKEEPER_DATA_DIR";
     static final String CONFLUENT_LOG_DIR = "ZOOKEEPER_DATA_LOG_DIR";
     static final String DEBEZIUM_COUNT = "SERVER_COUNT";
+    static final String AUTH = "ZOO_ENABLE_AUTH";
+    static final String ANONYMOUS = "ALLOW_ANONYMOUS_LOGIN";
 
     private static final String DEBEZIUM_ID = "SERVER_ID";
-    private static final String AUTH = "ZOO_ENABLE_AUTH";
     private static final String USERS = "ZOO_SERVER_USERS";
     private static final String PASSWORDS = "ZOO_SERVER_PASSWORDS";
     private static final String QUORUM_TLS = "ZOO_TLS_QUORUM_ENABLE";
@@ -108,6 +109,10 @@ public final class VariableTable {
                         OLD_PORT,
                         "No effect, as in the current official image. Use `ZOO_PORT_NUMBER`.",
                         (to, name, value) -> to.warn(name + " has no effect: set the client port with ZOO_PORT_NUMBER"))
+                .unused(
+                        "The official image ignores it too.",
+                        "ZOO_AUTOPURGE_PURGE_INTERVAL",
+                        "ZOO_AUTOPURGE_SNAP_RETAIN_COUNT")
                 .unused("The server writes no log file.", "ZOO_LOG_DIR", "ZOO_LOG4J_PROP")
                 .unused("Use the [metrics](metrics.md).", "JMXPORT");
     }
@@ -167,8 +172,11 @@ public final class VariableTable {
                 .add(USERS, "The DIGEST-MD5 users, separated by commas.", (to, name, value) -> {})
                 .add(PASSWORDS, "Their passwords, in the same order.", (to, name, value) -> {})
                 .needing(null)
-                .add("ALLOW_ANONYMOUS_LOGIN", "`no` is refused without `" + AUTH + "`.", VariableTable::anonymous)
-                .unused("", "ZOO_CLIENT_USER", "ZOO_CLIENT_PASSWORD")
+                .add(ANONYMOUS, "`no` is refused without `" + AUTH + "`.", VariableTable::anonymous)
+                .unused(
+                        "Only the drop-in image's `zkCli.sh` logs in with it.",
+                        "ZOO_CLIENT_USER",
+                        "ZOO_CLIENT_PASSWORD")
                 .add(
                         "ZOO_FIPS_MODE",
                         "No effect.",
@@ -223,7 +231,7 @@ public final class VariableTable {
                 .unused("", "ZOOKEEPER_LOG4J_LOGGERS", "ZOOKEEPER_TOOLS_LOG4J_LOGLEVEL", "ZOOKEEPER_SERVER_CNXN_SOCKET")
                 .unused("Use the [metrics](metrics.md).", "KAFKA_JMX_PORT", "KAFKA_JMX_HOSTNAME")
                 .refused(
-                        "ZOOKEEPER_REQUIRE_CLIENT_AUTH_SCHEME",
+                        IgnoredSecurity.SCHEME_VARIABLE,
                         "ZooKeeper ignores it and admits every client, so replace it by ZOOKEEPER_SESSION_REQUIRE_CLIENT_SASL_AUTH=true")
                 .refused("ZOOKEEPER_GROUPS", "hierarchical quorums are not supported, so unset it")
                 .refused("ZOOKEEPER_WEIGHTS", "weighted quorums are not supported, so unset it");
@@ -236,6 +244,7 @@ public final class VariableTable {
                         "`true` [converts ZooKeeper's data](../get-started/docker.md#keep-zookeepers-data) at the start.",
                         (to, name, value) -> to.isOn(name))
                 .readElsewhere(OLD_PORT, "The client port, unless another variable or a `server.N` line has one.")
+                .readElsewhere(IgnoredSecurity.SCHEME_VARIABLE, "No effect, as in ZooKeeper. The log warns.")
                 .key("ZOO_ADMIN_SERVER_ADDRESS", Settings.ADMIN_ADDRESS)
                 .add(
                         DEBEZIUM_COUNT,

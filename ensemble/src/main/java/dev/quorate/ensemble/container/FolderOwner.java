@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -21,6 +22,8 @@ public record FolderOwner(int uid, int gid) {
 
     private static final int ROOT = 0;
     private static final List<String> NOT_OF_MEMBER = List.of("version-2", "myid", "lost+found");
+    private static final Pattern SYSTEM_FOLDER = Pattern.compile(
+            "(/etc(?!/zoo|/kafka)|/root|/lib\\w*|/usr(/local)?/lib\\w*|/opt/(java|quorate)|.*/(s?bin|scripts))(/.*)?");
 
     /** Returns the owner of the existing data or of its folder, or {@code usual} if that is root. */
     public static FolderOwner of(DataFolders folders, FolderOwner usual) throws IOException {
@@ -43,7 +46,7 @@ public record FolderOwner(int uid, int gid) {
         boolean ranAsRoot = Files.exists(lock(folders)) && uid(lock(folders)) == ROOT;
         var used = mounts.isOnVolume(folders.log()) ? folders : folders.withoutLog();
         for (var folder : used.both()) {
-            if (isBehindLink(folder)) {
+            if (isOffLimits(folder, mounts)) {
                 continue;
             }
             Files.createDirectories(folder);
@@ -54,11 +57,24 @@ public record FolderOwner(int uid, int gid) {
         }
         if (ranAsRoot) {
             for (var folder : used.ofMember().both()) {
-                if (!isBehindLink(folder)) {
+                if (!isOffLimits(folder, mounts)) {
                     takeWithContent(folder);
                 }
             }
         }
+    }
+
+    /** The member's user can write the configuration, and must not gain what root runs by naming it there. */
+    private static boolean isOffLimits(Path folder, Mounts mounts) {
+        return isBehindLink(folder) || (!mounts.isOnVolume(folder) && mayHoldPrograms(folder));
+    }
+
+    private static boolean mayHoldPrograms(Path folder) {
+        var path = folder.toAbsolutePath().normalize();
+        if (SYSTEM_FOLDER.matcher(path.toString()).matches()) {
+            return true;
+        }
+        return Stream.of("bin", "quorate/bin", "zookeeper/bin").anyMatch(name -> Files.isDirectory(path.resolve(name)));
     }
 
     /** A link on a volume can lead to any folder of the container, so root does not follow one. */

@@ -221,6 +221,76 @@ class DropInConfigTest {
         assertThat(config.ports().client().getPort()).isEqualTo(9);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            ZOOKEEPER_REQUIRE_CLIENT_AUTH_SCHEME=sasl                | clients without a login are admitted
+            KAFKA_OPTS=-DrequireClientAuthScheme=sasl                | clients without a login are admitted
+            KAFKA_OPTS=-Dzookeeper.requireClientAuthScheme=sasl      | clients without a login are admitted
+            ZOO_CFG_EXTRA=requireClientAuthScheme=sasl               | clients without a login are admitted
+            KAFKA_OPTS=-Dquorum.auth.enableSasl=true                 | only with QUORATE_PEER_KEY
+            JVMFLAGS=-Dzookeeper.quorum.auth.enableSasl=true         | only with QUORATE_PEER_KEY
+            JVMFLAGS=-DsessionRequireClientSASLAuth=true             | write it as -Dzookeeper.session
+            ZOOKEEPER_SASL_ENABLED=true                              | ZOOKEEPER_SASL_ENABLED is not known
+            ALLOW_ANONYMOUS_LOGIN=yes & ZOO_SASL_ENABLED=true        | ZOO_SASL_ENABLED is not known
+            ZOOKEEPER_AUTH_PROVIDER_1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider | no client can log in
+            """)
+    void securityThatTheOriginalIgnoresIsOnlyAWarning(String variables, String warning) throws Exception {
+        assertThat(dropIn(variables.split(" & ", -1)).warnings())
+                .anyMatch(text -> text.startsWith("LESS SECURE THAN IT LOOKS") && text.contains(warning));
+        assertThatThrownBy(() -> operatorsImage(variables.split(" & ", -1))).isInstanceOf(ConfigException.class);
+    }
+
+    @Test
+    void ignoredSchemeMayBeInAFileOrAScript() throws Exception {
+        var flag = "JVMFLAGS=-Dzookeeper.requireClientAuthScheme=sasl";
+        write("conf/java.env", flag);
+        assertThat(dropIn(flag).warnings()).anyMatch(text -> text.contains("without a login are admitted"));
+        write("conf/zoo.cfg", "clientPort=2181\nrequireClientAuthScheme=sasl\ndataDir=" + mount("data"));
+        assertThat(dropIn().warnings()).anyMatch(text -> text.contains("without a login are admitted"));
+    }
+
+    @Test
+    void ignoredSchemeIsNoWarningIfClientsMustLogIn() throws Exception {
+        var config = dropIn(
+                "ZOO_CFG_EXTRA=requireClientAuthScheme=sasl",
+                "ZOO_ENABLE_AUTH=yes",
+                "ZOO_SERVER_USERS=a",
+                "ZOO_SERVER_PASSWORDS=b");
+        assertThat(config.warnings()).noneMatch(text -> text.contains("requireClientAuthScheme"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "ZOO_ENABLE_AUTHENTICATION=true & ZOO_SERVER_USERS=a",
+                "ZOOKEEPER_SESSION_REQUIRE_CLIENT_SASL_AUTH=true",
+                "JVMFLAGS=-Dzookeeper.ssl.context.supplier.class=a.B"
+            })
+    void securityThatTheOriginalEnforcesIsStillRefused(String variables) {
+        assertThatThrownBy(() -> dropIn(variables.split(" & ", -1))).isInstanceOf(ConfigException.class);
+    }
+
+    @Test
+    void peerKeyReplacesSaslBetweenMembers() throws Exception {
+        var sasl = "ZOO_CFG_EXTRA=quorum.auth.enableSasl=true quorum.auth.serverRequireSasl=true";
+        assertThatThrownBy(() -> dropIn(THREE, sasl)).hasMessageContaining("set QUORATE_PEER_KEY");
+        assertThat(dropIn(THREE, sasl, "QUORATE_PEER_KEY=sixteen bytes or more")
+                        .peers()
+                        .key())
+                .isNotNull();
+    }
+
+    @Test
+    void variablesThatTheImageExportsAndHarmlessOnesCauseNoWarning() throws Exception {
+        mount("data");
+        var config = dropIn(
+                "ZOO_USER=zookeeper",
+                "ZOO_AUTOPURGE_PURGE_INTERVAL=1",
+                "ZOO_AUTOPURGE_SNAP_RETAIN_COUNT=5",
+                "JVMFLAGS=-Xms256m");
+        assertThat(config.warnings()).isEmpty();
+    }
+
     @Test
     void jmxVariablesBecomeFlags() {
         assertThat(container(true, "KAFKA_JMX_PORT=9101", "KAFKA_JMX_HOSTNAME=zk", "JMXAUTH=true")
