@@ -42,6 +42,15 @@ public final class Leadership {
     /** The size limit of one proposal batch, because heartbeats and acknowledgments wait behind it. */
     private static final long MAX_BATCH_BYTES = 1 << 20;
 
+    /**
+     * After a live migration, kazoo waits a whole session timeout at each old address that drops its packets, before it
+     * resolves the names again. This many are left of five servers.
+     */
+    private static final int DEAD_ADDRESSES = 4;
+
+    /** Linux gives up a connection attempt after about this time. */
+    private static final long MAX_CONNECT_WAIT_MS = 130_000;
+
     private final MemberSettings settings;
     private final Replica replica;
     private final SessionExpiryLog expiryLog;
@@ -101,11 +110,15 @@ public final class Leadership {
         trackAllSessions(nowMs);
     }
 
-    /** Gives every session of the tree its full timeout. */
+    /** Gives every session of the tree its full timeout, and more to a migrated one that has not been resumed yet. */
     private void trackAllSessions(long nowMs) {
         sessions = new SessionExpiryTracker();
+        boolean migrated = replica.tree().migration().isAdopted();
         for (Session session : replica.tree().sessions()) {
             sessions.add(session.id(), session.timeoutMs(), nowMs);
+            if (migrated && session.owner() == 0) {
+                sessions.grantGrace(session.id(), DEAD_ADDRESSES * Math.min(session.timeoutMs(), MAX_CONNECT_WAIT_MS));
+            }
         }
     }
 

@@ -13,7 +13,7 @@ import java.util.PriorityQueue;
  * its last known touch, the leader's activation, or the leader's last pause.
  */
 final class SessionExpiryTracker {
-    /** When to check a session next. A touch may have extended its deadline since. */
+    /** When to check a session next. It is at most one timeout ahead, so no touch moves a deadline before it. */
     private record Check(long atMs, long sessionId) {}
 
     private static final class Deadline {
@@ -21,10 +21,16 @@ final class SessionExpiryTracker {
         final int timeoutMs;
         /** The session has timed out and has not been touched since. */
         boolean overdue;
+        /** The session does not expire earlier, unless its client is heard from. */
+        long graceEndMs = Long.MIN_VALUE;
 
         Deadline(long atMs, int timeoutMs) {
             this.atMs = atMs;
             this.timeoutMs = timeoutMs;
+        }
+
+        long expiryMs() {
+            return Math.max(atMs, graceEndMs);
         }
     }
 
@@ -40,6 +46,14 @@ final class SessionExpiryTracker {
         }
     }
 
+    /** Postpones the expiry of a session until its client is heard from, but at most by this time. */
+    void grantGrace(long sessionId, long graceMs) {
+        Deadline deadline = deadlines.get(sessionId);
+        if (deadline != null) {
+            deadline.graceEndMs = deadline.atMs + graceMs;
+        }
+    }
+
     void remove(long sessionId) {
         deadlines.remove(sessionId);
     }
@@ -47,6 +61,7 @@ final class SessionExpiryTracker {
     void touch(long sessionId, long nowMs) {
         Deadline deadline = deadlines.get(sessionId);
         if (deadline != null) {
+            deadline.graceEndMs = Long.MIN_VALUE;
             touch(deadline, nowMs);
         }
     }
@@ -70,12 +85,12 @@ final class SessionExpiryTracker {
             if (deadline == null) {
                 continue;
             }
-            if (deadline.atMs <= nowMs) {
+            if (deadline.expiryMs() <= nowMs) {
                 expired.add(check.sessionId());
                 deadline.atMs = nowMs + deadline.timeoutMs;
                 deadline.overdue = true;
             }
-            checks.add(new Check(deadline.atMs, check.sessionId()));
+            checks.add(new Check(Math.min(deadline.expiryMs(), nowMs + deadline.timeoutMs), check.sessionId()));
         }
         return expired;
     }
@@ -100,6 +115,6 @@ final class SessionExpiryTracker {
 
     OptionalLong deadlineMs(long sessionId) {
         Deadline deadline = deadlines.get(sessionId);
-        return deadline == null ? OptionalLong.empty() : OptionalLong.of(deadline.atMs);
+        return deadline == null ? OptionalLong.empty() : OptionalLong.of(deadline.expiryMs());
     }
 }

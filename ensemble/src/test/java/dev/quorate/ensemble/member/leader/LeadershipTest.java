@@ -8,9 +8,11 @@ import dev.quorate.ensemble.member.replica.Replica;
 import dev.quorate.ensemble.settings.SettingValues;
 import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.tree.FeatureLevels;
+import dev.quorate.ensemble.tree.ZooKeeperPassword;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.Command;
+import dev.quorate.ensemble.tree.model.ImportChange;
 import dev.quorate.ensemble.tree.model.Origin;
 import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.ensemble.tree.model.Txn;
@@ -29,6 +31,7 @@ import org.junit.jupiter.api.Test;
 /** Tests session expiry and batching on the leader. The test supplies the time and commits the transactions. */
 class LeadershipTest {
     private static final int TIMEOUT_MS = 6000;
+    private static final long IMPORTED = 1L << 56;
     private static final Origin MEMBER = new Origin(1, 7, 1);
 
     private final Replica replica = new Replica(event -> {}, FeatureLevels.SUPPORTED);
@@ -82,6 +85,34 @@ class LeadershipTest {
     }
 
     private Outcome.SessionCreated session(int level) {
+        bootstrap(level);
+        commit(payload(MEMBER, 1, new Command.CreateSession(TIMEOUT_MS)));
+        return (Outcome.SessionCreated) last;
+    }
+
+    /** Returns a leader that has adopted one session at time 0. */
+    private Leadership adopt(int timeoutMs) {
+        bootstrap(2);
+        commit(payload(MEMBER, 1, new Command.BeginImport(1)));
+        commit(payload(
+                MEMBER,
+                2,
+                new Command.ApplyImport(1, 1, 0, List.of(new ImportChange.PutSession(IMPORTED, timeoutMs)))));
+        Leadership leadership = newLeadership(0);
+        commit(payload(MEMBER, 3, new Command.AdoptImport(1, 1, 0)));
+        leadership.onApplied(last, 0);
+        return leadership;
+    }
+
+    private static void assertImportedExpiresAt(Leadership leadership, long fromMs, long atMs)
+            throws MalformedPacketException {
+        tickBetween(leadership, fromMs, atMs - 1);
+        assertThat(commands(leadership)).isEmpty();
+        tickBetween(leadership, atMs, atMs);
+        assertThat(commands(leadership)).containsExactly(new Command.CloseSession(IMPORTED, true));
+    }
+
+    private void bootstrap(int level) {
         commit(payload(
                 new Origin(0, 0, 0),
                 0,
@@ -90,8 +121,6 @@ class LeadershipTest {
                         "test",
                         new Bytes(new byte[32]),
                         List.of(new ConfigMember(1, 1, true, "127.0.0.1:2888:3888:participant")))));
-        commit(payload(MEMBER, 1, new Command.CreateSession(TIMEOUT_MS)));
-        return (Outcome.SessionCreated) last;
     }
 
     /** The touch may be queued behind the tick that detects the timeout, or the log may be backed up. */
@@ -143,6 +172,33 @@ class LeadershipTest {
         assertThat(commands(leadership)).isEmpty();
         tickBetween(leadership, 50_000 + TIMEOUT_MS, 50_000 + TIMEOUT_MS);
         assertThat(commands(leadership)).containsExactly(new Command.CloseSession(session.sessionId(), true));
+    }
+
+    @Test
+    void migratedSessionOutlastsAWaitAtFourDeadAddresses() throws MalformedPacketException {
+        assertImportedExpiresAt(adopt(TIMEOUT_MS), 0, 5 * TIMEOUT_MS);
+    }
+
+    @Test
+    void migratedSessionKeepsItsGraceAcrossAnElectionAndAPause() throws MalformedPacketException {
+        adopt(TIMEOUT_MS);
+        assertImportedExpiresAt(newLeadership(1000), 1000 + TIMEOUT_MS, 1000 + 5 * TIMEOUT_MS);
+    }
+
+    @Test
+    void graceOfALongSessionIsBounded() {
+        assertThat(adopt(3_600_000).sessionDeadlineMs(IMPORTED)).hasValue(3_600_000 + 520_000);
+    }
+
+    @Test
+    void migratedSessionHasItsNormalTimeoutOnceItIsResumed() throws MalformedPacketException {
+        Leadership leadership = adopt(TIMEOUT_MS);
+        long resumedMs = TIMEOUT_MS + 1000;
+        tickBetween(leadership, 0, resumedMs);
+        commit(payload(MEMBER, 4, new Command.AttachSession(IMPORTED, ZooKeeperPassword.of(IMPORTED))));
+        leadership.onApplied(last, resumedMs);
+        assertImportedExpiresAt(leadership, resumedMs, resumedMs + TIMEOUT_MS);
+        assertImportedExpiresAt(newLeadership(0), 0, TIMEOUT_MS);
     }
 
     @Test
