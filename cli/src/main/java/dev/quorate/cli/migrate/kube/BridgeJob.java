@@ -133,6 +133,7 @@ record BridgeJob(MigrationNames names, MigrationPlan plan) {
                 .withNewMetadata()
                 .withLabels(names.bridgeLabels())
                 .addToAnnotations("cluster-autoscaler.kubernetes.io/safe-to-evict", "false")
+                .addToAnnotations(EvictionGuard.DO_NOT_DISRUPT, "true")
                 .endMetadata()
                 .withNewSpec()
                 .withRestartPolicy("Never")

@@ -11,6 +11,8 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Reads from a StatefulSet's manifests what ZooKeeper's servers may not tell: their TLS and SASL, their JVM flags, and
@@ -19,9 +21,12 @@ import java.util.regex.Pattern;
 final class ManifestSettings {
     /** A setting that applications depend on, wherever a script or a variable assigns it. */
     private static final Pattern ASSIGNMENT = Pattern.compile("(?<![\\w.])(?:-D)?(?:zookeeper\\.)?(?<key>"
-            + String.join(
-                    "|", RequiredSettings.KEYS.stream().map(Pattern::quote).toList())
+            + Stream.concat(RequiredSettings.KEYS.stream(), ClientAuthentication.REQUIRING_KEYS.stream())
+                    .map(Pattern::quote)
+                    .collect(Collectors.joining("|"))
             + ") *= *(?<value>[\\w-]+)");
+
+    private static final Pattern AUTH_PROVIDER = Pattern.compile("(?<key>authProvider\\.\\w+) *= *(?<value>[\\w.]+)");
 
     /** A {@code server.N} line, or its value with the id after two colons, or with no id. */
     private static final Pattern SERVER =
@@ -62,7 +67,8 @@ final class ManifestSettings {
         texts.stream()
                 .flatMap(String::lines)
                 .filter(line -> !line.strip().startsWith("#"))
-                .flatMap(line -> ASSIGNMENT.matcher(line).results())
+                .flatMap(line -> Stream.of(ASSIGNMENT, AUTH_PROVIDER)
+                        .flatMap(each -> each.matcher(line).results()))
                 .forEach(match -> settings.put(match.group("key"), match.group("value")));
         if (!ServerReport.listsServers(zooCfg)) {
             addServers(environment.getOrDefault("ZOO_SERVERS", "").strip(), settings);
@@ -96,6 +102,9 @@ final class ManifestSettings {
                         settings.put(key, environment.get(variable));
                     }
                 });
+        if (isOn(environment, ClientAuthentication.BITNAMI_SWITCH)) {
+            settings.put(ClientAuthentication.BITNAMI_SWITCH, "yes");
+        }
         if (isOn(environment, "ZOO_TLS_CLIENT_ENABLE")) {
             settings.put("secureClientPort", environment.getOrDefault("ZOO_TLS_PORT_NUMBER", "3181"));
         }

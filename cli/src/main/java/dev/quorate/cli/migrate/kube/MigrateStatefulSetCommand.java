@@ -180,6 +180,7 @@ public final class MigrateStatefulSetCommand extends KubeCommand {
                 && client.resources(Ensemble.class).withName(kube().name()).get() == null) {
             var required = new RequiredSettings(discovery.settings(), Map.of());
             required.describe().forEach(terminal()::println);
+            new ClientAuthentication(discovery.settings()).warnings(null).forEach(terminal()::println);
             terminal().println("Create this Ensemble, and run the command again for the plan:");
             required.manifest(names(), discovery.source(), found).forEach(terminal()::println);
             terminal().flush();
@@ -262,6 +263,9 @@ public final class MigrateStatefulSetCommand extends KubeCommand {
                     .println("Add the lacking settings before the migration: kubectl patch ensemble " + kube().name()
                             + " -n " + names().namespace() + " --type merge -p '" + patch + "'");
         }
+        new ClientAuthentication(zooKeeper)
+                .warnings(kube().ensemble().getSpec().auth())
+                .forEach(terminal()::println);
     }
 
     private void printSizeEstimate(SourceStatefulSet source) {
@@ -313,6 +317,9 @@ public final class MigrateStatefulSetCommand extends KubeCommand {
             template.setSpec(disk.addTo(
                     template.getSpec(), server == null ? null : server.getSpec().getNodeName()));
         }
+        if (!options.isAbort()) {
+            evictionGuard(plan).add();
+        }
         kube().client().resource(job).create();
     }
 
@@ -343,7 +350,12 @@ public final class MigrateStatefulSetCommand extends KubeCommand {
         terminal().println(outcome);
     }
 
+    private EvictionGuard evictionGuard(MigrationPlan plan) {
+        return new EvictionGuard(kube().client(), plan.source().pods(), terminal());
+    }
+
     private void cleanUp(MigrationState state) throws InterruptedException {
+        evictionGuard(state.plan()).remove();
         objects().deleteBridge(state.plan());
         ServerDisk disk = state.plan().disk();
         if (disk != null && state.wasUndone()) {

@@ -111,6 +111,7 @@ record RequiredSettings(Map<String, String> zooKeeper, Map<String, String> ensem
         if (source.securePort() != 0) {
             lines.addAll(List.of("  tls:", "    clients: Optional"));
         }
+        lines.addAll(new ClientAuthentication(zooKeeper).manifest(names.ensemble()));
         if (!lacking().isEmpty()) {
             lines.add("  config:");
             lacking().forEach((key, value) -> lines.add("    " + key + ": \"" + value + "\""));

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import dev.quorate.cli.migrate.live.ServerReport;
 import dev.quorate.cli.migrate.live.SourceServer;
 import dev.quorate.cli.terminal.CliException;
+import dev.quorate.crds.AuthSpec;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.TlsSpec;
 import io.fabric8.kubernetes.api.model.ConfigMap;
@@ -204,6 +205,52 @@ class PlanningTest {
     }
 
     @Test
+    void printedEnsembleHasTheUsersOfBitnamisChart() {
+        Survey survey = survey(withVariable("ZOO_ENABLE_AUTH"));
+        List<String> lines = new RequiredSettings(survey.settings(), Map.of())
+                .manifest(NAMES, survey.source(), survey.statefulSet());
+        assertThat(YAML.unmarshal(String.join("\n", lines), Ensemble.class)
+                        .getSpec()
+                        .auth())
+                .isEqualTo(new AuthSpec(null, "zk-users", null, null));
+    }
+
+    @Test
+    void clientAuthenticationThatTheEnsembleLacksIsReported() {
+        var users = new AuthSpec(null, "users", null, null);
+        var bitnami =
+                new ClientAuthentication(survey(withVariable("ZOO_ENABLE_AUTH")).settings());
+        assertThat(bitnami.warnings(null)).singleElement().asString().contains("ZOO_SERVER_USERS");
+        assertThat(bitnami.warnings(users)).isEmpty();
+
+        String flags = "-Dzookeeper.authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider"
+                + " -Dzookeeper.sessionRequireClientSASLAuth=true";
+        var required =
+                new ClientAuthentication(survey(withVariable("JVMFLAGS", flags)).settings());
+        assertThat(required.warnings(null)).hasSize(2);
+        assertThat(required.warnings(users)).singleElement().asString().contains("spec.auth.required");
+        assertThat(required.warnings(new AuthSpec(null, "users", null, true))).isEmpty();
+
+        assertThat(new ClientAuthentication(
+                                survey(withVariable("ZOO_ENABLE_AUTH", "no")).settings())
+                        .warnings(null))
+                .isEmpty();
+    }
+
+    @Test
+    void jobAsksBothAutoscalersNotToEvictIt() {
+        Survey survey = survey(manifests("bitnami"));
+        assertThat(new BridgeJob(NAMES, plan(survey))
+                        .job(List.of(survey.member()), List.of())
+                        .getSpec()
+                        .getTemplate()
+                        .getMetadata()
+                        .getAnnotations())
+                .containsEntry("cluster-autoscaler.kubernetes.io/safe-to-evict", "false")
+                .containsEntry("karpenter.sh/do-not-disrupt", "true");
+    }
+
+    @Test
     void serverIdsFollowTheManifests() {
         String bitnami = manifests("bitnami");
         assertThat(ids(bitnami.replace("::1", "::7").replace("::2", "::8").replace("::3", "::9")))
@@ -352,8 +399,14 @@ class PlanningTest {
     }
 
     private static String withVariable(String name) {
+        return withVariable(name, "true");
+    }
+
+    private static String withVariable(String name, String value) {
         return manifests("bitnami")
-                .replace(PORT_VARIABLE, "- {name: " + name + ", value: \"true\"}\n            " + PORT_VARIABLE);
+                .replace(
+                        PORT_VARIABLE,
+                        "- {name: " + name + ", value: \"" + value + "\"}\n            " + PORT_VARIABLE);
     }
 
     private static Survey survey(String manifests) {
