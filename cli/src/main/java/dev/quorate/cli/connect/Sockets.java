@@ -23,16 +23,22 @@ public final class Sockets {
      */
     public static String ask(Socket socket, InetSocketAddress address, String word, Duration timeout)
             throws IOException {
+        return ask(socket, address, word, timeout, MAX_REPLY_BYTES);
+    }
+
+    /** For a word whose reply can be long. */
+    public static String ask(Socket socket, InetSocketAddress address, String word, Duration timeout, int maxReplyBytes)
+            throws IOException {
         try (socket) {
             socket.connect(address, Math.toIntExact(timeout.toMillis()));
             var unused = closeAfter(socket, timeout);
             socket.getOutputStream().write(word.getBytes(StandardCharsets.US_ASCII));
-            return readReply(socket);
+            return readReply(socket, maxReplyBytes);
         }
     }
 
-    private static String readReply(Socket socket) {
-        byte[] reply = new byte[MAX_REPLY_BYTES];
+    private static String readReply(Socket socket, int maxReplyBytes) {
+        byte[] reply = new byte[maxReplyBytes];
         int length = 0;
         try {
             for (int count = 0; count >= 0 && length < reply.length; ) {

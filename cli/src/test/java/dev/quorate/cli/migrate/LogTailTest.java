@@ -28,7 +28,7 @@ class LogTailTest {
 
     LogTailTest(@TempDir Path folder) throws IOException {
         server = new WrittenServer(folder).create("/before");
-        tail = new LogTail(History.read(ServerFiles.list(folder, folder), new History.Waivers(false, false)));
+        tail = new LogTail(History.read(ServerFiles.list(folder, folder), new History.Waivers(false, false)), 1);
     }
 
     @AfterEach

@@ -24,7 +24,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.URI;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,6 +41,7 @@ import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -59,6 +62,10 @@ class OneServerMigrationTest {
         AFTER_STOP,
         BEFORE_COMMIT,
         AFTER_COMMIT
+    }
+
+    private interface Redirection {
+        void run() throws IOException;
     }
 
     /** Like SIGKILL, it lets the migration undo nothing. */
@@ -110,6 +117,52 @@ class OneServerMigrationTest {
         }
     }
 
+    /** A standalone server ignores the file, so its zxids stay in an older epoch. */
+    @Test
+    void serverThatKeptTheEpochFileOfItsFormerEnsembleMigrates() throws Exception {
+        try (var ensemble = new InProcessEnsemble(folder.resolve("quorate"), 1);
+                var server = new Server(ZooKeeperProcess.CURRENT)) {
+            Files.writeString(folder.resolve("zookeeper/data/version-2/currentEpoch"), "2");
+            ZooKeeper client = Trees.connect("127.0.0.1:" + port);
+            Thread writer = Thread.ofPlatform().daemon().start(() -> write(client));
+            server.redirection = () -> client.updateServerList(ensemble.clientAddress(1));
+            try {
+                migrate(ensemble, server, Point.NEVER);
+            } finally {
+                writing = false;
+            }
+            writer.join();
+            assertThat(Trees.read(client).keySet()).containsAll(acknowledged);
+        }
+    }
+
+    @Test
+    void warningNamesOnlyTheMissingClientsThatHadAConnection() throws Exception {
+        try (var ensemble = new InProcessEnsemble(folder.resolve("quorate"), 1);
+                var server = new Server(ZooKeeperProcess.CURRENT);
+                var lost = Trees.connect("127.0.0.1:" + port);
+                var returning = Trees.connect("127.0.0.1:" + port)) {
+            writing = false;
+            abandonSession();
+            server.redirection = () -> returning.updateServerList(ensemble.clientAddress(1));
+            migrate(ensemble, server, Point.NEVER);
+            assertThat(output.toString(UTF_8))
+                    .contains("the clients of 1 of 2 sessions are not back")
+                    .containsPattern(
+                            "Not back: 0x" + Long.toHexString(lost.getSessionId()) + " from 127.0.0.1:\\d+\\R");
+        }
+    }
+
+    /** Opens a session and disconnects without closing it, as a readiness probe may. */
+    private void abandonSession() throws IOException {
+        try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            var request = ByteBuffer.allocate(48).putInt(44).putInt(0).putLong(0);
+            request.putInt(Trees.SESSION_TIMEOUT_MS).putLong(0).putInt(16);
+            socket.getOutputStream().write(request.array());
+            assertThat(socket.getInputStream().readNBytes(40)).hasSize(40);
+        }
+    }
+
     private void write(ZooKeeper client) {
         while (writing) {
             try {
@@ -158,6 +211,7 @@ class OneServerMigrationTest {
         private final String release;
         private @Nullable ZooKeeperProcess process;
         private Point diesAt = Point.NEVER;
+        private Redirection redirection = () -> {};
 
         Server(String release) throws IOException {
             this.release = release;
@@ -186,7 +240,7 @@ class OneServerMigrationTest {
             reach(Point.PREPARING);
             // These writes are only in the log's tail.
             int before = acknowledged.size();
-            await().atMost(Trees.LIMIT).until(() -> process == null || acknowledged.size() > before);
+            await().atMost(Trees.LIMIT).until(() -> process == null || !writing || acknowledged.size() > before);
         }
 
         @Override
@@ -203,8 +257,8 @@ class OneServerMigrationTest {
         }
 
         @Override
-        public void redirectAll() {
-            // The test gives its client the member's address.
+        public void redirectAll() throws IOException {
+            redirection.run();
         }
 
         @Override

@@ -66,6 +66,7 @@ final class ZooKeeperProcess implements AutoCloseable {
                 "-Dzookeeper.preAllocSize=64",
                 "-Dzookeeper.forceSync=no",
                 "-Dzookeeper.admin.enableServer=false",
+                "-Dzookeeper.4lw.commands.whitelist=srvr,cons",
                 "-Dzookeeper.jmx.log4j.disable=true",
                 "-Dzookeeper.extendedTypesEnabled=true",
                 "-Dzookeeper.snapshot.compression.method=" + compression,

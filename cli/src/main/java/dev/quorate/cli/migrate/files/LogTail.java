@@ -25,16 +25,21 @@ public final class LogTail {
 
     private final Path dataDir;
     private final Path dataLogDir;
+    /** The value of the file currentEpoch, which an election raises. */
+    private final long electedEpoch;
+
     private final long epoch;
     private long lastZxid;
     private @Nullable Path file;
     /** The position in {@link #file} up to which all records were read. */
     private long offset;
 
-    public LogTail(History history) {
+    /** @param epoch that of the server's next transactions */
+    public LogTail(History history, long epoch) {
         dataDir = history.files().dataDir();
         dataLogDir = history.files().dataLogDir();
-        epoch = history.currentEpoch();
+        electedEpoch = history.currentEpoch();
+        this.epoch = epoch;
         lastZxid = history.lastZxid();
     }
 
@@ -59,7 +64,7 @@ public final class LogTail {
 
     private ServerFiles read(Consumer<TxnLogEntry> out, boolean stopped) throws IOException {
         ServerFiles files = ServerFiles.list(dataDir, dataLogDir);
-        if (files.readEpoch("currentEpoch") > epoch) {
+        if (files.readEpoch("currentEpoch") > electedEpoch) {
             throw new BrokenException("ZooKeeper has elected a new leader");
         }
         List<DataFile> logs = files.logs();

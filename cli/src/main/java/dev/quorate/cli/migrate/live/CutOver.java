@@ -31,6 +31,7 @@ final class CutOver implements Transfer {
     private final Set<SourceServer> stopped = new LinkedHashSet<>();
 
     private final List<StandIn> standIns = new ArrayList<>();
+    private final SourceClients clients = new SourceClients();
     private volatile long pauseStartNs;
 
     CutOver(SourceEnsemble zooKeeper, Attempt attempt, Terminal terminal, Duration maxPause) {
@@ -45,8 +46,10 @@ final class CutOver implements Transfer {
     @Override
     public void cutOver() throws IOException, InterruptedException {
         control.prepare();
+        clients.record(zooKeeper);
         List<SourceServer> followers = narrow();
         awaitNames();
+        clients.record(zooKeeper); // on plain hosts, step 2 can take long
         pin();
         try {
             addStandIns(followers);
@@ -61,6 +64,11 @@ final class CutOver implements Transfer {
         check();
         attempt.requireRightDigest();
         terminal.note("Step 6 of 6: commit");
+    }
+
+    @Override
+    public SourceClients clients() {
+        return clients;
     }
 
     @Override

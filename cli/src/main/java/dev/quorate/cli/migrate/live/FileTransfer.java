@@ -13,6 +13,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Moves ZooKeeper through the files of a server that is part of every quorum, such as the only server. It copies the
@@ -35,6 +36,7 @@ final class FileTransfer implements Transfer {
     private final long epoch;
     private final LogTail tail;
     private final TreeCopy copy;
+    private final SourceClients clients = new SourceClients();
     private volatile long pauseStartNs;
 
     /** Reads the files. The server either runs, or was stopped by an earlier run. */
@@ -53,24 +55,25 @@ final class FileTransfer implements Transfer {
         this.maxPause = options.maxPause();
         terminal.note("Step 1 of 4: copy the tree from the files of " + server);
         awaitServed(0);
-        requireSameVoters();
+        ServerReport report = askServer();
+        if (ServerReport.listsServers(report.settings())) {
+            zooKeeper.source().requireSameVoters(report.settings());
+        }
         History history = read(files.list(), options);
         history.notes().forEach(terminal::note);
-        epoch = history.currentEpoch();
-        tail = new LogTail(history);
+        // A standalone server ignores the file currentEpoch, which remains from its time in an ensemble.
+        epoch = report.standalone() ? Zxid.epoch(history.lastZxid()) : history.currentEpoch();
+        tail = new LogTail(history, epoch);
         // Clients see the start of an epoch as a zxid, although it is no transaction.
         long zxid = Math.max(history.lastZxid(), Zxid.of(epoch, 0));
         copy = new TreeCopy(history.state(), zxid, destination, terminal, options);
     }
 
-    private void requireSameVoters() throws IOException {
+    private ServerReport askServer() throws IOException {
         InetAddress address = control.address(server);
-        if (address != null && control.state(server) != State.STOPPED) {
-            ServerReport report = ServerReport.ask(new InetSocketAddress(address, server.clientPort()));
-            if (ServerReport.listsServers(report.settings())) {
-                zooKeeper.source().requireSameVoters(report.settings());
-            }
-        }
+        return address == null || control.state(server) == State.STOPPED
+                ? new ServerReport(false, Map.of())
+                : ServerReport.ask(new InetSocketAddress(address, server.clientPort()));
     }
 
     private static History read(ServerFiles files, MigrationOptions options) throws IOException {
@@ -146,6 +149,7 @@ final class FileTransfer implements Transfer {
     public void cutOver() throws IOException, InterruptedException {
         terminal.note("Step 2 of 4: take over ZooKeeper's names. It keeps serving");
         control.prepare();
+        clients.record(zooKeeper);
         catchUp();
         terminal.note("Step 3 of 4: stop " + server + ". Writes pause until clients reach Quorate");
         pauseStartNs = System.nanoTime();
@@ -184,6 +188,11 @@ final class FileTransfer implements Transfer {
     @Override
     public Duration pause() {
         return Duration.ofNanos(System.nanoTime() - pauseStartNs);
+    }
+
+    @Override
+    public SourceClients clients() {
+        return clients;
     }
 
     @Override

@@ -291,7 +291,7 @@ public final class LiveMigration {
                     throw new CliException(exitCode(e), "Aborted: " + cause + ". " + problems, e);
                 }
             }
-            CompletableFuture<String> pause = ClientPause.watch(admin, transfer::pause);
+            CompletableFuture<String> pause = ClientPause.watch(admin, transfer.clients(), transfer::pause);
             terminal.println(
                     "Migrated at ZooKeeper's zxid " + Zxid.text(transfer.finalZxid()) + ". Quorate admits clients");
             terminal.flush();

@@ -11,6 +11,9 @@ interface Transfer extends AutoCloseable {
     /** Returns the time since ZooKeeper has stopped committing writes. */
     Duration pause();
 
+    /** Returns the clients that ZooKeeper had. Valid after the cut-over. */
+    SourceClients clients();
+
     /** Returns the zxid at which ZooKeeper's history ends. Valid after the cut-over. */
     long finalZxid();
 
