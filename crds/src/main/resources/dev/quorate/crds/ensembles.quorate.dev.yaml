@@ -2247,7 +2247,8 @@ spec:
                 type: "string"
               clientEndpoints:
                 description: "The client address of each member. Join them with commas\
-                  \ to get a connect string."
+                  \ to get a connect string. kazoo needs the Service instead, because\
+                  \ it keeps waiting at the old address of a restarted Pod."
                 items:
                   type: "string"
                 type: "array"

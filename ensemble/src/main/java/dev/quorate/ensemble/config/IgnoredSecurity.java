@@ -56,7 +56,7 @@ final class IgnoredSecurity {
     }
 
     static void warn(ConfigFile file, String warning) {
-        file.warning("LESS SECURE THAN IT LOOKS: " + warning);
+        file.safetyWarning("LESS SECURE THAN IT LOOKS: " + warning);
     }
 
     private static void reportScheme(ConfigFile file, String source) {

@@ -89,7 +89,7 @@ final class LearnerLink implements Closeable {
             link.send(role, 0, info);
             QuorumPacket answer = link.read();
             if (answer.getType() != LEADERINFO) {
-                throw new IOException("it is not the quorum port of ZooKeeper 3.4 to 3.9");
+                throw new IOException("it is not the quorum port of ZooKeeper 3.4 to 3.10");
             }
             link.epoch = Zxid.epoch(answer.getZxid());
             return link;
