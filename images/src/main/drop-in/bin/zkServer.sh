@@ -19,6 +19,7 @@ case ${1:-} in
 esac
 
 pid_file=${ZOOPIDFILE:-/tmp/zookeeper_server.pid}
+if [ ! -w "$pid_file" ] && [ ! -w "$(dirname "$pid_file")" ]; then pid_file=/tmp/zookeeper_server.pid; fi
 log_file=${ZOO_LOG_DIR:-/logs}/zookeeper.out
 
 # A container may have no process that reaps the member, which then stays a zombie.
@@ -26,11 +27,15 @@ is_running() { [ -s "$pid_file" ] && grep -qas dev.quorate.ensemble "/proc/$(<"$
 
 start() {
   if is_running; then echo "The member already runs as process $(<"$pid_file")." && exit 1; fi
-  mkdir -p "$(dirname "$log_file")"
   # The member's user may have put links at these paths, which root must not write through.
-  rm -f "$log_file" "$pid_file"
-  set -o noclobber
-  { nohup /opt/quorate/bin/start 2>&1 </dev/null & } >"$log_file"
+  find "$log_file" "$pid_file" -maxdepth 0 -type l -delete 2>/dev/null || true
+  # The loop below may read the log before the background process has emptied it.
+  if ! { mkdir -p "$(dirname "$log_file")" && : >"$log_file"; } 2>/dev/null; then
+    echo -n "User $EUID cannot write $log_file"
+    log_file=$(mktemp --suffix=.out)
+    echo ", so the member logs to $log_file"
+  fi
+  nohup /opt/quorate/bin/start >"$log_file" 2>&1 </dev/null &
   echo $! >"$pid_file"
   until grep -qs 'binding to port' "$log_file" || helper dev.quorate.ensemble.DropIn status >/dev/null; do
     if ! kill -0 $! 2>/dev/null; then cat "$log_file" && echo "Starting zookeeper ... FAILED TO START" && exit 1; fi

@@ -37,7 +37,7 @@ public record EnsembleStatus(
         String version,
 
         @JsonPropertyDescription("The client address of each member. Join them with commas to get a connect string. "
- + "kazoo needs the Service instead, because it keeps waiting at the old address of a restarted Pod.")
+                + "kazoo needs the Service instead, because it keeps waiting at the old address of a restarted Pod.")
         List<String> clientEndpoints,
 
         @JsonPropertyDescription("The Secret that tells applications how to connect, for the Service Binding "

@@ -91,12 +91,34 @@ class DropInTest {
     }
 
     @Test
-    void memberThatMustStayRootRefusesAnEnvironmentFile() throws Exception {
-        var script = "echo 'echo sourced' >/conf/java.env; zkServer.sh start; echo exit code $?";
+    void containerThatHasOnlyRootStillRunsItsEnvironmentFile() throws Exception {
+        var script = "echo 'echo sourced' >/conf/java.env; exec zkServer.sh start-foreground";
         containers.start("zk", List.of("--cap-drop=ALL"), "sh", "-c", script);
+        assertThat(containers.awaitLog("zk", BOUND)).contains("sourced");
+    }
+
+    @Test
+    void unreadableEnvironmentFileStopsTheStart() throws Exception {
+        var script = "install -m 600 /dev/null /conf/java.env; zkServer.sh start; echo exit code $?";
+        containers.start("zk", List.of(), "sh", "-c", script);
         assertThat(containers.awaitLog("zk", "exit code"))
-                .contains("/conf/java.env is never run as root", "exit code 1")
-                .doesNotContain("sourced");
+                .contains("User 1000 cannot read /conf/java.env", "exit code 1");
+    }
+
+    @Test
+    void backgroundStartNeedsNoWritableLogFolder() throws Exception {
+        var script = "touch /conf/java.env; ZOO_LOG_DIR=/var/log/zk zkServer.sh start; echo exit code $?";
+        containers.start("zk", List.of(), "sh", "-c", script);
+        assertThat(containers.awaitLog("zk", "exit code")).contains("STARTED", "exit code 0");
+    }
+
+    @Test
+    void readOnlyLogFolderDoesNotKeepTheMemberRoot() throws Exception {
+        var script =
+                "printf '%s\\n' clientPort=2181 dataDir=/data dataLogDir=/ro/log >/conf/zoo.cfg; timeout 20 start-zk.sh; echo exit code $?";
+        containers.start(
+                "zk", List.of(containers.volume("/data"), containers.volume("ro", "/ro") + ":ro"), "sh", "-c", script);
+        assertThat(containers.awaitLog("zk", "exit code")).doesNotContain("runs as root");
     }
 
     /** The member's user can write zoo.cfg and the log folder. */
@@ -104,13 +126,14 @@ class DropInTest {
     void rootGivesAwayNoProgramsAndWritesThroughNoLink() throws Exception {
         var script = """
                 echo kept >/secret && ln -s /secret /logs/zookeeper.out
-                for folder in /opt/zookeeper /usr/local/sbin; do
+                touch /mounted/entrypoint.sh
+                for folder in /opt/zookeeper /usr/local/sbin /mounted; do
                   printf '%s\\n' clientPort=2181 dataDir=$folder >/conf/zoo.cfg
                   zkServer.sh start && zkServer.sh stop
                 done
-                echo result: $(stat -c %u /opt/zookeeper /usr/local/sbin) $(head -1 /secret)""";
-        containers.start("zk", List.of(), "sh", "-c", script);
-        assertThat(containers.awaitLog("zk", "result:")).contains("result: 0 0 kept");
+                echo result: $(stat -c %u /opt/zookeeper /usr/local/sbin /mounted) $(head -1 /secret)""";
+        containers.start("zk", List.of(containers.volume("/mounted")), "sh", "-c", script);
+        assertThat(containers.awaitLog("zk", "result:")).contains("result: 0 0 0 kept");
     }
 
     @Test

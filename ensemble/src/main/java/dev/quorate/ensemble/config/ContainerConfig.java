@@ -192,7 +192,7 @@ public final class ContainerConfig {
             throws ConfigException, IOException {
         var file = file(variables, flags);
         var plan = plan(variables, file, mounts);
-        var used = new Volumes(mounts, dropIn, file::warning)
+        var used = new Volumes(mounts, dropIn, file::safetyWarning)
                 .check(plan.folders(), file.has(Settings.DATA_LOG_DIR), plan.number(), plan.servers());
         file.set(Settings.DATA_DIR.key(), used.data().toString());
         file.set(Settings.DATA_LOG_DIR.key(), used.log().toString());
@@ -227,8 +227,8 @@ public final class ContainerConfig {
             boolean wouldServeAlone = listed.size() > 1 && file.servers().isEmpty();
             variables.yieldTo(file, mounted, dropIn && wouldServeAlone ? listed : Map.of());
             if (wouldServeAlone && !dropIn) {
-                file.warning("THIS MEMBER SERVES ALONE: " + mounted + " lists no members, and replaces the variable"
-                        + " that does");
+                file.safetyWarning("THIS MEMBER SERVES ALONE: " + mounted
+                        + " lists no members, and replaces the variable" + " that does");
             }
         }
         if (dropIn) {
@@ -239,7 +239,7 @@ public final class ContainerConfig {
     }
 
     private Plan plan(Translation variables, ConfigFile file, Mounts mounts) throws ConfigException {
-        var volumes = new Volumes(mounts, dropIn, file::warning);
+        var volumes = new Volumes(mounts, dropIn, file::safetyWarning);
         var chosen = folders(file, variables, volumes);
         var id = variables.memberId() == null ? storedId(chosen) : variables.memberId();
         var servers = file.servers();
@@ -273,7 +273,7 @@ public final class ContainerConfig {
             if (dropIn) {
                 file.problem(cause);
             } else {
-                file.warning("THIS MEMBER SERVES ALONE. " + cause);
+                file.safetyWarning("THIS MEMBER SERVES ALONE. " + cause);
             }
         }
     }
@@ -320,7 +320,8 @@ public final class ContainerConfig {
         boolean tlsOnly = file.parse(Settings.SECURE_CLIENT_PORT) >= 0
                 && !variables.isOn(VariableTable.CLIENT_TLS)
                 && (variables.uses(Image.CONFLUENT) || !servers.isEmpty());
-        if (!file.has(Settings.CLIENT_PORT) && !tlsOnly && servers.stream().allMatch(line -> line.clientPort() == 0)) {
+        boolean linesHavePorts = servers.stream().anyMatch(line -> line.clientPort() != 0 || line.tlsPort() != 0);
+        if (!file.has(Settings.CLIENT_PORT) && !tlsOnly && !linesHavePorts) {
             var port = variables.value(VariableTable.OLD_PORT);
             file.set(Settings.CLIENT_PORT.key(), dropIn && !port.isEmpty() ? port : "2181");
         }

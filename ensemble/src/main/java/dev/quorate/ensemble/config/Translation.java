@@ -40,6 +40,9 @@ final class Translation {
     private final List<String> problems = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
     private final List<String> securityWarnings = new ArrayList<>();
+    /** About variables of authentication or TLS whose switch is off. */
+    private final List<String> switchedOff = new ArrayList<>();
+
     private final List<String> ignored = new ArrayList<>();
     private @Nullable Line memberId;
     private @Nullable String peerKey;
@@ -111,7 +114,7 @@ final class Translation {
         if (row == null) {
             unknown(name, value);
         } else if (row.needs() != null && !isOn(row.needs())) {
-            warn(name + " has no effect without " + row.needs() + "=yes");
+            switchedOff.add(name + " has no effect without " + row.needs() + "=yes");
         } else {
             row.rule().apply(this, name, value);
         }
@@ -270,6 +273,7 @@ final class Translation {
 
     private void report(ConfigFile file) {
         problems.forEach(file::problem);
+        switchedOff.forEach(file::safetyWarning);
         warnings.forEach(file::warning);
         securityWarnings.forEach(warning -> IgnoredSecurity.warn(file, warning));
         ignored.forEach(file::ignore);

@@ -27,10 +27,7 @@ public record FolderOwner(int uid, int gid) {
 
     /** Returns the owner of the existing data or of its folder, or {@code usual} if that is root. */
     public static FolderOwner of(DataFolders folders, FolderOwner usual) throws IOException {
-        var existing = folders.data().toAbsolutePath();
-        while (!Files.exists(existing) && existing.getParent() != null) {
-            existing = existing.getParent();
-        }
+        var existing = nearestExisting(folders.data());
         for (var path : List.of(lock(folders), folders.data().resolve("version-2"), existing)) {
             if (Files.exists(path) && uid(path) != ROOT) {
                 return uid(path) == usual.uid
@@ -43,7 +40,7 @@ public record FolderOwner(int uid, int gid) {
 
     /** Must run as root. */
     public void take(DataFolders folders, Mounts mounts) throws IOException {
-        boolean ranAsRoot = Files.exists(lock(folders)) && uid(lock(folders)) == ROOT;
+        boolean ranAsRoot = Files.isRegularFile(lock(folders), NOFOLLOW_LINKS) && uid(lock(folders)) == ROOT;
         var used = mounts.isOnVolume(folders.log()) ? folders : folders.withoutLog();
         for (var folder : used.both()) {
             if (isOffLimits(folder, mounts)) {
@@ -65,8 +62,28 @@ public record FolderOwner(int uid, int gid) {
     }
 
     /** The member's user can write the configuration, and must not gain what root runs by naming it there. */
-    private static boolean isOffLimits(Path folder, Mounts mounts) {
-        return isBehindLink(folder) || (!mounts.isOnVolume(folder) && mayHoldPrograms(folder));
+    private static boolean isOffLimits(Path folder, Mounts mounts) throws IOException {
+        return isBehindLink(folder)
+                || !Files.isWritable(nearestExisting(folder)) // a failure here would make the member run as root
+                || (mounts.isOnVolume(folder) ? holdsScriptsButNoData(folder) : mayHoldPrograms(folder));
+    }
+
+    private static boolean holdsScriptsButNoData(Path folder) throws IOException {
+        if (!Files.isDirectory(folder)
+                || Stream.of("version-2", "myid", "lock").anyMatch(name -> Files.exists(folder.resolve(name)))) {
+            return false;
+        }
+        try (Stream<Path> entries = Files.list(folder)) {
+            return entries.anyMatch(entry -> entry.toString().endsWith(".sh"));
+        }
+    }
+
+    private static Path nearestExisting(Path folder) {
+        var existing = folder.toAbsolutePath();
+        while (!Files.exists(existing) && existing.getParent() != null) {
+            existing = existing.getParent();
+        }
+        return existing;
     }
 
     private static boolean mayHoldPrograms(Path folder) {

@@ -34,7 +34,7 @@ public final class TlsAddresses {
         }
         var tlsOnly = new HashSet<Integer>();
         for (ServerLine line : secured) {
-            checkNoPlaintextRemains(line, current.member(line.id()));
+            checkNoPlaintextRemains(line, current.member(line.id()), all == null);
             if (line.clientPort() == 0) {
                 tlsOnly.add(line.id());
             }
@@ -52,10 +52,15 @@ public final class TlsAddresses {
         return new Command.Reconfig("", "", complete, current.version());
     }
 
-    /** A reconfig can move a member's plaintext port, but cannot close it. */
-    private static void checkNoPlaintextRemains(ServerLine line, @Nullable ConfigMember member)
+    /**
+     * A reconfig can move a member's plaintext port, but cannot close it. That port may also come from the member's own
+     * file, so only a complete list, which must repeat every line, may have such a line for a present member.
+     */
+    private static void checkNoPlaintextRemains(ServerLine line, @Nullable ConfigMember member, boolean incremental)
             throws InvalidServerLineException {
-        if (line.clientPort() == 0 && member != null && member.address().contains(";")) {
+        if (line.clientPort() == 0
+                && member != null
+                && (incremental || member.address().contains(";"))) {
             throw new InvalidServerLineException(ServerLine.key(line.id()) + " has only a TLS address, but a reconfig"
                     + " cannot close its client port. Restart the member with that line in its configuration file,"
                     + " then send a complete list in which it has no client address");

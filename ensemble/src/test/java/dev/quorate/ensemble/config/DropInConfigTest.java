@@ -271,6 +271,19 @@ class DropInConfigTest {
     }
 
     @Test
+    void joiningMemberGetsNoPlaintextPortIfTheOthersHaveOnlyTls() {
+        assertThatThrownBy(() -> dropIn("ZOO_MY_ID=4", THREE.replace("3888", "3888;;2281")))
+                .hasMessageContaining("clientPort");
+    }
+
+    @Test
+    void protectionThatIsSwitchedOffIsASafetyWarning() throws Exception {
+        assertThat(dropIn("ALLOW_ANONYMOUS_LOGIN=yes", "ZOO_SERVER_USERS=a").safetyWarnings())
+                .anyMatch(text -> text.contains("ZOO_SERVER_USERS has no effect without"))
+                .anyMatch(text -> text.contains("is not on a named volume"));
+    }
+
+    @Test
     void peerKeyReplacesSaslBetweenMembers() throws Exception {
         var sasl = "ZOO_CFG_EXTRA=quorum.auth.enableSasl=true quorum.auth.serverRequireSasl=true";
         assertThatThrownBy(() -> dropIn(THREE, sasl)).hasMessageContaining("set QUORATE_PEER_KEY");

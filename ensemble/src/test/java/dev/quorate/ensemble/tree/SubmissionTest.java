@@ -111,6 +111,17 @@ class SubmissionTest {
     }
 
     @Test
+    void memberWhoseClientPortIsNotPublishedCannotBeMadeTlsOnly() {
+        var members = List.of(
+                new ConfigMember(1, 11, true, "zk-1:2888:3888:participant"),
+                new ConfigMember(2, 22, true, "zk-2:2888:3888:participant"));
+        tree.apply(new Origin(0, 0, 0), Caller.ENSEMBLE, new Command.Final(0, 1, 2, members));
+
+        var request = new Command.Reconfig("server.2=" + line(2, ";2281"), "", null, -1);
+        assertFailed(submit(root, request), ErrorCode.BAD_ARGUMENTS);
+    }
+
+    @Test
     void memberWithOnlyATlsAddressJoinsWithoutAClientAddress() {
         commit("2181");
         var joining = "server.3=" + line(3, ";2281") + ",server.4=" + line(4, "2181;2281");

@@ -186,9 +186,17 @@ final class SourceDiscovery {
                 container.getName(),
                 servers,
                 servers.getFirst().clientPort(),
-                port("secureClientPort", 0),
+                port("secureClientPort", listedTlsPort()),
                 namedPorts,
                 planned);
+    }
+
+    private int listedTlsPort() {
+        return settings.entrySet().stream()
+                .filter(line -> line.getKey().startsWith("server."))
+                .mapToInt(line -> SourceServer.tlsPort(line.getKey(), line.getValue()))
+                .max()
+                .orElse(0);
     }
 
     private List<String> pods() {

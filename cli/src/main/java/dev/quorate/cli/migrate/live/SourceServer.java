@@ -39,6 +39,15 @@ public record SourceServer(long id, String host, int quorumPort, int electionPor
         }
     }
 
+    /** Returns the TLS port in a {@code server.N} line that {@link #parse} accepts, or 0 if it has none. */
+    public static int tlsPort(String key, String value) {
+        try {
+            return parseLine(key, value).tlsPort();
+        } catch (InvalidServerLineException e) {
+            throw new IllegalArgumentException(e);
+        }
+    }
+
     /** Of several addresses, the first reaches the server, and any may carry its role. */
     private static ServerLine parseLine(String key, String value) throws InvalidServerLineException {
         String text = value.replaceAll("\\s", "").replaceFirst(";+$", ""); // as ZooKeeper accepts it

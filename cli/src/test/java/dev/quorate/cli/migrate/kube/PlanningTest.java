@@ -169,6 +169,15 @@ class PlanningTest {
     }
 
     @Test
+    void tlsPortMayBeInTheServerLines() {
+        List<HasMetadata> objects = YAML.unmarshal(manifests("pulsar"));
+        String lines = members("zookeeper").replaceAll("(?m)^(server[^;\\n]*).*$", "$1;2181;2281");
+        var discovery = new SourceDiscovery(
+                (StatefulSet) objects.getFirst(), name -> Map.of(), (pod, port) -> report(lines), Map.of());
+        assertThat(discovery.source().securePort()).isEqualTo(2281);
+    }
+
+    @Test
     void podsWithoutPvcsAreKeptUntilTheCommit() {
         MigrationPlan plan = plan(survey(withoutPvcs(manifests("pravega"))));
         assertThat(plan.keepsPods()).isTrue();

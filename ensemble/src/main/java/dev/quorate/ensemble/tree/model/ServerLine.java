@@ -30,7 +30,8 @@ public record ServerLine(
         String tlsHost,
         int tlsPort) {
     private static final int MAX_HOST_LENGTH = 255;
-    private static final String FORM = "host:peerPort:electionPort[:participant|:observer][;[clientHost:]clientPort]";
+    private static final String FORM =
+            "host:peerPort:electionPort[:participant|:observer][;[clientHost:]clientPort][;[tlsHost:]tlsPort]";
 
     /**
      * Parses one line.
