@@ -47,7 +47,8 @@ class VerdictTableTest {
             assertThat(verdict.level())
                     .isEqualTo(
                             switch (reason.severity()) {
-                                case DEFERRED -> reason == Reason.Hibernated ? Verdict.Level.UNREADY : Verdict.Level.HEALTHY;
+                                case DEFERRED ->
+                                    reason == Reason.Hibernated ? Verdict.Level.UNREADY : Verdict.Level.HEALTHY;
                                 case PLANNED -> Verdict.Level.UNREADY;
                                 default -> Verdict.Level.WARNING;
                             });
