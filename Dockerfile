@@ -1,4 +1,4 @@
-# Runs bin/release in a container. Jib, in the module "images", defines the images themselves.
+# Runs bin/release in a container. Jib, in the folder dist/images, defines the images themselves.
 #
 #   bin/release --docker --registry REGISTRY
 #   docker build --build-arg REGISTRY=REGISTRY --output dist/target/release .
@@ -22,7 +22,7 @@ RUN echo "-Dgit.head=$COMMIT" >>.mvn/maven.config \
       ${BASE:+--base "$BASE"} ${OTHER_BASE:+--other-base "$OTHER_BASE"} \
       ${DROP_IN_BASE:+--drop-in-base "$DROP_IN_BASE"} ${OTHER_DROP_IN_BASE:+--other-drop-in-base "$OTHER_DROP_IN_BASE"} \
       ${JMODS:+--jmods "$JMODS"} ${REPRODUCIBLE:+--reproducible} 2>&1 \
-    && mv dist/target/release /release && rm -rf ./*/target "$HOME/.m2/repository"
+    && mv dist/target/release /release && rm -rf ./*/target ./*/*/target "$HOME/.m2/repository"
 
 FROM scratch
 COPY --from=build /release /

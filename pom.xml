@@ -16,20 +16,20 @@
     </license>
   </licenses>
   <modules>
-    <module>testkit</module>
+    <module>testing/testkit</module>
     <module>admin-api</module>
     <module>crds</module>
     <module>ensemble</module>
-    <module>sim</module>
+    <module>testing/sim</module>
     <module>operator</module>
-    <module>console</module>
+    <module>cli/console</module>
     <module>cli</module>
-    <module>images</module>
+    <module>dist/images</module>
     <module>charts</module>
     <module>dist</module>
-    <module>localcluster</module>
+    <module>testing/localcluster</module>
     <module>e2e</module>
-    <module>bench</module>
+    <module>testing/bench</module>
   </modules>
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
@@ -76,7 +76,7 @@
     <quorate.images.skip>true</quorate.images.skip>
     <BASE>gcr.io/distroless/base-nossl-debian13:nonroot</BASE>
     <!-- The base of the drop-in image needs glibc, bash, coreutils and util-linux, and users' health checks call curl
-         and wget. images/pom.xml has the default. Without a registry, images/build-test-base builds one. -->
+         and wget. dist/images/pom.xml has the default. Without a registry, dist/images/build-test-base builds one. -->
     <DROP_IN_BASE/>
     <!-- bin/release sets these. -->
     <REGISTRY>quorate</REGISTRY>
@@ -708,7 +708,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- Builds images/target/*.tar. The verify phase builds the reproducible ones twice and compares the results. -->
+      <!-- Builds dist/images/target/*.tar. The verify phase builds the reproducible ones twice and compares the results. -->
       <id>images</id>
       <properties>
         <quorate.images.skip>false</quorate.images.skip>

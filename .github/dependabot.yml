@@ -12,13 +12,13 @@ updates:
       kubernetes:
         patterns: ["io.fabric8:*", "io.javaoperatorsdk:*"]
   - package-ecosystem: npm
-    directory: /console
+    directory: /cli/console
     schedule:
       interval: weekly
     groups:
       console-tools:
         update-types: [minor, patch]
-    # These follow the WebJars in console/pom.xml, which the console ships.
+    # These follow the WebJars in cli/console/pom.xml, which the console ships.
     ignore:
       - dependency-name: vue
       - dependency-name: uplot

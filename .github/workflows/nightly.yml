@@ -42,8 +42,8 @@ jobs:
         with:
           name: reports-${{ matrix.part }}
           path: |
-            */target/surefire-reports
-            */target/durations.txt
+            **/target/surefire-reports
+            **/target/durations.txt
   seeds:
     runs-on: ubuntu-24.04
     timeout-minutes: 180

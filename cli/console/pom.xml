@@ -7,6 +7,7 @@
     <groupId>dev.quorate</groupId>
     <artifactId>quorate</artifactId>
     <version>0.5.0</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>console</artifactId>
   <description>The pages of the web console, which quorate ui serves. They are ES modules that need no build step.</description>

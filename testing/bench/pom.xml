@@ -7,6 +7,7 @@
     <groupId>dev.quorate</groupId>
     <artifactId>quorate</artifactId>
     <version>0.5.0</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>bench</artifactId>
   <description>The benchmark: a load generator that measures Quorate and Apache ZooKeeper in one run.</description>

@@ -7,6 +7,7 @@
     <groupId>dev.quorate</groupId>
     <artifactId>quorate</artifactId>
     <version>0.5.0</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>localcluster</artifactId>
   <description>An imitation of Kubernetes that runs members as local processes, and the quickstart that uses it.</description>

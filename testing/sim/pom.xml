@@ -7,6 +7,7 @@
     <groupId>dev.quorate</groupId>
     <artifactId>quorate</artifactId>
     <version>0.5.0</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>sim</artifactId>
   <description>The simulator, the exhaustive search and the history checker.</description>

@@ -7,6 +7,7 @@
     <groupId>dev.quorate</groupId>
     <artifactId>quorate</artifactId>
     <version>0.5.0</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>testkit</artifactId>
   <description>Fixtures for tests, the benchmark and the quickstart: ports, child processes, in-process members, a raw client, a CA and an S3 server.</description>

@@ -1,6 +1,6 @@
 #!/bin/bash
 # Runs ZooKeeper's own shell.
-# shellcheck source=images/src/main/drop-in/bin/common.sh
+# shellcheck source=dist/images/src/main/drop-in/bin/common.sh
 . /opt/quorate/bin/common.sh
 
 while [[ ${1:-} = */zkCli.sh ]]; do shift; done # see zkServer.sh

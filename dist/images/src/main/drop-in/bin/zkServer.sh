@@ -11,7 +11,7 @@ case ${2:-} in
   */*) ZOOCFG=$(realpath --canonicalize-missing --no-symlinks -- "$2") && export ZOOCFG ;;
   ?*) export ZOOCFG=$2 ;;
 esac
-# shellcheck source=images/src/main/drop-in/bin/common.sh
+# shellcheck source=dist/images/src/main/drop-in/bin/common.sh
 . /opt/quorate/bin/common.sh
 case ${1:-} in
   start | restart) run_env_files prepare "$1" ;;

@@ -24,7 +24,7 @@ import picocli.CommandLine;
 class CliDocTest {
     private static final Path DOCS = Path.of("..", "docs");
     private static final Path PAGE = DOCS.resolve("reference/cli.md");
-    private static final Path SURFACE = Path.of("..", "public-surface.txt");
+    private static final Path SURFACE = Path.of("..", "e2e", "public-surface.txt");
     private static final String MARKER = "<!-- CliDocTest generates the rest of this page. -->\n\n";
     private static final boolean UPDATE = Boolean.getBoolean("quorate.update");
 

@@ -43,17 +43,17 @@ public final class Release {
         boolean isArm = System.getProperty("os.arch").equals("aarch64");
         for (var image : IMAGES) {
             String name = image + "-" + version;
-            Path own = root.resolve("images/target/" + image + ".tar");
+            Path own = root.resolve("dist/images/target/" + image + ".tar");
             if (image.equals("drop-in") && !Files.exists(own)) {
                 continue; // the build had no base for it
             }
             Files.copy(own, images.resolve(name + (isArm ? "-arm64.tar" : "-amd64.tar")));
-            Path other = root.resolve("images/target/other-architecture/" + image + ".tar");
+            Path other = root.resolve("dist/images/target/other-architecture/" + image + ".tar");
             if (Files.exists(other)) {
                 Files.copy(other, images.resolve(name + (isArm ? "-amd64.tar" : "-arm64.tar")));
             }
             Files.copy(
-                    root.resolve("images/target/" + image + "/root/opt/quorate/sbom.json"),
+                    root.resolve("dist/images/target/" + image + "/root/opt/quorate/sbom.json"),
                     sboms.resolve(name + ".cdx.json"));
         }
     }

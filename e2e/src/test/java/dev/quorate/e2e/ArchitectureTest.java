@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("smoke")
 class ArchitectureTest {
     @ParameterizedTest
-    @ValueSource(strings = {"admin-api", "cli", "sim", "localcluster", "e2e"})
+    @ValueSource(strings = {"admin-api", "cli", "testing/sim", "testing/localcluster", "e2e"})
     void packagesHaveNoCycles(String module) {
         // The rule needs only the names of library classes.
         ArchConfiguration.get().setResolveMissingDependenciesFromClassPath(false);

@@ -167,7 +167,7 @@ public final class KubernetesNodes {
 
     /** Loads an image of this build into every node. */
     private void loadBuilt(String name) {
-        load(Path.of("..", "images", "target", name));
+        load(Path.of("../dist/images/target", name));
     }
 
     /** Loads an image into every node. An existing cluster has to pull it. */
@@ -194,7 +194,7 @@ public final class KubernetesNodes {
     void deriveServerImage(String name, String dockerfile) {
         DockerClient docker = server().getDockerClient();
         Path tar = Path.of("target", "derived-ensemble.tar");
-        try (InputStream base = Files.newInputStream(Path.of("..", "images", "target", "ensemble.tar"))) {
+        try (InputStream base = Files.newInputStream(Path.of("../dist/images/target", "ensemble.tar"))) {
             docker.loadImageCmd(base).exec();
             new ImageFromDockerfile(name, false)
                     .withFileFromString("Dockerfile", dockerfile)

@@ -37,7 +37,7 @@ final class ZooKeeperImage {
         }
         assumeFalse(nodes.spare().isEmpty(), "skipped: an existing cluster needs -D" + PROPERTY);
         DockerClient docker = DockerClientFactory.instance().client();
-        try (InputStream tools = Files.newInputStream(Path.of("..", "images", "target", "tools.tar"))) {
+        try (InputStream tools = Files.newInputStream(Path.of("../dist/images/target", "tools.tar"))) {
             docker.loadImageCmd(tools).exec();
         }
         var image = new ImageFromDockerfile(NAME, false);

@@ -27,14 +27,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Starts the servers for the browser tests in {@code console/src/test/browser}. It needs Chromium and {@code npm ci}.
+ * Starts the servers for the browser tests in {@code cli/console/src/test/browser}. It needs Chromium and {@code npm ci}.
  * Without {@code -Dquorate.full=true}, only the browser tests with the tag {@code @smoke} run.
  */
 @Tag("integration")
 class ConsoleBrowserTest {
     private static final boolean FULL = Boolean.getBoolean("quorate.full");
     private static final Pattern TIMED = Pattern.compile("Timed (.+): (\\d+) ms");
-    private static final Path MODULE = Path.of("..", "console").toAbsolutePath();
+    private static final Path MODULE = Path.of("console").toAbsolutePath();
 
     @Test
     void pagesWorkAndAreSafe(@TempDir Path folder) throws Exception {

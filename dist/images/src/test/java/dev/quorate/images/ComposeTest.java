@@ -129,7 +129,7 @@ class ComposeTest {
 
     @Test
     void exampleServesAndReportsALostQuorum() throws Exception {
-        up("../docs/examples/compose.yaml");
+        up("../../docs/examples/compose.yaml");
         writeReplaceAndRead(List.of("zk1"), "2181", client(false, false));
         docker.run(compose, "stop", "zk2", "zk3");
         await().atMost(LIMIT)

@@ -42,7 +42,7 @@ class ImagesTest {
 
     @Test
     void serverRuntimeHasTheCompilerFlags() throws Exception {
-        var flags = Files.readAllLines(Path.of("../bin/lib/compiler.options")).stream()
+        var flags = Files.readAllLines(Path.of("../../bin/lib/compiler.options")).stream()
                 .filter(line -> !line.isBlank() && !line.startsWith("#"))
                 .toList();
         var java = BUILT.resolve("ensemble/root").resolve(Staged.JAVA).resolve("bin/java");

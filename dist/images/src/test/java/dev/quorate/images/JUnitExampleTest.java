@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Builds the JUnit example of docs/examples with its own pom, as its page describes. */
 @Tag("images")
 class JUnitExampleTest {
-    private static final Path EXAMPLE = Path.of("../docs/examples/junit");
+    private static final Path EXAMPLE = Path.of("../../docs/examples/junit");
 
     @Test
     void examplePasses(@TempDir Path copy) throws Exception {

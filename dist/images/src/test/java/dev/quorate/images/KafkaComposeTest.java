@@ -51,7 +51,7 @@ class KafkaComposeTest {
                 "mvn",
                 "-B",
                 "-q",
-                "--file=../e2e/src/test/applications/kafka/pom.xml",
+                "--file=../../e2e/src/test/applications/kafka/pom.xml",
                 "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies",
                 "-DoutputDirectory=" + context.resolve("lib"));
         AotCache.awaitSuccess(new ChildProcess(maven, context.resolve("maven.log")), "Maven");

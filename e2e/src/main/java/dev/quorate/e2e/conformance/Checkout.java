@@ -21,7 +21,9 @@ record Checkout(Path root) {
         return Files.createDirectories(root.resolve("e2e/target/conformance", name));
     }
 
-    Path jar(String module) {
-        return root.resolve(module, "target", module + "-" + BuildInfo.load().version() + ".jar");
+    Path jar(String moduleFolder) {
+        Path module = root.resolve(moduleFolder);
+        String version = BuildInfo.load().version();
+        return module.resolve("target", module.getFileName() + "-" + version + ".jar");
     }
 }

@@ -53,7 +53,7 @@ final class ServerArguments {
 
     /** An AOT cache needs a class path of jars only. */
     private static List<Path> jars(Checkout checkout, ServerKind server) throws IOException {
-        var jars = new ArrayList<>(List.of(checkout.jar("testkit")));
+        var jars = new ArrayList<>(List.of(checkout.jar("testing/testkit")));
         if (server == ServerKind.ZOOKEEPER) {
             // With the jar of its tests, some of which name a plug-in.
             for (var jar : JUnitRunner.fetchJars(checkout).split(File.pathSeparator)) {

@@ -218,10 +218,10 @@ final class DeclaredSurface {
         addMatches("command-environment", "\\$\\{(QUORATE_[A-Z_]+)", "bin");
         lines.addAll(new CliReference().publicNames());
         String option = "@Option\\(\\s*names = \"([^\"]+)\"";
-        addMatches("benchmark-flag", option, "bench/src/main/java");
-        addMatches("quickstart-flag", option, "localcluster/src/main/java");
-        addMatches("simulate-flag", option, "sim/src/main/java/dev/quorate/sim/Simulate.java");
-        addMatches("explore-flag", option, "sim/src/main/java/dev/quorate/sim/search");
+        addMatches("benchmark-flag", option, "testing/bench/src/main/java");
+        addMatches("quickstart-flag", option, "testing/localcluster/src/main/java");
+        addMatches("simulate-flag", option, "testing/sim/src/main/java/dev/quorate/sim/Simulate.java");
+        addMatches("explore-flag", option, "testing/sim/src/main/java/dev/quorate/sim/search");
     }
 
     /** Adds every property of a JSON schema, with its type and its allowed values. */

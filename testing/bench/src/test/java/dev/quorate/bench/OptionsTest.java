@@ -93,9 +93,9 @@ class OptionsTest {
 
     @Test
     void pageDescribesEveryRow() throws IOException {
-        Path page = Path.of("../docs/reference/performance.md");
+        Path page = Path.of("../../docs/reference/performance.md");
         assertThat(new ResultsPage(page).hasMarkers()).isTrue();
-        String text = Files.readString(Path.of("../docs/internals/benchmark.md"));
+        String text = Files.readString(Path.of("../../docs/internals/benchmark.md"));
         String method = text.substring(text.indexOf("\n## Rows"));
         assertThat(rows(true, "--large"))
                 .doesNotHaveDuplicates()

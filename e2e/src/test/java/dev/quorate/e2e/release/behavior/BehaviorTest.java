@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 class BehaviorTest {
     static final List<String> SCRIPTS = List.of("one-member", "three-members", "kubernetes");
 
-    private static final Path PUBLIC_SURFACE = Path.of("..", "public-surface.txt");
+    private static final Path PUBLIC_SURFACE = Path.of("public-surface.txt");
     private static final Path TRANSCRIPTS = Path.of("target", "behavior");
     private static final int LIMIT_MINUTES = 15;
 

@@ -19,7 +19,7 @@ public final class Build {
     public static final Path TARGET = Path.of(System.getProperty("quorate.bench.target", "target"));
 
     /** The root of this checkout. */
-    static final Path SOURCES = TARGET.toAbsolutePath().resolve("../..").normalize();
+    static final Path SOURCES = TARGET.toAbsolutePath().resolve("../../..").normalize();
 
     private Build() {}
 

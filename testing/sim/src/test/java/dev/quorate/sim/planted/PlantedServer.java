@@ -28,7 +28,7 @@ import javax.tools.ToolProvider;
  * simulator or the search runs in a child JVM with those classes first on its class path.
  */
 final class PlantedServer {
-    private static final Path SOURCES = Path.of("..", "ensemble", "src", "main", "java");
+    private static final Path SOURCES = Path.of("../..", "ensemble", "src", "main", "java");
     private static final Pattern STEP =
             Pattern.compile("^file (\\S+)$|^<<<<\\n(.*?)\\n====\\n(.*?)\\n>>>>$", Pattern.MULTILINE | Pattern.DOTALL);
     private static final Pattern TOKEN = Pattern.compile("\\w+|\\S");
