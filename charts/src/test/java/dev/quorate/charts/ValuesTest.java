@@ -7,6 +7,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -43,7 +45,9 @@ class ValuesTest {
         int from = page.indexOf(BEGIN) + BEGIN.length();
         int to = page.indexOf(END);
         var table = new StringBuilder("| value | type | default | meaning |\n|---|---|---|---|\n");
-        rows("", Chart.schema(), table);
+        var namesByCells = new LinkedHashMap<String, String>();
+        rows("", Chart.schema(), namesByCells);
+        namesByCells.forEach((cells, names) -> table.append("| " + names + " | " + cells + " |\n"));
         if (Boolean.getBoolean("quorate.update")) {
             Files.writeString(PAGE, page.substring(0, from) + table + page.substring(to));
         } else {
@@ -57,23 +61,17 @@ class ValuesTest {
         return text.equals("\"\"") ? "" : "`" + text + "`";
     }
 
-    private static void rows(String prefix, JsonNode schema, StringBuilder table) {
+    /** Values that differ in nothing but their name share a row. */
+    private static void rows(String prefix, JsonNode schema, Map<String, String> namesByCells) {
         schema.get("properties").properties().forEach(property -> {
             var value = property.getValue();
             var name = prefix + property.getKey();
             var meaning = value.get("description").asText();
             if (value.has("properties")) {
-                rows(name + ".", value, table);
+                rows(name + ".", value, namesByCells);
             } else {
-                table.append("| `")
-                        .append(name)
-                        .append("` | ")
-                        .append(value.get("type").asText())
-                        .append(" | ")
-                        .append(shownDefault(value))
-                        .append(" | ")
-                        .append(meaning)
-                        .append(" |\n");
+                String cells = String.join(" | ", value.get("type").asText(), shownDefault(value), meaning);
+                namesByCells.merge(cells, "`" + name + "`", (earlier, next) -> earlier + ", " + next);
             }
         });
     }

@@ -8,8 +8,10 @@ import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Terminal;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -25,6 +27,8 @@ import picocli.CommandLine.Model.OptionSpec;
  * manual, and as lines of {@code public-surface.txt}.
  */
 public final class CliReference {
+    private static final List<String> COMMON_OPTIONS = List.of("--output", "--yes", "--result-file", "--key-file");
+
     private final Terminal terminal = Terminal.system();
     private final CommandLine standalone = CommandTree.build(terminal, false);
     private final CommandLine plugin = CommandTree.build(terminal, true);
@@ -66,23 +70,26 @@ public final class CliReference {
                     "| " + label(option) + " | `" + CommandTree.variable(option) + "` | " + meaning(option) + " |\n");
         }
         text.append("\nThe plugin has these instead of `--server`, `--endpoints` and `--token-file`:\n");
-        text.append(table(clusterOptions()));
-        text.append("\n## S3 options\n");
-        text.append(table(commands(standalone).stream()
-                .map(command ->
-                        own(command).stream().filter(CliReference::isForS3).toList())
-                .max(Comparator.comparingInt(List::size))
-                .orElseThrow()));
+        // The heading above each row so far. Later commands link there instead of repeating the row.
+        var shown = new HashMap<String, String>();
+        text.append(arguments("Connection options", clusterOptions(), shown));
+        List<OptionSpec> ofRestore =
+                own(Objects.requireNonNull(standalone.getSubcommands().get("restore"))
+                        .getCommandSpec());
+        var common = ofRestore.stream().filter(option -> COMMON_OPTIONS.contains(option.longestName()));
+        text.append("\n## Common options\n").append(arguments("Common options", common.toList(), shown));
+        var forS3 = ofRestore.stream().filter(option -> option.longestName().startsWith("--s3-"));
+        text.append("\n## S3 options\n").append(arguments("S3 options", forS3.toList(), shown));
         text.append("\n## Commands\n");
-        commands(standalone).forEach(command -> text.append(section(command)));
-        text.append(
-                "\n## Commands of the plugin\n\nThese take the Ensemble's name first, and are otherwise as above: ");
+        commands(standalone).forEach(command -> text.append(section(command, shown)));
+        text.append("\n## Commands of the plugin\n\nA command for one Ensemble takes its name first.");
+        text.append(" These are otherwise as above:");
         var same = commands(plugin).stream().collect(Collectors.partitioningBy(this::isAlsoStandalone));
         text.append(Objects.requireNonNull(same.get(true)).stream()
                 .map(command -> "`" + command.name() + "`")
                 .collect(Collectors.joining(", ", "\n", ".\n")));
-        Objects.requireNonNull(same.get(false)).forEach(command -> text.append(section(command)));
-        return text.toString().replace(": \n", ":\n");
+        Objects.requireNonNull(same.get(false)).forEach(command -> text.append(section(command, shown)));
+        return text.toString();
     }
 
     private boolean isAlsoStandalone(CommandSpec command) {
@@ -91,10 +98,12 @@ public final class CliReference {
         return other != null && other.getCommand().getClass() == type && !type.isAnnotationPresent(InPlugin.class);
     }
 
-    private String section(CommandSpec command) {
+    private String section(CommandSpec command, Map<String, String> shown) {
         var arguments = new ArrayList<ArgSpec>(command.positionalParameters());
         arguments.addAll(own(command));
-        boolean usesS3 = arguments.removeIf(CliReference::isForS3);
+        if (plugin.getCommandSpec().equals(command.parent())) {
+            arguments.removeIf(argument -> argument.paramLabel().equals("ENSEMBLE"));
+        }
         String examples = Arrays.stream(command.usageMessage().footer())
                 .map(line -> line.strip().replace("%%", "%") + "\n")
                 .collect(Collectors.joining());
@@ -105,18 +114,25 @@ public final class CliReference {
         return "\n### " + command.qualifiedName() + "\n\n"
                 + text.replace("%n", "\n") + "\n"
                 + (examples.isEmpty() ? "" : "\n```sh\n" + examples + "```\n")
-                + (arguments.isEmpty() ? "" : table(arguments))
-                + (usesS3 ? "| `--s3-*` | The [S3 options](#s3-options). |\n" : "");
+                + arguments(command.qualifiedName(), arguments, shown);
     }
 
-    private static boolean isForS3(ArgSpec argument) {
-        return argument instanceof OptionSpec option && option.longestName().startsWith("--s3-");
-    }
-
-    private static String table(List<? extends ArgSpec> arguments) {
-        return arguments.stream()
-                .map(argument -> "| " + label(argument) + " | " + meaning(argument) + " |\n")
-                .collect(Collectors.joining("", "\n| Argument | Meaning |\n|---|---|\n", ""));
+    /** Returns a table of the arguments, and links for those options that an earlier section describes. */
+    private static String arguments(String heading, List<? extends ArgSpec> arguments, Map<String, String> shown) {
+        var rows = new StringBuilder();
+        var links = new ArrayList<String>();
+        for (ArgSpec argument : arguments) {
+            String row = "| " + label(argument) + " | " + meaning(argument) + " |\n";
+            String earlier = shown.putIfAbsent(row, heading);
+            if (earlier != null && argument instanceof OptionSpec option) {
+                String anchor = earlier.toLowerCase(Locale.ROOT).replace(' ', '-');
+                links.add("[`" + option.longestName() + "`](#" + anchor + ")");
+            } else {
+                rows.append(row);
+            }
+        }
+        String table = rows.isEmpty() ? "" : "\n| Argument | Meaning |\n|---|---|\n" + rows;
+        return links.isEmpty() ? table : table + "\nShared options: " + String.join(", ", links) + ".\n";
     }
 
     private static String label(ArgSpec argument) {

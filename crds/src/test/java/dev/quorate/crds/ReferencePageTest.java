@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceDefinition
 import io.fabric8.kubernetes.api.model.apiextensions.v1.JSONSchemaProps;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.ValidationRule;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -33,6 +35,47 @@ class ReferencePageTest {
     private static final Set<String> POD_API_FIELDS =
             Set.of("affinity", "tolerations", "topologySpreadConstraints", "imagePullSecrets", "securityContext");
 
+    /** A longer description continues in a note below its table. */
+    private static final int LONGEST_CELL = 200;
+
+    /** Fields whose details a guide gives, in docs/operate. Their rows link to it after their first sentence. */
+    private static final Map<String, String> GUIDES = Map.ofEntries(
+            Map.entry("auth", "authentication.md"),
+            Map.entry("auth.superUserSecret", "authentication.md"),
+            Map.entry("auth.usersSecret", "authentication.md"),
+            Map.entry("backup", "kubernetes-backups.md"),
+            Map.entry("backup.keep", "kubernetes-backups.md"),
+            Map.entry("conditions", "../reference/conditions.md"),
+            Map.entry("config", "customize.md#server-settings"),
+            Map.entry("deadlineSeconds", "fleet-upgrades.md#ensembles-that-cannot-be-updated"),
+            Map.entry("deletionPolicy", "kubernetes-tenants.md#delete-a-tenant"),
+            Map.entry("heal.replaceAfterSeconds", "replace-a-member.md#replace-lost-members-automatically"),
+            Map.entry("hibernated", "scale-and-restart.md#hibernate"),
+            Map.entry("jvm.heapPercent", "sizing.md#memory"),
+            Map.entry("levelSettleSeconds", "upgrade.md#feature-levels"),
+            Map.entry("networkPolicy.admin", "network-policy.md"),
+            Map.entry("networkPolicy.clients", "network-policy.md"),
+            Map.entry("preferredLeaderZones", "zones.md#prefer-a-zone-for-the-leader"),
+            Map.entry("readyTimeoutSeconds", "scale-and-restart.md#rolling-update"),
+            Map.entry("rebalanceClients", "rebalance-clients.md"),
+            Map.entry("recovery.lostMembers", "disaster-recovery.md#a-majority-of-the-voters-is-lost"),
+            Map.entry("replicas", "../concepts/parts.md#members"),
+            Map.entry("retries", "fleet-upgrades.md#approve-pause-and-skip"),
+            Map.entry("services.client.trafficDistribution", "zones.md#keep-clients-in-their-zone"),
+            Map.entry("skip", "fleet-upgrades.md#approve-pause-and-skip"),
+            Map.entry("storage.claimPolicy", "storage.md#keep-or-delete-pvcs"),
+            Map.entry("storage.log", "storage.md#put-the-log-on-its-own-volume"),
+            Map.entry("tenants.namespaces", "kubernetes-tenants.md"),
+            Map.entry("tls", "kubernetes-tls.md"),
+            Map.entry("tls.caOverlapSeconds", "kubernetes-tls.md#renew-the-certificate-or-rotate-the-ca"),
+            Map.entry("tls.certificate", "kubernetes-tls.md#renew-the-certificate-or-rotate-the-ca"),
+            Map.entry("tls.clients", "kubernetes-tls.md#switch-tls-on-or-off"),
+            Map.entry("tls.peers", "kubernetes-tls.md#switch-tls-on-or-off"));
+
+    /** Validation messages that only repeat what a field's row says: that it is a name or a quantity. */
+    private static final Pattern ONLY_THE_FORMAT = Pattern.compile(
+            " must (be the name of a Secret|be a [a-z ]+ such as|contain member ids|be quoted numbers)");
+
     /** For each set of subfields that the page has listed, the name of the field that has them. */
     private final Map<Map<String, JSONSchemaProps>, String> listed = new HashMap<>();
 
@@ -43,7 +86,7 @@ class ReferencePageTest {
 
                 [Ensemble](#ensemble), [EnsembleBackup](#ensemblebackup), [EnsembleRollout](#ensemblerollout) and
                 [EnsembleTenant](#ensembletenant) have the API version `%s/%s`. This page is generated from their CRDs.
-                `kubectl explain ens.spec` shows the same text.
+                `kubectl explain ens.spec` shows the full descriptions. Conditions have the standard fields of Kubernetes.
                 """.formatted(Ensemble.GROUP, Ensemble.VERSION)
                 + ensemble()
                 + other(DefinitionGenerator.generateBackup())
@@ -74,11 +117,12 @@ class ReferencePageTest {
                 .append("\n    kubectl scale ens/zk --replicas=5\n");
         section("Ensemble", "spec", root, text);
         section("Ensemble", "status", root, text);
-        text.append("\n### Validation\n\nThe API server rejects an Ensemble with these messages:\n\n");
+        text.append("\n### Validation\n\nBesides the format of each value, the API server checks these rules:\n\n");
         Stream.concat(Stream.of(root), fields("", root).stream().map(Field::schema))
                 .flatMap(schema -> Stream.ofNullable(schema.getXKubernetesValidations()))
                 .flatMap(List::stream)
                 .map(ValidationRule::getMessage)
+                .filter(ONLY_THE_FORMAT.asPredicate().negate())
                 .distinct()
                 .forEach(message -> text.append("- ").append(message).append('\n'));
         return text.toString();
@@ -94,12 +138,17 @@ class ReferencePageTest {
         return text.toString();
     }
 
-    /** One row of a table. The first sentence of its description goes into the cell, and the rest below the table. */
+    /** One row of a table. A long description is split after its first sentence. */
     private record Field(String path, String name, JSONSchemaProps schema, boolean required) {
         /** Drops the sentence with the default, which has its own column. */
         List<String> summaryAndDetails() {
-            return List.of(
-                    schema.getDescription().replaceFirst(" Default: \\S+$", "").split("(?<=\\.) (?=[A-Z])", 2));
+            String text = schema.getDescription().replaceFirst(" Default: \\S+$", "");
+            List<String> parts = List.of(text.split("(?<=\\.) (?=[A-Z])", 2));
+            if (parts.size() > 1 && GUIDES.containsKey(path)) {
+                URI guide = URI.create("../operate/").resolve(GUIDES.get(path));
+                return List.of(parts.getFirst() + " [Details](" + guide + ").");
+            }
+            return text.length() <= LONGEST_CELL ? List.of(text) : parts;
         }
 
         String defaultValue() {
@@ -112,11 +161,14 @@ class ReferencePageTest {
 
     private void section(String kind, String name, JSONSchemaProps root, StringBuilder text) {
         JSONSchemaProps schema = Objects.requireNonNull(root.getProperties().get(name));
+        boolean hasDefaults = name.equals("spec");
         text.append("\n### `")
                 .append(name)
                 .append("`\n\n")
                 .append(schema.getDescription())
-                .append("\n\n| field | type | default | meaning |\n|---|---|---|---|\n");
+                .append("\n\n| field | type |")
+                .append(hasDefaults ? " default | meaning |\n|---" : " meaning |\n")
+                .append("|---|---|---|\n");
         var details = new StringBuilder();
         var repeated = new ArrayList<String>();
         for (Field field : fields("", schema)) {
@@ -136,8 +188,7 @@ class ReferencePageTest {
                     .append("` | ")
                     .append(original == null ? type(field.name(), field.schema()) : "as " + original)
                     .append(" | ")
-                    .append(field.defaultValue())
-                    .append(" | ")
+                    .append(hasDefaults ? field.defaultValue() + " | " : "")
                     .append(description.getFirst())
                     .append(" |\n");
             if (description.size() > 1) {
@@ -148,7 +199,9 @@ class ReferencePageTest {
                         .append('\n');
             }
         }
-        text.append("\n#### Notes on `").append(name).append("`\n\n").append(details);
+        if (!details.isEmpty()) {
+            text.append("\n#### Notes on `").append(name).append("`\n\n").append(details);
+        }
     }
 
     /** Returns all fields below a schema, depth first and sorted by name. */
@@ -157,8 +210,8 @@ class ReferencePageTest {
         var fields = new ArrayList<Field>();
         new TreeMap<>(schema.getProperties()).forEach((name, property) -> {
             fields.add(new Field(prefix + name, name, property, prefix.isEmpty() && required.contains(name)));
-            // The page also leaves the peers of a NetworkPolicy to the Kubernetes documentation.
-            if (!POD_API_FIELDS.contains(name) && !prefix.equals("networkPolicy.")) {
+            // The page also leaves conditions and the peers of a NetworkPolicy to the Kubernetes documentation.
+            if (!POD_API_FIELDS.contains(name) && !name.equals("conditions") && !prefix.equals("networkPolicy.")) {
                 fields.addAll(subfields(prefix + name, property));
             }
         });

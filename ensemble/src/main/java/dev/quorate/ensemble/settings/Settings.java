@@ -129,7 +129,7 @@ public final class Settings {
             integer(100, 3_600_000, "ms"),
             "15000",
             "Time to read the answer to a four-letter word. If it is set, it also replaces the session timeout as the "
-                    + "time after which a [stalled client](limits.md#flow-control) is disconnected.");
+                    + "time after which a [stalled client](flow-control.md) is disconnected.");
     public static final Setting<Integer> CLIENT_QUEUE_LIMIT = define(
             "quorate.clientQueueLimit",
             integer(1000, 10_000_000, "messages"),
@@ -145,7 +145,7 @@ public final class Settings {
             number(1 << 20, 1L << 40, "bytes"),
             128L << 20,
             "Data queued for all clients, including that in socket buffers. Above the limit, large replies and the reads "
-                    + "of clients with a queue wait. It also limits [watch events and receive buffers](limits.md#flow-control). "
+                    + "of clients with a queue wait. It also limits [watch events and receive buffers](flow-control.md). "
                     + FROM_BUDGET);
     public static final Setting<Integer> REPLY_BYTES = define(
             "quorate.replyBytesLimit",

@@ -100,7 +100,7 @@ public record TlsKeys(
                         prefix + "password",
                         new SettingType<String>("text", text -> text),
                         "",
-                        "The password of that file.",
+                        "The password of the store.",
                         Setting.Trait.SECRET),
                 optional(prefix + "passwordPath", PATH, UNSET, "File with the password. Overrides `password`."),
                 optional(

@@ -27,6 +27,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -241,14 +242,15 @@ class AdminPagesTest {
                 .map(line -> line.split(" ", 4))
                 .filter(words -> words[0].equals("#") && !words[2].matches("(jvm|process)_.*"))
                 .forEach(words -> (words[1].equals("TYPE") ? types : meanings).put(words[2], words[3]));
+        // The counters of the operations differ only in the operation's name, so they share a row.
+        var namesByCells = new LinkedHashMap<String, String>();
+        types.forEach((name, type) -> namesByCells.merge(
+                (type.replace("untyped", "counter") + " | " + meanings.get(name))
+                        .replaceFirst("answered \\w+ requests", "answered requests of that operation"),
+                "`" + name + "`",
+                (earlier, next) -> earlier + ", " + next));
         var table = new StringBuilder("| metric | type | meaning |\n|---|---|---|\n");
-        types.forEach((name, type) -> table.append("| `")
-                .append(name)
-                .append("` | ")
-                .append(type.equals("untyped") ? "counter" : type)
-                .append(" | ")
-                .append(meanings.get(name))
-                .append(" |\n"));
+        namesByCells.forEach((cells, names) -> table.append("| " + names + " | " + cells + " |\n"));
         var page = Files.readString(path);
         int from = page.indexOf(begin) + begin.length();
         int to = page.indexOf("<!-- end of members -->\n");

@@ -7,7 +7,7 @@ import dev.quorate.ensemble.settings.Settings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.stream.Collectors;
+import java.util.LinkedHashMap;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -31,13 +31,19 @@ class ConfigDocTest {
         }
     }
 
+    /** Keys that differ in nothing but their name share a row. */
     private static String table() {
-        return "| Key | Values | Default | Description |\n|---|---|---|---|\n"
-                + Settings.all().stream().map(ConfigDocTest::row).collect(Collectors.joining());
+        var keys = new LinkedHashMap<String, String>();
+        for (Setting<?> setting : Settings.all()) {
+            keys.merge(cells(setting), "`" + setting.key() + "`", (earlier, key) -> earlier + ", " + key);
+        }
+        var text = new StringBuilder("| Key | Values | Default | Description |\n|---|---|---|---|\n");
+        keys.forEach((cells, names) -> text.append("| " + names + " | " + cells));
+        return text.toString();
     }
 
-    private static String row(Setting<?> setting) {
-        return "| `" + setting.key() + "` | " + setting.accepted() + " | " + setting.defaultText() + " | "
+    private static String cells(Setting<?> setting) {
+        return setting.accepted() + " | " + setting.defaultText() + " | "
                 + (setting.is(Setting.Trait.IGNORED) ? "No effect. " : "") + setting.description()
                 + (setting.is(Setting.Trait.NEEDS_LEVEL_2) ? " Needs feature level 2." : "")
                 + (setting.is(Setting.Trait.LIVE) ? " Can change at run time." : "") + " |\n";

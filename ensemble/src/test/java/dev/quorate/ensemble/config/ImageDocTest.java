@@ -6,6 +6,7 @@ import dev.quorate.ensemble.config.VariableTable.Image;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import org.junit.jupiter.api.Test;
 
 /** Compares docs/reference/image.md with the {@link VariableTable}. {@code -Dquorate.update=true} rewrites it. */
@@ -30,10 +31,17 @@ class ImageDocTest {
         var text = new StringBuilder();
         for (var image : Image.values()) {
             text.append("### ").append(title(image)).append("\n\n| Variable | Effect |\n|---|---|\n");
-            VariableTable.ROWS.stream()
-                    .filter(row -> row.image() == image)
-                    .forEach(row -> text.append("| `" + row.name() + "` | " + row.meaning()
-                            + (row.needs() == null ? "" : " Needs `" + row.needs() + "`.") + " |\n"));
+            var namesByEffect = new LinkedHashMap<String, String>();
+            String effect = "";
+            for (var row : VariableTable.ROWS) {
+                if (!row.meaning().equals("The same.")) {
+                    effect = row.meaning() + (row.needs() == null ? "" : " Needs `" + row.needs() + "`.");
+                }
+                if (row.image() == image) {
+                    namesByEffect.merge(effect, "`" + row.name() + "`", (earlier, name) -> earlier + ", " + name);
+                }
+            }
+            namesByEffect.forEach((cell, names) -> text.append("| " + names + " | " + cell + " |\n"));
             text.append('\n');
         }
         return text.toString();
