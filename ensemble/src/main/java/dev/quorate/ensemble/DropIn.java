@@ -2,8 +2,8 @@ package dev.quorate.ensemble;
 
 import dev.quorate.ensemble.config.Config;
 import dev.quorate.ensemble.config.ConfigException;
-import dev.quorate.ensemble.config.ContainerConfig;
 import dev.quorate.ensemble.config.ScriptFlags;
+import dev.quorate.ensemble.container.ContainerConfig;
 import dev.quorate.ensemble.container.FolderOwner;
 import dev.quorate.ensemble.net.tls.PortMode;
 import dev.quorate.ensemble.settings.Settings;

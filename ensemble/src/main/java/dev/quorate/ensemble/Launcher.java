@@ -1,7 +1,7 @@
 package dev.quorate.ensemble;
 
 import com.sun.management.OperatingSystemMXBean;
-import dev.quorate.ensemble.config.ContainerConfig;
+import dev.quorate.ensemble.container.ContainerConfig;
 import dev.quorate.ensemble.settings.MemoryBudget;
 import dev.quorate.ensemble.system.Exec;
 import java.io.IOException;

@@ -2,8 +2,8 @@ package dev.quorate.ensemble;
 
 import dev.quorate.ensemble.config.Config;
 import dev.quorate.ensemble.config.ConfigException;
-import dev.quorate.ensemble.config.ContainerConfig;
 import dev.quorate.ensemble.config.ScriptFlags;
+import dev.quorate.ensemble.container.ContainerConfig;
 import dev.quorate.ensemble.container.MissingFileGuard;
 import dev.quorate.ensemble.logging.Logging;
 import dev.quorate.ensemble.net.BindFailure;

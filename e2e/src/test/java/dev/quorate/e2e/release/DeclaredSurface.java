@@ -36,7 +36,7 @@ import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleBackup;
 import dev.quorate.crds.EnsembleRollout;
 import dev.quorate.crds.EnsembleTenant;
-import dev.quorate.ensemble.config.VariableTable;
+import dev.quorate.ensemble.container.VariableTable;
 import dev.quorate.ensemble.member.ExclusionReason;
 import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.operator.desired.meta.Labels;

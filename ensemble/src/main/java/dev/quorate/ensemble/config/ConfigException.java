@@ -17,7 +17,7 @@ public final class ConfigException extends Exception {
         this.onlyUnresolved = onlyUnresolved;
     }
 
-    ConfigException(String problem) {
+    public ConfigException(String problem) {
         this(List.of(problem));
     }
 

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * Holds the lines of a zoo.cfg and parses their values. It collects problems and warnings instead of failing at the
  * first, so that one run reports them all.
  */
-final class ConfigFile {
+public final class ConfigFile {
     private static final String SERVER_PREFIX = "server.";
 
     private final Properties lines = new Properties();
@@ -59,12 +59,12 @@ final class ConfigFile {
     private final Map<String, String> rejections = new TreeMap<>();
 
     /** @param flags the system properties, of which those that ZooKeeper reads are settings */
-    ConfigFile(Path file, Properties flags) throws ConfigException {
+    public ConfigFile(Path file, Properties flags) throws ConfigException {
         this(load(file, "pass the path of a zoo.cfg"), null, flags);
     }
 
     /** @param variables the variable that each value comes from; null if they come from a file */
-    ConfigFile(Map<String, String> values, @Nullable Map<String, String> variables, Properties flags)
+    public ConfigFile(Map<String, String> values, @Nullable Map<String, String> variables, Properties flags)
             throws ConfigException {
         substitutes = true;
         this.variables = variables;
@@ -153,12 +153,12 @@ final class ConfigFile {
         return value == null || value.isBlank() ? null : value.strip();
     }
 
-    Map<String, String> lines() {
+    public Map<String, String> lines() {
         return lines.stringPropertyNames().stream().collect(Collectors.toMap(key -> key, lines::getProperty));
     }
 
     /** Sets a value that the server has chosen. */
-    void set(String key, String value) {
+    public void set(String key, String value) {
         lines.setProperty(key, value);
         chosen.add(key);
     }
@@ -175,7 +175,7 @@ final class ConfigFile {
         return undeclared.getOrDefault(key, "");
     }
 
-    boolean isFromVariables() {
+    public boolean isFromVariables() {
         return variables != null;
     }
 
@@ -184,17 +184,17 @@ final class ConfigFile {
         return variables == null ? key : variables.getOrDefault(key, key);
     }
 
-    boolean has(Setting<?> setting) {
+    public boolean has(Setting<?> setting) {
         return text(setting) != null;
     }
 
     /** Returns whether the key is unset, although it would take effect or be refused. */
-    boolean lacks(String key) {
+    public boolean lacks(String key) {
         return (isRead(key) || UnsupportedSettings.isSecuritySetting(key)) && !lines.containsKey(key);
     }
 
     /** Returns the configured value, or the default if it is unset or invalid. An invalid value is a problem. */
-    <T> T parse(Setting<T> setting) {
+    public <T> T parse(Setting<T> setting) {
         var text = text(setting);
         return text == null ? SettingValues.DEFAULTS.get(setting) : parse(setting, source(setting.key()), text);
     }
@@ -251,7 +251,7 @@ final class ConfigFile {
     }
 
     /** Returns the {@code server.N} lines in the order of their ids. */
-    List<ServerLine> servers() {
+    public List<ServerLine> servers() {
         var servers = new TreeMap<Integer, ServerLine>();
         for (var key : lines.stringPropertyNames()) {
             if (key.startsWith(SERVER_PREFIX)) {
@@ -279,22 +279,22 @@ final class ConfigFile {
         return ServerLine.parseFirstAddress(key, text);
     }
 
-    void problem(String problem) {
+    public void problem(String problem) {
         problems.add(problem);
     }
 
     /** Removes a problem, and returns whether it was recorded. */
-    boolean withdraw(String problem) {
+    public boolean withdraw(String problem) {
         return problems.remove(problem);
     }
 
     /** Returns the key of each unsupported setting by its problem, which starts with the key, flag or variable. */
-    Map<String, String> rejections() {
+    public Map<String, String> rejections() {
         return Collections.unmodifiableMap(rejections);
     }
 
     /** Returns the hints for misspelled keys that demand security. */
-    List<String> unmetDemands() {
+    public List<String> unmetDemands() {
         return List.copyOf(unmetDemands.values());
     }
 
@@ -304,12 +304,12 @@ final class ConfigFile {
         unresolved.add(problem);
     }
 
-    void warning(String warning) {
+    public void warning(String warning) {
         warnings.add(warning);
     }
 
     /** Records a warning that the member is less protected than it looks. It is logged at every level. */
-    void safetyWarning(String warning) {
+    public void safetyWarning(String warning) {
         warning(warning);
         safetyWarnings.add(warning);
     }
@@ -319,7 +319,7 @@ final class ConfigFile {
     }
 
     /** Records a variable that has no effect. */
-    void ignore(String variable) {
+    public void ignore(String variable) {
         ignoredKeys.add(variable);
     }
 
@@ -337,7 +337,7 @@ final class ConfigFile {
     }
 
     /** @throws ConfigException if any problem was recorded */
-    void throwProblems() throws ConfigException {
+    public void throwProblems() throws ConfigException {
         if (!problems.isEmpty()) {
             throw new ConfigException(
                     Stream.concat(problems.stream(), spellingHints.stream()).toList(),

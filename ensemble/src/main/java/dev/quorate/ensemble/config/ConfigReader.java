@@ -23,7 +23,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Builds a {@link Config} from a zoo.cfg and the environment, and checks the rules that span several settings. */
-final class ConfigReader {
+public final class ConfigReader {
     private static final int MAX_NETWORK_THREADS = 8;
     private static final String METRICS_HTTPS_PORT = "metricsProvider.httpsPort";
     private final ConfigFile file;
@@ -44,7 +44,7 @@ final class ConfigReader {
         this(file, environment, bind, null, false);
     }
 
-    ConfigReader(
+    public ConfigReader(
             ConfigFile file,
             Map<String, String> environment,
             @Nullable String bind,
@@ -71,7 +71,7 @@ final class ConfigReader {
         return lacksPeerAuth;
     }
 
-    Config read() throws ConfigException {
+    public Config read() throws ConfigException {
         if (!file.has(Settings.DATA_DIR)) {
             file.problem("dataDir is missing: set it to the directory for this member's data");
         }
@@ -423,7 +423,7 @@ final class ConfigReader {
         boolean authDisabled = file.has(Settings.PEER_AUTH);
         if (!secrets.peerKeys().isEmpty()) {
             if (authDisabled) {
-                file.problem((file.has(Settings.PEER_KEY_FILE) ? Settings.PEER_KEY_FILE.key() : VariableTable.PEER_KEY)
+                file.problem((file.has(Settings.PEER_KEY_FILE) ? Settings.PEER_KEY_FILE.key() : ImageDemands.PEER_KEY)
                         + " and quorate.peerAuth=none are mutually exclusive: remove one");
             }
             return secrets.peerKeys().getFirst();
@@ -435,9 +435,9 @@ final class ConfigReader {
         if (lacksPeerAuth && dropIn && !asksForAuthentication(tls)) {
             file.safetyWarning(
                     "MEMBERS DO NOT AUTHENTICATE EACH OTHER: any process that reaches the peer port bypasses ACLs"
-                            + " and tenants. Set " + VariableTable.PEER_KEY + " to the same secret on all members");
+                            + " and tenants. Set " + ImageDemands.PEER_KEY + " to the same secret on all members");
         } else if (lacksPeerAuth && inline != null) {
-            file.problem("Members must authenticate each other: set " + VariableTable.PEER_KEY
+            file.problem("Members must authenticate each other: set " + ImageDemands.PEER_KEY
                     + " to the same secret on all of them. Create it with: head -c 32 /dev/urandom | base64");
         } else if (lacksPeerAuth && peerAuthRequired) {
             file.problem("Peer authentication is not configured: give all members the same secret (head -c 32"

@@ -8,9 +8,13 @@ import java.util.stream.Stream;
 
 /**
  * Refuses a configuration that lacks the security that a variable of ZooKeeper's container images asks for. This also
- * applies to a member that reads a file, for which the {@link VariableTable} is not used.
+ * applies to a member that reads a file, whose variables are not translated.
  */
-final class ImageDemands {
+public final class ImageDemands {
+    public static final String PEER_KEY = "QUORATE_PEER_KEY";
+    public static final String PEER_KEY_FILE = "QUORATE_PEER_KEY_FILE";
+    public static final String EXTRA = "ZOO_CFG_EXTRA";
+
     /**
      * @param variables a pattern of their names
      * @param keys what to set in a configuration file
@@ -49,7 +53,7 @@ final class ImageDemands {
                     "ZOO_ENABLE_QUORUM_AUTH",
                     config -> config.peers().key() != null || config.tls().authenticatesPeers(),
                     Settings.PEER_KEY_FILE.key(),
-                    VariableTable.PEER_KEY));
+                    PEER_KEY));
 
     /** Excludes {@code tcp://...}, which Kubernetes sets for a Service whose name happens to match. */
     private static final String ON = "(?i)yes|true|[1-9]\\d*|sasl|.*SASLAuthenticationProvider";
@@ -70,13 +74,13 @@ final class ImageDemands {
                 }
             });
         }
-        if (Stream.of(VariableTable.PEER_KEY, VariableTable.PEER_KEY_FILE)
+        if (Stream.of(PEER_KEY, PEER_KEY_FILE)
                         .anyMatch(name -> !environment.getOrDefault(name, "").isBlank())
                 && config.peers().key() == null) {
-            file.problem("The variable " + VariableTable.PEER_KEY + " has no effect here: set " + Settings.PEER_KEY_FILE
+            file.problem("The variable " + PEER_KEY + " has no effect here: set " + Settings.PEER_KEY_FILE
                     + " in the configuration file, or unset the variable");
         }
-        for (var entry : environment.getOrDefault(VariableTable.EXTRA, "").split("\\s+", -1)) {
+        for (var entry : environment.getOrDefault(EXTRA, "").split("\\s+", -1)) {
             var key = entry.replaceFirst("=.*", "");
             if (file.lacks(key)) {
                 file.problem("The variable ZOO_CFG_EXTRA of ZooKeeper's image has no effect here: set " + key

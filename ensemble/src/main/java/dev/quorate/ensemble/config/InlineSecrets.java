@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param saslUsers the password of each DIGEST-MD5 user
  */
-record InlineSecrets(@Nullable String peerKey, Map<String, String> saslUsers) {
+public record InlineSecrets(@Nullable String peerKey, Map<String, String> saslUsers) {
     @Override
     public String toString() {
         return "(secret)";

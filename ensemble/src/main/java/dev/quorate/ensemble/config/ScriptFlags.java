@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
  */
 public final class ScriptFlags {
     /** In the order of the scripts' command lines, so a later one takes precedence. bin/quorate-server has a copy. */
-    static final List<String> VARIABLES = List.of(
+    public static final List<String> VARIABLES = List.of(
             "KAFKA_HEAP_OPTS",
             "KAFKA_JVM_PERFORMANCE_OPTS",
             "KAFKA_JMX_OPTS",
@@ -45,7 +45,7 @@ public final class ScriptFlags {
     private final List<String> problems = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
 
-    ScriptFlags(Map<String, String> environment) {
+    public ScriptFlags(Map<String, String> environment) {
         if (!environment.getOrDefault("ZOO_DATADIR_AUTOCREATE_DISABLE", "").isEmpty()) {
             properties.put("zookeeper.datadir.autocreate", "false");
         }
@@ -86,7 +86,7 @@ public final class ScriptFlags {
     }
 
     /** Returns the flags of the command line, together with those of the variables that it does not override. */
-    Properties below(Properties commandLine) {
+    public Properties below(Properties commandLine) {
         var flags = new Properties();
         flags.putAll(properties);
         commandLine.stringPropertyNames().forEach(name -> flags.setProperty(name, commandLine.getProperty(name)));
@@ -100,7 +100,7 @@ public final class ScriptFlags {
     }
 
     /** Also reports the flags in a shell script that was not run. */
-    void check(ConfigFile file, Path directory, Properties flags) {
+    public void check(ConfigFile file, Path directory, Properties flags) {
         check(file);
         if (!flags.containsKey(FILES_SOURCED)) {
             missingSettings(file, directory)

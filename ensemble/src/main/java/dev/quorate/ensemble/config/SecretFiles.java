@@ -50,9 +50,9 @@ public final class SecretFiles {
                 : List.of(new String(inlinePeerKey.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1));
         peerKeyFile = pathOf(file, Settings.PEER_KEY_FILE);
         if (inlinePeerKey != null && peerKeyFile != null) {
-            file.problem(VariableTable.PEER_KEY + " and a key file are mutually exclusive: remove one");
+            file.problem(ImageDemands.PEER_KEY + " and a key file are mutually exclusive: remove one");
         } else if (inlinePeerKeys.stream().anyMatch(key -> key.length() < MIN_KEY_BYTES)) {
-            file.problem(VariableTable.PEER_KEY + " is shorter than " + MIN_KEY_BYTES
+            file.problem(ImageDemands.PEER_KEY + " is shorter than " + MIN_KEY_BYTES
                     + " bytes. Create one with: head -c 32 /dev/urandom | base64");
         }
         adminTokenFile = pathOf(file, Settings.ADMIN_TOKEN_FILE);

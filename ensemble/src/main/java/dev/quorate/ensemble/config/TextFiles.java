@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
  * Reads configuration and secret files as text. It detects the encoding, and cleans up what editors, shells and
  * templates add: byte order marks, no-break spaces and DOS line endings.
  */
-final class TextFiles {
+public final class TextFiles {
     /** Byte order marks, zero-width spaces, and the end-of-file mark of DOS. */
     private static final Pattern INVISIBLE = Pattern.compile("[\\uFEFF\\u200B\\x1A]");
     /** Text that is copied from a web page has these in place of spaces. */
@@ -28,7 +28,7 @@ final class TextFiles {
     private TextFiles() {}
 
     /** Returns the text without invisible characters, and with {@code \n} between its lines. */
-    static String read(Path file) throws IOException {
+    public static String read(Path file) throws IOException {
         byte[] bytes = Files.readAllBytes(file);
         Charset charset = detectCharset(bytes);
         var lines = new String(bytes, charset).lines();
@@ -38,14 +38,14 @@ final class TextFiles {
     }
 
     /** Returns the value without the pair of quotes around it, if it has one. */
-    static String unquote(String value) {
+    public static String unquote(String value) {
         boolean quoted =
                 value.length() >= 2 && QUOTE_PAIRS.contains("" + value.charAt(0) + value.charAt(value.length() - 1));
         return quoted ? value.substring(1, value.length() - 1).strip() : value;
     }
 
     /** Says why a file could not be read. The messages of the two common exceptions hold only the path. */
-    static String describe(IOException failure) {
+    public static String describe(IOException failure) {
         return switch (failure) {
             case NoSuchFileException missing -> "the file does not exist";
             case AccessDeniedException denied -> "permission denied";

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Rejects ZooKeeper settings that are not supported and would be unsafe to ignore. Ignoring them would change how
  * quorums are counted, or would turn off security that the administrator asked for.
  */
-final class UnsupportedSettings {
+public final class UnsupportedSettings {
     private static final String NOT_A_ZOOKEEPER_SETTING = "ZooKeeper ignores this setting and admits every client."
             + " Remove it, and set sessionRequireClientSASLAuth=true to require SASL";
     private static final String NO_TLS_PLUG_IN =
@@ -106,7 +106,7 @@ final class UnsupportedSettings {
     }
 
     /** Returns whether the member would be less protected than this setting asks for, if it were ignored. */
-    static boolean demandsSecurity(String key, String value) {
+    public static boolean demandsSecurity(String key, String value) {
         return !isOff(value)
                 && (isSecuritySetting(key)
                         || DEMANDS.stream().anyMatch(setting -> setting.key().equals(key)));

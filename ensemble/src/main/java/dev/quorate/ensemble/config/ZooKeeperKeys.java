@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Lists the keys that a ZooKeeper 3.10 server reads, so that they are not reported as unknown. A key in this list has no
  * effect, unless {@code Settings} declares it or {@link UnsupportedSettings} rejects it.
  */
-final class ZooKeeperKeys {
+public final class ZooKeeperKeys {
     static final String FLAG_PREFIX = "zookeeper.";
 
     /** ZooKeeper reads these system properties without the prefix {@code zookeeper.}. */
@@ -117,7 +117,7 @@ final class ZooKeeperKeys {
 
     private ZooKeeperKeys() {}
 
-    static boolean contains(String key) {
+    public static boolean contains(String key) {
         return KEYS.contains(key) || FAMILIES.stream().anyMatch(key::startsWith);
     }
 
@@ -130,7 +130,7 @@ final class ZooKeeperKeys {
     }
 
     /** Returns the known key with the same letters and digits, in any case, or null. */
-    static @Nullable String withSameLetters(String name) {
+    public static @Nullable String withSameLetters(String name) {
         var letters = letters(name);
         return Stream.concat(
                         Settings.all().stream().map(Setting::key), KEYS.stream().sorted())

@@ -1,3 +1,3 @@
-/** Finds and checks the volumes of a container that starts like one of ZooKeeper's images. */
+/** Derives a member's configuration from the variables, files and volumes that were meant for a ZooKeeper image. */
 @org.jspecify.annotations.NullMarked
 package dev.quorate.ensemble.container;

@@ -1,5 +1,7 @@
-package dev.quorate.ensemble.config;
+package dev.quorate.ensemble.container;
 
+import dev.quorate.ensemble.config.ScriptFlags;
+import dev.quorate.ensemble.config.TextFiles;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

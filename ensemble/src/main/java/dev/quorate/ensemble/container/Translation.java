@@ -1,7 +1,13 @@
-package dev.quorate.ensemble.config;
+package dev.quorate.ensemble.container;
 
-import dev.quorate.ensemble.config.VariableTable.Image;
-import dev.quorate.ensemble.config.VariableTable.Row;
+import dev.quorate.ensemble.config.ConfigException;
+import dev.quorate.ensemble.config.ConfigFile;
+import dev.quorate.ensemble.config.ImageDemands;
+import dev.quorate.ensemble.config.InlineSecrets;
+import dev.quorate.ensemble.config.TextFiles;
+import dev.quorate.ensemble.config.UnsupportedSettings;
+import dev.quorate.ensemble.container.VariableTable.Image;
+import dev.quorate.ensemble.container.VariableTable.Row;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -91,7 +97,7 @@ final class Translation {
     private void read(String name, String value) {
         var stem = name.substring(0, name.length() - (name.endsWith(FILE_SUFFIX) ? FILE_SUFFIX.length() : 0));
         if (exactRow(name) != null || exactRow(stem) == null) {
-            boolean isSecret = name.contains("PASSWORD") || name.equals(VariableTable.PEER_KEY);
+            boolean isSecret = name.contains("PASSWORD") || name.equals(ImageDemands.PEER_KEY);
             variables.put(name, isSecret ? value.strip() : TextFiles.unquote(value.strip()));
             return;
         }
@@ -260,7 +266,7 @@ final class Translation {
         allLines().forEach((key, line) -> {
             if (kept.containsKey(key)) {
                 file.set(key, line.value());
-            } else if (line.source().equals(VariableTable.PEER_KEY_FILE) && file.lacks(key)) {
+            } else if (line.source().equals(ImageDemands.PEER_KEY_FILE) && file.lacks(key)) {
                 file.set(key, line.value());
             } else if (UnsupportedSettings.demandsSecurity(key, line.value()) && file.lacks(key)) {
                 file.problem(line.source() + " has no effect, because " + path + " is mounted: set " + key

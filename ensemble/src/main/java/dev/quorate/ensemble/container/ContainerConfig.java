@@ -1,12 +1,13 @@
-package dev.quorate.ensemble.config;
+package dev.quorate.ensemble.container;
 
-import dev.quorate.ensemble.config.VariableTable.Image;
-import dev.quorate.ensemble.container.DataFolders;
-import dev.quorate.ensemble.container.FolderOwner;
-import dev.quorate.ensemble.container.ImageLayouts;
-import dev.quorate.ensemble.container.Mounts;
-import dev.quorate.ensemble.container.Volumes;
-import dev.quorate.ensemble.container.ZooKeeperImport;
+import dev.quorate.ensemble.config.Config;
+import dev.quorate.ensemble.config.ConfigException;
+import dev.quorate.ensemble.config.ConfigFile;
+import dev.quorate.ensemble.config.ConfigReader;
+import dev.quorate.ensemble.config.ConfigReview;
+import dev.quorate.ensemble.config.ScriptFlags;
+import dev.quorate.ensemble.config.TextFiles;
+import dev.quorate.ensemble.container.VariableTable.Image;
 import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.tree.model.ServerLine;
 import java.io.IOException;

@@ -1,5 +1,6 @@
-package dev.quorate.ensemble.config;
+package dev.quorate.ensemble.container;
 
+import dev.quorate.ensemble.config.TextFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
-package dev.quorate.ensemble.config;
+package dev.quorate.ensemble.container;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.ensemble.config.VariableTable.Image;
+import dev.quorate.ensemble.container.VariableTable.Image;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,10 @@
-package dev.quorate.ensemble.config;
+package dev.quorate.ensemble.container;
 
-import dev.quorate.ensemble.container.ZooKeeperImport;
+import static dev.quorate.ensemble.config.ImageDemands.EXTRA;
+import static dev.quorate.ensemble.config.ImageDemands.PEER_KEY;
+import static dev.quorate.ensemble.config.ImageDemands.PEER_KEY_FILE;
+
+import dev.quorate.ensemble.config.ZooKeeperKeys;
 import dev.quorate.ensemble.settings.Setting;
 import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.settings.TlsKeys;
@@ -17,12 +21,9 @@ import org.jspecify.annotations.Nullable;
  * applies the table, and docs/reference/image.md is generated from it.
  */
 public final class VariableTable {
-    static final String PEER_KEY = "QUORATE_PEER_KEY";
-    static final String PEER_KEY_FILE = "QUORATE_PEER_KEY_FILE";
     static final String CONF_DIR = "ZOO_CONF_DIR";
     static final String HEAP_MIB = "ZOO_HEAP_SIZE";
     static final String CLIENT_TLS = "ZOO_TLS_CLIENT_ENABLE";
-    static final String EXTRA = "ZOO_CFG_EXTRA";
     static final String OLD_PORT = "ZOO_PORT";
     static final String SCRIPT_CONF_DIR = "ZOOCFGDIR";
     static final String SCRIPT_CONF_FILE = "ZOOCFG";

@@ -1,5 +1,7 @@
-package dev.quorate.ensemble.config;
+package dev.quorate.ensemble.container;
 
+import dev.quorate.ensemble.config.ConfigFile;
+import dev.quorate.ensemble.config.ImageDemands;
 import dev.quorate.ensemble.settings.Settings;
 import java.util.Map;
 
@@ -77,10 +79,10 @@ final class IgnoredSecurity {
             warn(
                     file,
                     "the flags " + PEER_SASL + "* have no effect, as in ZooKeeper. Members authenticate"
-                            + " each other only with " + VariableTable.PEER_KEY + " or mutual TLS");
+                            + " each other only with " + ImageDemands.PEER_KEY + " or mutual TLS");
         } else {
             file.problem(PEER_SASL + "*: members authenticate with a shared key instead of SASL: set "
-                    + VariableTable.PEER_KEY + " to the same secret on all members, and no " + Settings.PEER_AUTH);
+                    + ImageDemands.PEER_KEY + " to the same secret on all members, and no " + Settings.PEER_AUTH);
         }
     }
 }

@@ -1,9 +1,10 @@
-package dev.quorate.ensemble.config;
+package dev.quorate.ensemble.container;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.quorate.ensemble.container.Mounts;
+import dev.quorate.ensemble.config.Config;
+import dev.quorate.ensemble.config.ConfigException;
 import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.tree.model.ServerLine;
 import dev.quorate.testkit.TestCa;

@@ -1,11 +1,12 @@
-package dev.quorate.ensemble.config;
+package dev.quorate.ensemble.container;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.quorate.ensemble.container.Mounts;
+import dev.quorate.ensemble.config.Config;
+import dev.quorate.ensemble.config.ConfigException;
 import dev.quorate.ensemble.logging.Logging;
 import dev.quorate.ensemble.net.tls.PortMode;
 import dev.quorate.ensemble.settings.Settings;
