@@ -6,15 +6,10 @@ import dev.quorate.ensemble.config.ScriptFlags;
 import dev.quorate.ensemble.container.ContainerConfig;
 import dev.quorate.ensemble.container.FolderOwner;
 import dev.quorate.ensemble.net.tls.PortMode;
-import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.storage.UnusableDataDirException;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.stream.Stream;
 
-/** The part of the drop-in image that imitates ZooKeeper's: the commands behind its scripts, and its log lines. */
+/** The commands behind the scripts of the drop-in image. */
 public final class DropIn {
     private static final String NOT_RUNNING = "Error contacting service. It is probably not running.";
 
@@ -74,25 +69,5 @@ public final class DropIn {
         } catch (IOException failed) {
             return new HealthCheck.Result(false, NOT_RUNNING + " " + failed.getMessage());
         }
-    }
-
-    /** Returns the lines of ZooKeeper's log that test code waits for, as far as they are true of a started member. */
-    static List<String> awaitedLogLines(Config config, boolean adminListens) {
-        var lines = new ArrayList<String>();
-        var admin = config.ports().admin();
-        if (admin != null && adminListens) {
-            lines.add("Started AdminServer on address " + host(admin) + ", port " + admin.getPort()
-                    + " and command URL /commands");
-        }
-        var secure = Stream.ofNullable(config.tls().secureClientPort());
-        Stream.concat(Stream.of(config.ports().client()), secure)
-                .distinct()
-                .forEach(port -> lines.add("binding to port " + host(port) + "/" + host(port) + ":" + port.getPort()));
-        lines.add("ZooKeeper audit is " + (config.get(Settings.AUDIT_ENABLED) ? "enabled." : "disabled."));
-        return lines;
-    }
-
-    private static String host(InetSocketAddress address) {
-        return address.getAddress().isAnyLocalAddress() ? "0.0.0.0" : address.getHostString();
     }
 }

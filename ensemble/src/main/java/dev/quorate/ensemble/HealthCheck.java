@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.quorate.admin.Routes;
 import dev.quorate.ensemble.config.Config;
+import dev.quorate.ensemble.config.Config.Imitation;
 import dev.quorate.ensemble.config.ConfigException;
 import dev.quorate.ensemble.config.ScriptFlags;
 import dev.quorate.ensemble.container.ContainerConfig;
@@ -46,8 +47,8 @@ public final class HealthCheck {
 
     /** Neither request needs credentials, and the admin port answers this one without TLS in every mode. */
     static Result ask(Config config) {
-        // In the drop-in image, another process may have the admin port.
-        var admin = config.dropIn() && config.tls().clientPort() != PortMode.TLS
+        // Another process may have an optional admin port.
+        var admin = config.has(Imitation.OPTIONAL_ADMIN_PORT) && config.tls().clientPort() != PortMode.TLS
                 ? null
                 : config.ports().admin();
         if (admin == null && config.tls().clientPort() == PortMode.TLS) {

@@ -92,14 +92,8 @@ public final class Main {
         }
         Logging.configure(config.get(Settings.LOG_LEVEL), config.get(Settings.LOG_FORMAT));
         Logging.queueOutputs();
-        boolean mayHaveGrown = config.get(Settings.RECONFIG_ENABLED)
-                || !config.secrets().adminTokens().isEmpty();
-        if (config.dropIn() && config.servers().size() > 1 && !mayHaveGrown) {
-            MissingFileGuard.refuseDataOfSingleMember(config.get(Settings.DATA_DIR));
-        }
-        if (container != null && container.hasNoFile()) {
-            MissingFileGuard.startWithoutFile(
-                    config.get(Settings.DATA_DIR), config.servers().size());
+        if (container != null) {
+            container.guardData(config);
         } else if (!argument.equals(DEV)) {
             MissingFileGuard.startWithFile(config.get(Settings.DATA_DIR));
         }

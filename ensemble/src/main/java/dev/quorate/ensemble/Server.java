@@ -25,6 +25,7 @@ import dev.quorate.ensemble.admin.TopCommand;
 import dev.quorate.ensemble.admin.ZooKeeperMetrics;
 import dev.quorate.ensemble.config.ComponentSettings;
 import dev.quorate.ensemble.config.Config;
+import dev.quorate.ensemble.config.Config.Imitation;
 import dev.quorate.ensemble.config.LiveSettings;
 import dev.quorate.ensemble.lifecycle.DeferredExecutor;
 import dev.quorate.ensemble.lifecycle.GracefulShutdown;
@@ -246,8 +247,8 @@ public final class Server implements AutoCloseable {
                 server.build.text(),
                 config.summary());
         LOG.info("Memory budget: {}", ComponentSettings.describeMemory(config));
-        if (config.dropIn()) {
-            DropIn.awaitedLogLines(config, adminListens).forEach(LOG::info);
+        if (config.has(Imitation.AWAITED_LOG_LINES)) {
+            AwaitedLogLines.of(config, adminListens).forEach(LOG::info);
         }
         return server;
     }
@@ -322,7 +323,7 @@ public final class Server implements AutoCloseable {
         }
     }
 
-    /** As ZooKeeper's quorum members do, the drop-in image runs on if the port is taken. It then returns false. */
+    /** Returns false if the port is disabled, or if it is optional and taken. */
     private boolean listenForAdmin(Config config) throws BindFailedException {
         var admin = config.ports().admin();
         if (admin == null) {
@@ -336,7 +337,7 @@ public final class Server implements AutoCloseable {
         } catch (IOException taken) {
             var problem = taken.getMessage() + ". Choose another port with " + Settings.ADMIN_PORT
                     + ", or in an image with ZOO_ADMIN_SERVER_PORT_NUMBER";
-            if (!config.dropIn()) {
+            if (!config.has(Imitation.OPTIONAL_ADMIN_PORT)) {
                 throw new BindFailedException(new IOException(problem, taken));
             }
             LOG.warn("This member runs without its admin port. {}", problem);

@@ -67,6 +67,23 @@ class BoundariesTest {
         slices().matching(ROOT + ".(**)").should().beFreeOfCycles().check(CLASSES);
     }
 
+    /** {@link Server} and its parts see only a configuration, whichever image or file it comes from. */
+    @Test
+    void onlyEntryPointsKnowOfContainers() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage(ROOT + ".container")
+                .and()
+                .doNotBelongToAnyOf(Main.class, Launcher.class, HealthCheck.class, DropIn.class)
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage(ROOT + ".container")
+                .orShould()
+                .dependOnClassesThat()
+                .belongToAnyOf(DropIn.class)
+                .check(CLASSES);
+    }
+
     @Test
     void coreDependsOnlyOnBasicJdkPackages() {
         noClasses()

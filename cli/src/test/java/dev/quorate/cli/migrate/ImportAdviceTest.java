@@ -8,6 +8,7 @@ import dev.quorate.ensemble.InProcessEnsemble;
 import dev.quorate.ensemble.container.DataFolders;
 import dev.quorate.ensemble.container.MissingFileGuard;
 import dev.quorate.ensemble.container.Mounts;
+import dev.quorate.ensemble.container.OwnImage;
 import dev.quorate.ensemble.container.Volumes;
 import dev.quorate.ensemble.storage.UnusableDataDirException;
 import dev.quorate.ensemble.tree.model.ServerLine;
@@ -70,10 +71,10 @@ class ImportAdviceTest {
         var log = Files.createDirectories(folders.log().resolve("version-2"));
         Files.move(written.file("log.100000001"), log.resolve("log.100000001"));
         var mountInfo = "1 0 8:1 /data " + folders.data() + " rw\n2 0 8:1 /log " + folders.log() + " rw\n";
-        var volumes = new Volumes(new Mounts(mountInfo), false, warning -> {});
+        var volumes = new Volumes(new Mounts(mountInfo), OwnImage.OPERATORS, warning -> {});
 
         var refusal =
-                catchThrowableOfType(UnusableDataDirException.class, () -> volumes.check(folders, false, id, servers));
+                catchThrowableOfType(UnusableDataDirException.class, () -> volumes.check(volumes.choose(List.of(folders), null), false, id, servers));
         var command = String.valueOf(refusal.getMessage())
                 .replaceFirst("(?s).*REGISTRY/tools:\\S+ ([^\n]*).*", "$1")
                 .replace(" /import/", " " + folder.resolve("import") + "/")
@@ -82,7 +83,7 @@ class ImportAdviceTest {
         Files.createDirectory(folders.log().resolve("quorate"));
         new Cli().ok(command.split(" ", -1));
 
-        var used = volumes.check(folders, false, id, servers);
+        var used = volumes.check(volumes.choose(List.of(folders), null), false, id, servers);
         assertThat(used.log()).isEqualTo(folders.log().resolve("quorate"));
         return used;
     }

@@ -7,6 +7,7 @@ import dev.quorate.cli.Main;
 import dev.quorate.ensemble.InProcessEnsemble;
 import dev.quorate.ensemble.container.DataFolders;
 import dev.quorate.ensemble.container.Mounts;
+import dev.quorate.ensemble.container.OwnImage;
 import dev.quorate.ensemble.container.Volumes;
 import dev.quorate.ensemble.container.ZooKeeperImport;
 import dev.quorate.ensemble.storage.DataDirImport;
@@ -105,7 +106,8 @@ class ZooKeeperImportTest {
     }
 
     private DataFolders check() throws IOException {
-        return new Volumes(mounts, true, warning -> {}).check(folders, false, 1, servers);
+        var volumes = new Volumes(mounts, OwnImage.DROP_IN, warning -> {});
+        return volumes.check(volumes.choose(List.of(folders), null), false, 1, servers);
     }
 
     private void assertServes(DataFolders used) throws Exception {

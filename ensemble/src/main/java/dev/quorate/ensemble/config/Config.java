@@ -27,7 +27,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param servers the {@code server.N} lines in the order of their ids; empty for a standalone member
  * @param sasl null if this member does not offer SASL
- * @param dropIn whether the member runs in the drop-in image
  * @param warnings problems that do not prevent a start, to be logged once logging is configured
  * @param safetyWarnings those of the warnings that are logged at every level
  * @param ignoredKeys the keys of ZooKeeper that are set and have no effect here
@@ -43,10 +42,20 @@ public record Config(
         TlsSettings tls,
         SecretFiles secrets,
         @Nullable SaslSettings sasl,
-        boolean dropIn,
+        Set<Imitation> imitations,
         List<String> warnings,
         Set<String> safetyWarnings,
         List<String> ignoredKeys) {
+
+    /** A behavior of ZooKeeper that a member has only on request. No key of zoo.cfg sets it. */
+    public enum Imitation {
+        /** The member runs on if another process has its admin port. */
+        OPTIONAL_ADMIN_PORT,
+        /** Members start without authenticating each other, unless that would defeat other authentication. */
+        OPTIONAL_PEER_AUTH,
+        /** The log has the lines of ZooKeeper's start that test code waits for. */
+        AWAITED_LOG_LINES
+    }
 
     /**
      * Identifies a member and its ensemble.
@@ -90,6 +99,10 @@ public record Config(
     /** Returns the value at start-up. {@link LiveSettings} has the current value of a live setting. */
     public <T> T get(Setting<T> setting) {
         return live.effective().get(setting);
+    }
+
+    public boolean has(Imitation imitation) {
+        return imitations.contains(imitation);
     }
 
     /** Describes the settings that an administrator looks for first, for the start-up log line. Has no secrets. */

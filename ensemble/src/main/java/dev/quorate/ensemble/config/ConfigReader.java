@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.config;
 
+import dev.quorate.ensemble.config.Config.Imitation;
 import dev.quorate.ensemble.member.client.admission.ClientLimits;
 import dev.quorate.ensemble.net.peer.TransportSettings;
 import dev.quorate.ensemble.net.tls.PortMode;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Builds a {@link Config} from a zoo.cfg and the environment, and checks the rules that span several settings. */
@@ -35,13 +37,13 @@ public final class ConfigReader {
     /** Null unless the variables of the images apply. */
     private final @Nullable InlineSecrets inline;
 
-    private final boolean dropIn;
+    private final Set<Imitation> imitations;
 
     private boolean peerAuthRequired = true;
     private boolean lacksPeerAuth;
 
     ConfigReader(ConfigFile file, Map<String, String> environment, @Nullable String bind) {
-        this(file, environment, bind, null, false);
+        this(file, environment, bind, null, Set.of());
     }
 
     public ConfigReader(
@@ -49,8 +51,8 @@ public final class ConfigReader {
             Map<String, String> environment,
             @Nullable String bind,
             @Nullable InlineSecrets inline,
-            boolean dropIn) {
-        this.dropIn = dropIn;
+            Set<Imitation> imitations) {
+        this.imitations = imitations;
         this.inline = inline;
         this.file = file;
         this.environment = environment;
@@ -112,7 +114,7 @@ public final class ConfigReader {
                 tls,
                 secrets,
                 sasl,
-                dropIn,
+                imitations,
                 file.warnings(),
                 file.safetyWarnings(),
                 file.ignoredKeys());
@@ -432,7 +434,7 @@ public final class ConfigReader {
             return null;
         }
         lacksPeerAuth = !authDisabled && !members.stream().allMatch(ServerLine::isLoopback);
-        if (lacksPeerAuth && dropIn && !asksForAuthentication(tls)) {
+        if (lacksPeerAuth && imitations.contains(Imitation.OPTIONAL_PEER_AUTH) && !asksForAuthentication(tls)) {
             file.safetyWarning(
                     "MEMBERS DO NOT AUTHENTICATE EACH OTHER: any process that reaches the peer port bypasses ACLs"
                             + " and tenants. Set " + ImageDemands.PEER_KEY + " to the same secret on all members");

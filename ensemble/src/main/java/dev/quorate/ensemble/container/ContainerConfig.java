@@ -7,7 +7,8 @@ import dev.quorate.ensemble.config.ConfigReader;
 import dev.quorate.ensemble.config.ConfigReview;
 import dev.quorate.ensemble.config.ScriptFlags;
 import dev.quorate.ensemble.config.TextFiles;
-import dev.quorate.ensemble.container.VariableTable.Image;
+import dev.quorate.ensemble.container.OwnImage.Trait;
+import dev.quorate.ensemble.container.VariableTable.Dialect;
 import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.tree.model.ServerLine;
 import java.io.IOException;
@@ -25,79 +26,53 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the configuration of a container that was started without arguments. It writes nothing. The first source that
- * exists applies:
+ * Finds the configuration of a container that was started without arguments. The first source that exists applies:
  *
  * <ol>
  *   <li>{@code /etc/quorate/zoo.cfg}, exactly as if it were the argument
  *   <li>a zoo.cfg where one of ZooKeeper's images expects it
  *   <li>the variables of those images, and their defaults
  * </ol>
- *
- * <p>The drop-in image knows more files, folders and variables. It refuses a container that would serve alone by
- * mistake, where the operator's image warns.
  */
 public final class ContainerConfig {
     private static final String ID = "QUORATE_ID";
     private static final String CLUSTER_ID = "QUORATE_CLUSTER_ID";
-
-    /** The drop-in image sets these for users' scripts, as the official image does, so they choose nothing. */
-    private static final Map<String, String> PRESET = Map.of(
-            VariableTable.CONF_DIR,
-            "/conf",
-            VariableTable.SCRIPT_CONF_DIR,
-            "/conf",
-            VariableTable.OLD_PORT,
-            "2181",
-            "ZOO_DATA_DIR",
-            "/data",
-            "ZOO_DATA_LOG_DIR",
-            "/datalog",
-            "ZOO_LOG_DIR",
-            "/logs",
-            "ZOO_USER",
-            "zookeeper");
 
     /**
      * What a member will open, before its volumes are checked.
      *
      * @param number the N of this member
      */
-    public record Plan(DataFolders folders, Mounts mounts, int number, List<ServerLine> servers) {}
+    public record Plan(Volumes.Choice choice, Mounts mounts, int number, List<ServerLine> servers) {
+        public DataFolders folders() {
+            return choice.chosen();
+        }
+    }
 
     private final Path root;
-    private final ImageLayouts layouts;
-    private final boolean dropIn;
+    private final OwnImage image;
     private final Path ownFile;
     private final Map<String, String> environment;
     /** Null if the container has, or must have, {@link #ownFile}. */
     private final @Nullable Translation translation;
 
     /** @param root the directory that stands for {@code /} */
-    ContainerConfig(Path root, Map<String, String> environment, boolean dropIn) {
+    ContainerConfig(Path root, Map<String, String> environment, OwnImage image) {
         this.root = root;
-        this.layouts = new ImageLayouts(root);
-        this.dropIn = dropIn;
+        this.image = image;
         this.environment = new HashMap<>(environment);
-        if (dropIn) {
-            this.environment.entrySet().removeAll(PRESET.entrySet());
-        }
+        this.environment.entrySet().removeAll(image.presets().entrySet());
         ownFile = root.resolve("etc/quorate/zoo.cfg");
         translation = isPresent(ownFile) || environment.containsKey(CLUSTER_ID) ? null : translateUnlessFileIsMissing();
     }
 
     public static ContainerConfig ofThisProcess() {
-        return new ContainerConfig(
-                Path.of("/"), System.getenv(), Boolean.parseBoolean(System.getProperty("quorate.dropIn")));
-    }
-
-    public boolean isDropIn() {
-        return dropIn;
+        return new ContainerConfig(Path.of("/"), System.getenv(), OwnImage.ofThisProcess());
     }
 
     /** A container that has only Quorate's own variables or folder was set up for a file, whose mount has failed. */
     private @Nullable Translation translateUnlessFileIsMissing() {
-        var translated = new Translation(environment, dropIn);
+        var translated = new Translation(environment, image);
         boolean expectsFile = isPresent(ownFile.resolveSibling(""))
                 || Stream.of(ID, "QUORATE_CLAIM_UID", "QUORATE_FOUNDED").anyMatch(environment::containsKey);
         return expectsFile && translated.variables().isEmpty() ? null : translated;
@@ -109,14 +84,30 @@ public final class ContainerConfig {
     }
 
     /** Returns whether the configuration comes only from variables and defaults. */
-    public boolean hasNoFile() {
+    boolean hasNoFile() {
         return translation != null
                 && mountedFile(translation).filter(file -> !isFragment(file)).isEmpty();
     }
 
+    /** Must be called before the member opens its data. It is the only method that writes. */
+    public void guardData(Config config) throws IOException {
+        var dataDir = config.get(Settings.DATA_DIR);
+        int listed = config.servers().size();
+        boolean mayHaveGrown = config.get(Settings.RECONFIG_ENABLED)
+                || !config.secrets().adminTokens().isEmpty();
+        if (translation != null && image.has(Trait.PREVENTS_SERVING_ALONE) && listed > 1 && !mayHaveGrown) {
+            MissingFileGuard.refuseDataOfSingleMember(dataDir);
+        }
+        if (hasNoFile()) {
+            MissingFileGuard.startWithoutFile(dataDir, listed);
+        } else {
+            MissingFileGuard.startWithFile(dataDir);
+        }
+    }
+
     /** Returns the JVM flags for the remote JMX that the variables ask for. */
     public List<String> jmxFlags() {
-        return dropIn ? RemoteJmx.flags(environment) : List.of();
+        return image.has(Trait.REPLACES_SCRIPTS) ? RemoteJmx.flags(environment) : List.of();
     }
 
     /** Returns the {@code -Xmx} flag that the variables ask for, with the precedence of bin/quorate-server. */
@@ -183,8 +174,8 @@ public final class ContainerConfig {
 
     /** Returns the user of the image that this container was written for. */
     public FolderOwner usualOwner(DataFolders folders) {
-        return folders.data().equals(layouts.bitnami().data())
-                        || (translation != null && translation.uses(Image.BITNAMI))
+        return folders.data().equals(ReplacedImage.BITNAMI.folders(root).data())
+                        || (translation != null && translation.uses(Dialect.BITNAMI))
                 ? FolderOwner.BITNAMI
                 : FolderOwner.OFFICIAL;
     }
@@ -193,18 +184,18 @@ public final class ContainerConfig {
             throws ConfigException, IOException {
         var file = file(variables, flags);
         var plan = plan(variables, file, mounts);
-        var used = new Volumes(mounts, dropIn, file::safetyWarning)
-                .check(plan.folders(), file.has(Settings.DATA_LOG_DIR), plan.number(), plan.servers());
+        var used = new Volumes(mounts, image, file::safetyWarning)
+                .check(plan.choice(), file.has(Settings.DATA_LOG_DIR), plan.number(), plan.servers());
         file.set(Settings.DATA_DIR.key(), used.data().toString());
         file.set(Settings.DATA_LOG_DIR.key(), used.log().toString());
 
         var resolved = new HashMap<>(environment);
         resolved.putAll(variables.variables());
         resolved.put(ID, Integer.toString(plan.number()));
-        if (dropIn) {
+        if (image.has(Trait.TOLERATES_IGNORED_SECURITY)) {
             IgnoredSecurity.removeDemands(file, variables, resolved);
         }
-        return new ConfigReader(file, resolved, bind, variables.secrets(), dropIn).read();
+        return new ConfigReader(file, resolved, bind, variables.secrets(), image.imitations()).read();
     }
 
     private ConfigFile file(Translation variables, Properties flags) throws ConfigException {
@@ -226,23 +217,24 @@ public final class ContainerConfig {
             file = new ConfigFile(mounted, scripts.below(flags));
             var listed = variables.serverLines();
             boolean wouldServeAlone = listed.size() > 1 && file.servers().isEmpty();
-            variables.yieldTo(file, mounted, dropIn && wouldServeAlone ? listed : Map.of());
-            if (wouldServeAlone && !dropIn) {
+            boolean addsMembers = wouldServeAlone && image.has(Trait.PREVENTS_SERVING_ALONE);
+            variables.yieldTo(file, mounted, addsMembers ? listed : Map.of());
+            if (wouldServeAlone && !addsMembers) {
                 file.safetyWarning("THIS MEMBER SERVES ALONE: " + mounted
-                        + " lists no members, and replaces the variable" + " that does");
+                        + " lists no members, and replaces the variable that does");
             }
         }
-        if (dropIn) {
+        if (image.has(Trait.TOLERATES_IGNORED_SECURITY)) {
             IgnoredSecurity.tolerate(file, variables);
         }
-        configFolders(variables).forEach(folder -> scripts.check(file, folder, flags));
+        filesWithScripts(variables).forEach(path -> scripts.check(file, path.resolveSibling(""), flags));
         return file;
     }
 
     private Plan plan(Translation variables, ConfigFile file, Mounts mounts) throws ConfigException {
-        var volumes = new Volumes(mounts, dropIn, file::safetyWarning);
-        var chosen = folders(file, variables, volumes);
-        var id = variables.memberId() == null ? storedId(chosen) : variables.memberId();
+        var volumes = new Volumes(mounts, image, file::safetyWarning);
+        var choice = folders(file, variables, volumes);
+        var id = variables.memberId() == null ? storedId(choice.chosen()) : variables.memberId();
         var servers = file.servers();
         file.throwProblems(); // a malformed list is not a missing one
         if (file.isFromVariables() && servers.isEmpty() && id != null && Integer.parseInt(id) > 1) {
@@ -251,7 +243,7 @@ public final class ContainerConfig {
         }
         if (servers.size() <= 1) {
             reportEnsembleSigns(file, variables, mounts);
-        } else if (id == null && dropIn && servers.stream().anyMatch(line -> line.number() == 1)) {
+        } else if (id == null && image.has(Trait.REPLACES_SCRIPTS) && servers.stream().anyMatch(line -> line.number() == 1)) {
             id = "1"; // as in the official image and Bitnami's
             file.warning("No variable and no myid file has this member's id, so it is 1");
         } else if (id == null) {
@@ -261,7 +253,7 @@ public final class ContainerConfig {
         int number = id != null
                 ? Integer.parseInt(id)
                 : servers.isEmpty() ? 1 : servers.getFirst().number();
-        return new Plan(chosen, mounts, number, servers);
+        return new Plan(choice, mounts, number, servers);
     }
 
     private void reportEnsembleSigns(ConfigFile file, Translation variables, Mounts mounts) {
@@ -271,7 +263,7 @@ public final class ContainerConfig {
             var cause = "This container seems to be meant for an ensemble, but the image does not read "
                     + String.join(", ", signs) + ". Set ZOO_MY_ID and ZOO_SERVERS, or mount /conf/zoo.cfg. For a"
                     + " standalone server, remove what is not read";
-            if (dropIn) {
+            if (image.has(Trait.PREVENTS_SERVING_ALONE)) {
                 file.problem(cause);
             } else {
                 file.safetyWarning("THIS MEMBER SERVES ALONE. " + cause);
@@ -279,22 +271,21 @@ public final class ContainerConfig {
         }
     }
 
-    private Stream<Path> configFolders(Translation variables) {
-        var given = Stream.of(VariableTable.SCRIPT_CONF_DIR, VariableTable.CONF_DIR)
+    /** Returns the files of the images whose scripts also read the environment files beside them. */
+    private List<Path> filesWithScripts(Translation variables) {
+        var official = Stream.of(VariableTable.SCRIPT_CONF_DIR, VariableTable.CONF_DIR)
                 .map(variables::value)
                 .filter(folder -> !folder.isEmpty())
-                .findFirst();
-        return Stream.of(root.resolve(given.orElse("conf")), root.resolve("opt/bitnami/zookeeper/conf"));
+                .map(folder -> root.resolve(folder, "zoo.cfg"))
+                .findFirst()
+                .orElse(ReplacedImage.OFFICIAL.configFile(root));
+        return List.of(official, ReplacedImage.BITNAMI.configFile(root));
     }
 
     /** A command may name the file that its image would have generated from the variables. Any other must exist. */
     private Optional<Path> mountedFile(Translation variables) {
-        var usual = new ArrayList<>(configFolders(variables)
-                .map(folder -> folder.resolve("zoo.cfg"))
-                .toList());
-        if (dropIn) {
-            usual.addAll(layouts.otherConfigFiles());
-        }
+        var usual = new ArrayList<>(filesWithScripts(variables));
+        image.filesOf().forEach(other -> other.homes(root).map(other::configFile).forEach(usual::add));
         var name = variables.value(VariableTable.SCRIPT_CONF_FILE);
         var named = usual.getFirst().resolveSibling(name);
         if (!name.isEmpty() && (isPresent(named) || !usual.contains(named))) {
@@ -306,7 +297,7 @@ public final class ContainerConfig {
     /** ZooKeeper cannot start without {@code dataDir}, so a script has appended such a file to the one it expected. */
     private boolean isFragment(Path file) {
         try {
-            return dropIn && !ConfigReview.lines(file).containsKey(Settings.DATA_DIR.key());
+            return image.has(Trait.REPLACES_SCRIPTS) && !ConfigReview.lines(file).containsKey(Settings.DATA_DIR.key());
         } catch (ConfigException reportedWhenItIsRead) {
             return false;
         }
@@ -314,67 +305,60 @@ public final class ContainerConfig {
 
     /** A plaintext port is added to a TLS port only where the image that the variables were written for has one. */
     private void addDefaults(ConfigFile file, Translation variables) {
-        if (!file.has(Settings.TICK_TIME_MS) && !variables.uses(Image.CONFLUENT)) {
+        if (!file.has(Settings.TICK_TIME_MS) && !variables.uses(Dialect.CONFLUENT)) {
             file.set(Settings.TICK_TIME_MS.key(), "2000");
         }
         List<ServerLine> servers = file.servers();
         boolean tlsOnly = file.parse(Settings.SECURE_CLIENT_PORT) >= 0
                 && !variables.isOn(VariableTable.CLIENT_TLS)
-                && (variables.uses(Image.CONFLUENT) || !servers.isEmpty());
+                && (variables.uses(Dialect.CONFLUENT) || !servers.isEmpty());
         boolean linesHavePorts = servers.stream().anyMatch(line -> line.clientPort() != 0 || line.tlsPort() != 0);
         if (!file.has(Settings.CLIENT_PORT) && !tlsOnly && !linesHavePorts) {
-            var port = variables.value(VariableTable.OLD_PORT);
-            file.set(Settings.CLIENT_PORT.key(), dropIn && !port.isEmpty() ? port : "2181");
+            var port = variables.option(VariableTable.OLD_PORT).orElse("2181");
+            file.set(Settings.CLIENT_PORT.key(), port);
         }
     }
 
-    private DataFolders folders(ConfigFile file, Translation variables, Volumes volumes) {
+    private Volumes.Choice folders(ConfigFile file, Translation variables, Volumes volumes) {
         var known = candidates(variables, volumes);
-        DataFolders folders;
-        if (file.has(Settings.DATA_DIR)) {
-            var data = file.parse(Settings.DATA_DIR);
-            var log = (data.equals(layouts.confluent().data()) ? layouts.confluent() : layouts.official()).log();
-            folders = new DataFolders(data, file.isFromVariables() ? log : data);
-        } else {
-            folders = volumes.choose(known);
-        }
-        if (file.has(Settings.DATA_LOG_DIR)) {
-            folders = new DataFolders(folders.data(), file.parse(Settings.DATA_LOG_DIR));
-        }
-        folders = volumes.withKeptData(folders);
-        volumes.warnOfUnusedVolumes(folders, dropIn ? known : layouts.others());
-        return folders;
+        var choice = volumes.choose(
+                file.has(Settings.DATA_DIR) ? List.of(configuredFolders(file)) : known,
+                file.has(Settings.DATA_LOG_DIR) ? file.parse(Settings.DATA_LOG_DIR) : null);
+        volumes.warnOfUnusedVolumes(
+                choice.chosen(),
+                image.has(Trait.DECLARES_VOLUMES) ? known : ReplacedImage.foldersOf(image.notSearched(), root));
+        return choice;
+    }
+
+    /** An image adds its own log folder to a data folder from a variable, but not to one from a file. */
+    private DataFolders configuredFolders(ConfigFile file) {
+        var data = file.parse(Settings.DATA_DIR);
+        var confluent = ReplacedImage.CONFLUENT.folders(root);
+        var usual = data.equals(confluent.data()) ? confluent : ReplacedImage.OFFICIAL.folders(root);
+        return new DataFolders(data, file.isFromVariables() ? usual.log() : data);
     }
 
     /** Returns the folders that may hold the data, the most likely first. */
     private List<DataFolders> candidates(Translation variables, Volumes volumes) {
         var all = new LinkedHashSet<DataFolders>();
-        if (variables.uses(Image.CONFLUENT)) {
-            all.add(layouts.confluent());
-        } else if (variables.uses(Image.BITNAMI)) {
-            all.add(layouts.bitnami());
+        if (variables.uses(Dialect.CONFLUENT)) {
+            all.add(ReplacedImage.CONFLUENT.folders(root));
+        } else if (variables.uses(Dialect.BITNAMI)) {
+            all.add(ReplacedImage.BITNAMI.folders(root));
         }
-        if (dropIn) {
-            all.addAll(List.of(layouts.bitnami(), layouts.confluent()));
-            all.addAll(layouts.others());
-            // This follows the others, because not every engine shows that its volumes are anonymous.
-            all.add(layouts.official());
-            var data = root.resolve(variables.value(VariableTable.CONFLUENT_DATA_DIR));
-            var log = variables.value(VariableTable.CONFLUENT_LOG_DIR);
-            if (volumes.isKept(data)
-                    && all.stream().noneMatch(layout -> layout.data().equals(data))) {
-                all.add(new DataFolders(data, log.isEmpty() ? data : root.resolve(log)));
-            }
-        }
-        all.addAll(List.of(layouts.official(), layouts.bitnami(), layouts.confluent()));
+        all.addAll(ReplacedImage.foldersOf(image.dataOf(), root));
+        var named = variables.option(VariableTable.CONFLUENT_DATA_DIR).map(root::resolve);
+        var log = variables.option(VariableTable.CONFLUENT_LOG_DIR);
+        named.filter(volumes::isKept)
+                .filter(data -> all.stream().map(DataFolders::data).noneMatch(data::equals))
+                .map(data -> new DataFolders(data, log.map(root::resolve).orElse(data)))
+                .ifPresent(all::add);
         return List.copyOf(all);
     }
 
-    /** A script writes {@code myid} where its own image keeps the data, which the drop-in image may not have chosen. */
+    /** A script writes {@code myid} where its own image keeps the data, which may not be the chosen folder. */
     private @Nullable String storedId(DataFolders chosen) {
-        var others = Stream.concat(
-                Stream.of(layouts.official(), layouts.bitnami(), layouts.confluent()), layouts.others().stream());
-        return Stream.concat(Stream.of(chosen), others.filter(layout -> dropIn))
+        return Stream.concat(Stream.of(chosen), ReplacedImage.foldersOf(image.idsOf(), root).stream())
                 .flatMap(layout -> Stream.ofNullable(storedId(layout.data())))
                 .findFirst()
                 .orElse(null);

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A {@code dataDir} with its {@code dataLogDir}, and what they hold. A directory that cannot be listed holds nothing.
@@ -19,6 +20,11 @@ public record DataFolders(Path data, Path log) {
 
     List<Path> both() {
         return Stream.of(data, log).distinct().toList();
+    }
+
+    /** @param other null to keep the folder */
+    DataFolders withLog(@Nullable Path other) {
+        return other == null ? this : new DataFolders(data, other);
     }
 
     DataFolders withoutLog() {

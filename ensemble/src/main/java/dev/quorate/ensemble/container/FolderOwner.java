@@ -78,7 +78,7 @@ public record FolderOwner(int uid, int gid) {
         }
     }
 
-    private static Path nearestExisting(Path folder) {
+    static Path nearestExisting(Path folder) {
         var existing = folder.toAbsolutePath();
         while (!Files.exists(existing) && existing.getParent() != null) {
             existing = existing.getParent();

@@ -14,9 +14,9 @@ import java.util.stream.Stream;
  * Writes the commands that convert ZooKeeper's data on a container's volumes. They change none of ZooKeeper's files.
  *
  * @param user {@code UID:GID} of the member
- * @param dropIn whether this is the drop-in image, which contains the tool and has made the folders writable
+ * @param hasTool whether this image contains the tool, and has made the folders writable
  */
-record ImportAdvice(Mounts mounts, DataFolders source, DataFolders target, String user, boolean dropIn) {
+record ImportAdvice(Mounts mounts, DataFolders source, DataFolders target, String user, boolean hasTool) {
     private static final String OWN_HOST = "THIS_HOST";
 
     String text(int number, List<ServerLine> servers) {
@@ -35,7 +35,7 @@ record ImportAdvice(Mounts mounts, DataFolders source, DataFolders target, Strin
     }
 
     String ending() {
-        return (dropIn ? "IMAGE is this image." : "REGISTRY is that of this image.")
+        return (hasTool ? "IMAGE is this image." : "REGISTRY is that of this image.")
                 + " Then start this container again. ZooKeeper's files stay unchanged.";
     }
 
@@ -103,10 +103,10 @@ record ImportAdvice(Mounts mounts, DataFolders source, DataFolders target, Strin
                 + mounts.dockerRun(Stream.concat(source.both().stream(), target.both().stream())
                         .toList());
         var createTarget = run + " busybox install -d -o " + user.replace(":", " -g ") + " " + words(target.both());
-        var tool = dropIn
+        var tool = hasTool
                 ? "--entrypoint quorate IMAGE"
                 : "REGISTRY/tools:" + BuildInfo.load().version();
-        return (dropIn ? "" : createTarget + "\n") + run + dockerOptions + " --user " + user + " " + tool + " "
+        return (hasTool ? "" : createTarget + "\n") + run + dockerOptions + " --user " + user + " " + tool + " "
                 + words(arguments);
     }
 

@@ -61,7 +61,7 @@ public final class Mounts {
         }
     }
 
-    public List<Path> mountPoints() {
+    List<Path> mountPoints() {
         return mounts.stream().map(Mount::target).toList();
     }
 

@@ -6,7 +6,8 @@ import dev.quorate.ensemble.config.ImageDemands;
 import dev.quorate.ensemble.config.InlineSecrets;
 import dev.quorate.ensemble.config.TextFiles;
 import dev.quorate.ensemble.config.UnsupportedSettings;
-import dev.quorate.ensemble.container.VariableTable.Image;
+import dev.quorate.ensemble.container.OwnImage.Trait;
+import dev.quorate.ensemble.container.VariableTable.Dialect;
 import dev.quorate.ensemble.container.VariableTable.Row;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -35,13 +37,14 @@ final class Translation {
     /** @param source the variable that the value comes from */
     private record Line(String source, String value) {}
 
-    private final boolean dropIn;
+    private final OwnImage image;
     private final List<Row> rows;
     private final Map<String, String> notUnderstood = new TreeMap<>();
     private final Map<String, String> variables = new TreeMap<>();
     private final Map<String, Line> defaults = new HashMap<>();
     private final Map<String, Line> lines = new HashMap<>();
     private final Map<String, Line> overrides = new HashMap<>();
+    private final Map<String, String> options = new HashMap<>();
     private final Map<String, String> users = new HashMap<>();
     private final List<String> problems = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
@@ -53,10 +56,10 @@ final class Translation {
     private @Nullable Line memberId;
     private @Nullable String peerKey;
 
-    Translation(Map<String, String> environment, boolean dropIn) {
-        this.dropIn = dropIn;
+    Translation(Map<String, String> environment, OwnImage image) {
+        this.image = image;
         rows = VariableTable.ROWS.stream()
-                .filter(row -> dropIn || row.image() != Image.DROP_IN)
+                .filter(row -> image.dialects().contains(row.dialect()))
                 .toList();
         // In this order, NAME_FILE follows NAME and replaces it.
         new TreeMap<>(environment).forEach((name, value) -> {
@@ -131,6 +134,15 @@ final class Translation {
         return variables.getOrDefault(name, "");
     }
 
+    /** Returns a variable that its row leaves to another class. Unlike {@link #value}, it omits an ignored one. */
+    Optional<String> option(String name) {
+        return Optional.ofNullable(options.get(name));
+    }
+
+    void setOption(String name, String value) {
+        options.put(name, value);
+    }
+
     /** A word that says neither yes nor no is a problem, because it may be meant to turn security on. */
     boolean isOn(String name) {
         if (!value(name).matches("(?i)yes|true|1|no|false|0|")) {
@@ -179,7 +191,7 @@ final class Translation {
         var noEffect = "The variable " + name + " is not known and has no effect";
         if (!SECURITY_NAME.matcher(name).matches() || value.matches("(?i)no|false|0|none")) {
             warn(noEffect);
-        } else if (dropIn && originalStarts()) {
+        } else if (image.has(Trait.TOLERATES_IGNORED_SECURITY) && originalStarts()) {
             securityWarnings.add(noEffect);
         } else {
             refuse("The variable " + name + " is not known, and may be meant to turn security on: use one from"
@@ -189,7 +201,7 @@ final class Translation {
 
     /** Bitnami's image does not start unless its variables ask for a login or waive it. */
     private boolean originalStarts() {
-        return !uses(Image.BITNAMI) || isOn(VariableTable.AUTH) || isOn(VariableTable.ANONYMOUS);
+        return !uses(Dialect.BITNAMI) || isOn(VariableTable.AUTH) || isOn(VariableTable.ANONYMOUS);
     }
 
     void ignore(String name) {
@@ -222,8 +234,8 @@ final class Translation {
         return servers;
     }
 
-    boolean uses(Image image) {
-        return variables.keySet().stream().map(this::row).anyMatch(row -> row != null && row.image() == image);
+    boolean uses(Dialect dialect) {
+        return variables.keySet().stream().map(this::row).anyMatch(row -> row != null && row.dialect() == dialect);
     }
 
     /** Returns null if no variable sets it. */

@@ -41,8 +41,8 @@ public final class VariableTable {
     /** Matches an address that contains the syntax of another image's list. */
     private static final String MIXED_SYNTAX = "(?s).*[=,\\s].*";
 
-    /** The image that defines a variable. */
-    enum Image {
+    /** The images that define a variable. */
+    enum Dialect {
         QUORATE,
         OFFICIAL,
         OFFICIAL_AND_BITNAMI,
@@ -64,7 +64,7 @@ public final class VariableTable {
      */
     record Row(
             String name,
-            Image image,
+            Dialect dialect,
             String meaning,
             @Nullable String needs,
             Rule rule) {
@@ -85,7 +85,7 @@ public final class VariableTable {
     }
 
     private static Section own() {
-        return new Section(Image.QUORATE)
+        return new Section(Dialect.QUORATE)
                 .add(
                         PEER_KEY,
                         "The secret with which members authenticate each other: at least 16 bytes, the same on all.",
@@ -94,7 +94,7 @@ public final class VariableTable {
     }
 
     private static Section official() {
-        return new Section(Image.OFFICIAL)
+        return new Section(Dialect.OFFICIAL)
                 .memberId("ZOO_MY_ID")
                 .add(
                         EXTRA,
@@ -119,7 +119,7 @@ public final class VariableTable {
     }
 
     private static Section shared() {
-        return new Section(Image.OFFICIAL_AND_BITNAMI)
+        return new Section(Dialect.OFFICIAL_AND_BITNAMI)
                 .add(
                         "ZOO_SERVERS",
                         "The members: `server.N=host:2888:3888;2181` words, or a list of `host:2888:3888`, each with an"
@@ -134,7 +134,7 @@ public final class VariableTable {
     }
 
     private static Section bitnami() {
-        return new Section(Image.BITNAMI)
+        return new Section(Dialect.BITNAMI)
                 .memberId("ZOO_SERVER_ID")
                 .key("ZOO_PORT_NUMBER", Settings.CLIENT_PORT)
                 .add(HEAP_MIB, "The largest heap in MiB, unless `JVMFLAGS` has `-Xmx`.", (to, name, value) -> {
@@ -167,7 +167,7 @@ public final class VariableTable {
     }
 
     private static Section bitnamiSecurity() {
-        return new Section(Image.BITNAMI)
+        return new Section(Dialect.BITNAMI)
                 .whenOn(AUTH, "Admits only clients that log in by SASL.", VariableTable::requireSasl)
                 .needing(AUTH)
                 .add(USERS, "The DIGEST-MD5 users, separated by commas.", (to, name, value) -> {})
@@ -209,7 +209,7 @@ public final class VariableTable {
     }
 
     private static Section confluent() {
-        return new Section(Image.CONFLUENT)
+        return new Section(Dialect.CONFLUENT)
                 .memberId("ZOOKEEPER_SERVER_ID")
                 .add(
                         "ZOOKEEPER_SERVERS",
@@ -239,7 +239,7 @@ public final class VariableTable {
     }
 
     private static Section dropIn() {
-        return new Section(Image.DROP_IN)
+        return new Section(Dialect.DROP_IN)
                 .add(
                         ZooKeeperImport.VARIABLE,
                         "`true` [converts ZooKeeper's data](../get-started/docker.md#keep-zookeepers-data) at the start.",
@@ -399,11 +399,11 @@ public final class VariableTable {
                 Map.of("all", "trace", "fatal", "error", "off", "error");
 
         private final List<Row> rows = new ArrayList<>();
-        private final Image image;
+        private final Dialect dialect;
         private @Nullable String needs;
 
-        Section(Image image) {
-            this.image = image;
+        Section(Dialect dialect) {
+            this.dialect = dialect;
         }
 
         /** Applies to the rows that follow. */
@@ -413,7 +413,7 @@ public final class VariableTable {
         }
 
         Section add(String name, String meaning, Rule rule) {
-            rows.add(new Row(name, image, meaning, needs, rule));
+            rows.add(new Row(name, dialect, meaning, needs, rule));
             return this;
         }
 
@@ -438,7 +438,7 @@ public final class VariableTable {
         }
 
         Section readElsewhere(String variable, String meaning) {
-            return add(variable, meaning, (to, name, value) -> {});
+            return add(variable, meaning, Translation::setOption);
         }
 
         Section memberId(String variable) {

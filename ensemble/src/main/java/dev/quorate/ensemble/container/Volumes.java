@@ -1,65 +1,67 @@
 package dev.quorate.ensemble.container;
 
+import dev.quorate.ensemble.container.FolderChoice.Fact;
+import dev.quorate.ensemble.container.OwnImage.Trait;
 import dev.quorate.ensemble.storage.UnusableDataDirException;
 import dev.quorate.ensemble.tree.model.ServerLine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Decides where a member keeps its data. It only reads. Existing data takes precedence over mounts, and mounts over
- * defaults, so that no data is left unnoticed. Each refusal is an {@link UnusableDataDirException} with the remedy.
+ * Observes a container's folders for the {@link FolderChoice}, and checks that a member may use the chosen ones. It only
+ * reads. Each refusal is an {@link UnusableDataDirException} with the remedy.
  */
 public final class Volumes {
     private static final Path THIS_PROCESS = Path.of("/proc/self");
 
+    /**
+     * @param chosen the folders as the replaced image names them, which may hold ZooKeeper's files
+     * @param used those that the member opens
+     */
+    public record Choice(DataFolders chosen, DataFolders used) {}
+
     private final Mounts mounts;
-    private final boolean dropIn;
+    private final OwnImage image;
     private final Consumer<String> warnings;
 
-    public Volumes(Mounts mounts, boolean dropIn, Consumer<String> warnings) {
+    public Volumes(Mounts mounts, OwnImage image, Consumer<String> warnings) {
         this.mounts = mounts;
-        this.dropIn = dropIn;
+        this.image = image;
         this.warnings = warnings;
     }
 
-    /** @param layouts the directories of ZooKeeper's images, the most likely first */
-    public DataFolders choose(List<DataFolders> layouts) {
-        var mounted = Stream.concat(
-                        layouts.stream().filter(layout -> dropIn && isKept(layout.data())),
-                        layouts.stream().filter(layout -> layout.both().stream().anyMatch(this::isKept)))
-                .toList();
-        // In the drop-in image, a volume that the user has mounted replaces the anonymous one.
-        var used = layouts.stream()
-                .filter(layout -> layout.hasAnyData() || logHoldsAll(layout))
-                .filter(layout -> !dropIn || mounted.isEmpty() || mounted.contains(layout))
-                .toList();
-        if (used.size() > 1) {
-            throw new UnusableDataDirException("Both " + used.get(0).data() + " and "
-                    + used.get(1).data() + " hold data. Unmount one of them, or choose one with ZOO_DATA_DIR.");
-        }
-        var anonymous = layouts.stream().filter(layout -> mounts.isOnVolume(layout.data()));
-        return Stream.concat(Stream.concat(used.stream(), mounted.stream()), anonymous)
-                .findFirst()
-                .orElse(layouts.getFirst());
+    /** The parameters are those of {@link FolderChoice#choose}. */
+    public Choice choose(List<DataFolders> candidates, @Nullable Path configuredLog) {
+        var observed = candidates.stream()
+                .flatMap(folders -> Stream.of(folders, folders.withLog(configuredLog)))
+                .flatMap(folders -> Stream.concat(folders.both().stream(), folders.imported().both().stream()))
+                .distinct()
+                .collect(Collectors.toMap(folder -> folder, this::observe));
+        return new FolderChoice(observed).choose(image, candidates, configuredLog);
     }
 
-    /** The drop-in image uses the log's folder for everything if only that is mounted. */
-    public DataFolders withKeptData(DataFolders chosen) {
-        boolean onlyLogIsKept = isKept(chosen.log()) && !isKept(chosen.data()) && !chosen.hasAnyData();
-        return logHoldsAll(chosen) || (dropIn && onlyLogIsKept) ? new DataFolders(chosen.log(), chosen.log()) : chosen;
-    }
-
-    private boolean logHoldsAll(DataFolders layout) {
-        return dropIn && !layout.hasMemberData() && new DataFolders(layout.log(), layout.log()).hasMemberData();
+    private Set<Fact> observe(Path folder) {
+        var content = new DataFolders(folder, folder);
+        return Stream.of(Fact.values())
+                .filter(fact -> switch (fact) {
+                    case MOUNTED -> mounts.isOnVolume(folder);
+                    case KEPT -> isKept(folder);
+                    case MEMBER_DATA -> content.hasMemberData();
+                    case SEPARATE_LOG -> content.hasSeparateLog();
+                    case ZOOKEEPER_DATA -> content.hasZooKeeperData();
+                })
+                .collect(Collectors.toSet());
     }
 
     /** Warns of a volume that was meant for the data, if the data goes elsewhere and is not kept. */
-    public void warnOfUnusedVolumes(DataFolders chosen, List<DataFolders> layouts) {
+    void warnOfUnusedVolumes(DataFolders chosen, List<DataFolders> layouts) {
         if (!isKept(chosen.data())) {
             layouts.stream()
                     .map(DataFolders::data)
@@ -69,43 +71,36 @@ public final class Volumes {
         }
     }
 
-    /** Returns whether the user has given the directory a volume. The drop-in image declares anonymous ones. */
-    public boolean isKept(Path directory) {
-        return dropIn ? mounts.isDurable(directory) : mounts.isOnVolume(directory);
+    /** Returns whether the user has given the directory a volume. */
+    boolean isKept(Path directory) {
+        return image.has(Trait.DECLARES_VOLUMES) ? mounts.isDurable(directory) : mounts.isOnVolume(directory);
     }
 
     /**
-     * Returns the directories that the member opens. A log directory without a volume of the user is not used, because
-     * the log would be lost with the container.
+     * Returns the directories that the member opens.
      *
      * @param logIsConfigured whether the user has named the log directory
      * @param number the N of this member
      * @param servers the members that are configured
      */
-    public DataFolders check(DataFolders chosen, boolean logIsConfigured, int number, List<ServerLine> servers)
+    public DataFolders check(Choice choice, boolean logIsConfigured, int number, List<ServerLine> servers)
             throws IOException {
+        var chosen = choice.chosen();
         boolean dataIsKept = isKept(chosen.data());
         boolean logIsKept = isKept(chosen.log());
-        boolean logIsMounted = mounts.isOnVolume(chosen.log());
-        if (logIsKept && !dataIsKept && !(dropIn && chosen.hasZooKeeperData())) {
+        if (logIsKept && !dataIsKept && !(image.has(Trait.HAS_TOOL) && chosen.hasZooKeeperData())) {
             throw new UnusableDataDirException(chosen.log() + " is on a volume, but " + chosen.data() + " is not."
                     + " The log is useless without the snapshots: mount a volume there too.");
         }
         if (!dataIsKept) {
-            warnings.accept(chosen.data() + " is not on a " + (dropIn ? "named volume or a host folder" : "volume")
+            warnings.accept(chosen.data() + " is not on a " + (image.has(Trait.DECLARES_VOLUMES) ? "named volume or a host folder" : "volume")
                     + ", so the data is lost when this container is removed");
         }
         var own = chosen.ofMember();
-        if (chosen.needsImport() && dropIn) {
-            throw new UnusableDataDirException(new ZooKeeperImport(mounts, chosen, number, servers).refusal());
-        }
         if (chosen.needsImport()) {
-            var source = logIsMounted ? chosen : chosen.withoutLog();
-            var advice = new ImportAdvice(mounts, source, source.imported(), user(), false).text(number, servers);
+            var conversion = new ZooKeeperImport(mounts, chosen, number, servers);
             throw new UnusableDataDirException(
-                    logIsMounted || chosen.both().size() == 1 || chosen.hasZooKeeperLog()
-                            ? advice
-                            : advice + "\n" + ImportAdvice.missingLog(chosen.log()));
+                    image.has(Trait.HAS_TOOL) ? conversion.refusal() : conversion.refusalWithoutTool());
         }
         if (chosen.hasNewerZooKeeperData()) {
             throw new UnusableDataDirException("ZooKeeper has written to "
@@ -117,22 +112,18 @@ public final class Volumes {
                             : list((own.hasSeparateLog() ? own : own.withoutLog()).both(), " and "))
                     + " away and import again.");
         }
-        boolean separateLog = own.hasMemberData() ? own.hasSeparateLog() : logIsKept;
-        if ((logIsKept || logIsConfigured) && !separateLog && chosen.both().size() > 1) {
+        var used = choice.used();
+        if ((logIsKept || logIsConfigured) && used.both().size() < chosen.both().size()) {
             warnings.accept(chosen.log() + (logIsKept ? " was added later" : " is not on a volume")
                     + ", so the log stays in " + own.data());
         }
-        var used = separateLog ? own : own.withoutLog();
         checkWritable(used);
         return used;
     }
 
     private void checkWritable(DataFolders folders) throws IOException {
         for (var folder : folders.both()) {
-            Path existing = folder.toAbsolutePath();
-            while (!Files.exists(existing) && existing.getParent() != null) {
-                existing = existing.getParent();
-            }
+            Path existing = FolderOwner.nearestExisting(folder);
             if (!mounts.isOnVolume(folder) && !Files.isWritable(existing)) {
                 throw new UnusableDataDirException(
                         "User " + user() + " cannot write " + folder + ", which is not on a volume: mount one there.");

@@ -70,6 +70,16 @@ public record ZooKeeperImport(Mounts mounts, DataFolders folders, int number, Li
         return advice.beginning() + "\n" + remedy;
     }
 
+    /** Like {@link #refusal}, for an image that leaves the conversion to the tools image. */
+    String refusalWithoutTool() throws IOException {
+        boolean logIsMounted = mounts.isOnVolume(folders.log());
+        var source = logIsMounted ? folders : folders.withoutLog();
+        var advice = new ImportAdvice(mounts, source, source.imported(), Volumes.user(), false).text(number, servers);
+        return logIsMounted || folders.both().size() == 1 || folders.hasZooKeeperLog()
+                ? advice
+                : advice + "\n" + ImportAdvice.missingLog(folders.log());
+    }
+
     /** Only a server that runs ZooKeeper's quorum protocol writes this file. */
     private boolean lacksMembers() {
         return servers.isEmpty() && Files.exists(folders.data().resolve("version-2/currentEpoch"));

@@ -306,8 +306,16 @@ class DropInConfigTest {
     }
 
     @Test
+    void zooKeeperIsImitatedUnlessTheContainerHasQuoratesOwnFile() throws Exception {
+        assertThat(dropIn().imitations()).containsOnly(Config.Imitation.values());
+        assertThat(operatorsImage().imitations()).isEmpty();
+        write("etc/quorate/zoo.cfg", "clientPort=2181\ndataDir=" + mount("data"));
+        assertThat(dropIn().imitations()).isEmpty();
+    }
+
+    @Test
     void jmxVariablesBecomeFlags() {
-        assertThat(container(true, "KAFKA_JMX_PORT=9101", "KAFKA_JMX_HOSTNAME=zk", "JMXAUTH=true")
+        assertThat(container(OwnImage.DROP_IN, "KAFKA_JMX_PORT=9101", "KAFKA_JMX_HOSTNAME=zk", "JMXAUTH=true")
                         .jmxFlags())
                 .containsExactly(
                         "-Dcom.sun.management.jmxremote.authenticate=true",
@@ -315,12 +323,12 @@ class DropInConfigTest {
                         "-Dcom.sun.management.jmxremote.rmi.port=9101",
                         "-Dcom.sun.management.jmxremote.ssl=false",
                         "-Djava.rmi.server.hostname=zk");
-        assertThat(container(true, "JVMFLAGS=-Dcom.sun.management.jmxremote.port=")
+        assertThat(container(OwnImage.DROP_IN, "JVMFLAGS=-Dcom.sun.management.jmxremote.port=")
                         .jmxFlags())
                 .isEmpty();
-        assertThat(container(true, "JMXPORT=9101", "JMXDISABLE=true").jmxFlags())
+        assertThat(container(OwnImage.DROP_IN, "JMXPORT=9101", "JMXDISABLE=true").jmxFlags())
                 .isEmpty();
-        assertThat(container(false, "JMXPORT=9101").jmxFlags()).isEmpty();
+        assertThat(container(OwnImage.OPERATORS, "JMXPORT=9101").jmxFlags()).isEmpty();
     }
 
     private void assertFolders(Config config, String data, String log) {
@@ -346,19 +354,19 @@ class DropInConfigTest {
         return Files.writeString(root.resolve(path), text);
     }
 
-    private ContainerConfig container(boolean dropIn, String... variables) {
+    private ContainerConfig container(OwnImage image, String... variables) {
         var environment = new HashMap<String, String>();
         for (var variable : variables) {
             environment.put(variable.replaceFirst("=.*", ""), variable.substring(variable.indexOf('=') + 1));
         }
-        return new ContainerConfig(root, environment, dropIn);
+        return new ContainerConfig(root, environment, image);
     }
 
     private Config dropIn(String... variables) throws ConfigException, IOException {
-        return container(true, variables).load(new Mounts(mountInfo));
+        return container(OwnImage.DROP_IN, variables).load(new Mounts(mountInfo));
     }
 
     private Config operatorsImage(String... variables) throws ConfigException, IOException {
-        return container(false, variables).load(new Mounts(mountInfo));
+        return container(OwnImage.OPERATORS, variables).load(new Mounts(mountInfo));
     }
 }

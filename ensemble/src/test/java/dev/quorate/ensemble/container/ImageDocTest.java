@@ -2,7 +2,7 @@ package dev.quorate.ensemble.container;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.ensemble.container.VariableTable.Image;
+import dev.quorate.ensemble.container.VariableTable.Dialect;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,15 +29,15 @@ class ImageDocTest {
 
     private static String tables() {
         var text = new StringBuilder();
-        for (var image : Image.values()) {
-            text.append("### ").append(title(image)).append("\n\n| Variable | Effect |\n|---|---|\n");
+        for (var dialect : Dialect.values()) {
+            text.append("### ").append(title(dialect)).append("\n\n| Variable | Effect |\n|---|---|\n");
             var namesByEffect = new LinkedHashMap<String, String>();
             String effect = "";
             for (var row : VariableTable.ROWS) {
                 if (!row.meaning().equals("The same.")) {
                     effect = row.meaning() + (row.needs() == null ? "" : " Needs `" + row.needs() + "`.");
                 }
-                if (row.image() == image) {
+                if (row.dialect() == dialect) {
                     namesByEffect.merge(effect, "`" + row.name() + "`", (earlier, name) -> earlier + ", " + name);
                 }
             }
@@ -47,8 +47,8 @@ class ImageDocTest {
         return text.toString();
     }
 
-    private static String title(Image image) {
-        return switch (image) {
+    private static String title(Dialect dialect) {
+        return switch (dialect) {
             case QUORATE -> "Quorate's own";
             case OFFICIAL -> "The official image";
             case OFFICIAL_AND_BITNAMI -> "The official image and Bitnami's";
