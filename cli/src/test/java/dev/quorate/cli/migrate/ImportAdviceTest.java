@@ -71,10 +71,11 @@ class ImportAdviceTest {
         var log = Files.createDirectories(folders.log().resolve("version-2"));
         Files.move(written.file("log.100000001"), log.resolve("log.100000001"));
         var mountInfo = "1 0 8:1 /data " + folders.data() + " rw\n2 0 8:1 /log " + folders.log() + " rw\n";
-        var volumes = new Volumes(new Mounts(mountInfo), OwnImage.OPERATORS, warning -> {});
+        var volumes = new Volumes(new Mounts(mountInfo), OwnImage.ENSEMBLE, warning -> {});
 
-        var refusal =
-                catchThrowableOfType(UnusableDataDirException.class, () -> volumes.check(volumes.choose(List.of(folders), null), false, id, servers));
+        var refusal = catchThrowableOfType(
+                UnusableDataDirException.class,
+                () -> volumes.check(volumes.choose(List.of(folders), null), false, id, servers));
         var command = String.valueOf(refusal.getMessage())
                 .replaceFirst("(?s).*REGISTRY/tools:\\S+ ([^\n]*).*", "$1")
                 .replace(" /import/", " " + folder.resolve("import") + "/")

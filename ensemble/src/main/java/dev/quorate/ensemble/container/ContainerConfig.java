@@ -243,7 +243,9 @@ public final class ContainerConfig {
         }
         if (servers.size() <= 1) {
             reportEnsembleSigns(file, variables, mounts);
-        } else if (id == null && image.has(Trait.REPLACES_SCRIPTS) && servers.stream().anyMatch(line -> line.number() == 1)) {
+        } else if (id == null
+                && image.has(Trait.REPLACES_SCRIPTS)
+                && servers.stream().anyMatch(line -> line.number() == 1)) {
             id = "1"; // as in the official image and Bitnami's
             file.warning("No variable and no myid file has this member's id, so it is 1");
         } else if (id == null) {
@@ -285,7 +287,8 @@ public final class ContainerConfig {
     /** A command may name the file that its image would have generated from the variables. Any other must exist. */
     private Optional<Path> mountedFile(Translation variables) {
         var usual = new ArrayList<>(filesWithScripts(variables));
-        image.filesOf().forEach(other -> other.homes(root).map(other::configFile).forEach(usual::add));
+        image.fileSources()
+                .forEach(other -> other.homes(root).map(other::configFile).forEach(usual::add));
         var name = variables.value(VariableTable.SCRIPT_CONF_FILE);
         var named = usual.getFirst().resolveSibling(name);
         if (!name.isEmpty() && (isPresent(named) || !usual.contains(named))) {
@@ -297,7 +300,8 @@ public final class ContainerConfig {
     /** ZooKeeper cannot start without {@code dataDir}, so a script has appended such a file to the one it expected. */
     private boolean isFragment(Path file) {
         try {
-            return image.has(Trait.REPLACES_SCRIPTS) && !ConfigReview.lines(file).containsKey(Settings.DATA_DIR.key());
+            return image.has(Trait.REPLACES_SCRIPTS)
+                    && !ConfigReview.lines(file).containsKey(Settings.DATA_DIR.key());
         } catch (ConfigException reportedWhenItIsRead) {
             return false;
         }
@@ -346,7 +350,7 @@ public final class ContainerConfig {
         } else if (variables.uses(Dialect.BITNAMI)) {
             all.add(ReplacedImage.BITNAMI.folders(root));
         }
-        all.addAll(ReplacedImage.foldersOf(image.dataOf(), root));
+        all.addAll(ReplacedImage.foldersOf(image.dataSources(), root));
         var named = variables.option(VariableTable.CONFLUENT_DATA_DIR).map(root::resolve);
         var log = variables.option(VariableTable.CONFLUENT_LOG_DIR);
         named.filter(volumes::isKept)
@@ -358,7 +362,7 @@ public final class ContainerConfig {
 
     /** A script writes {@code myid} where its own image keeps the data, which may not be the chosen folder. */
     private @Nullable String storedId(DataFolders chosen) {
-        return Stream.concat(Stream.of(chosen), ReplacedImage.foldersOf(image.idsOf(), root).stream())
+        return Stream.concat(Stream.of(chosen), ReplacedImage.foldersOf(image.idSources(), root).stream())
                 .flatMap(layout -> Stream.ofNullable(storedId(layout.data())))
                 .findFirst()
                 .orElse(null);

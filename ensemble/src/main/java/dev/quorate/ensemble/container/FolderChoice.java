@@ -52,7 +52,9 @@ record FolderChoice(Map<Path, Set<Fact>> observed) {
 
     /** A volume of the user replaces the image's own, even if that holds data. */
     private DataFolders volumesFirst(List<DataFolders> candidates) {
-        var kept = candidates.stream().filter(folders -> either(folders, Fact.KEPT)).toList();
+        var kept = candidates.stream()
+                .filter(folders -> either(folders, Fact.KEPT))
+                .toList();
         return onlyOne(kept.isEmpty() ? candidates : kept, folders -> hasData(folders) || logFolderHoldsAll(folders))
                 .or(() -> first(candidates, folders -> is(folders.data(), Fact.KEPT)))
                 .or(() -> first(candidates, folders -> is(folders.log(), Fact.KEPT)))
@@ -72,6 +74,7 @@ record FolderChoice(Map<Path, Set<Fact>> observed) {
         return is(folders.log(), Fact.MEMBER_DATA) && !is(folders.data(), Fact.MEMBER_DATA);
     }
 
+    /** Must agree with {@link DataFolders#hasAnyData}, which reads the disk. */
     private boolean hasData(DataFolders folders) {
         return is(folders.data(), Fact.MEMBER_DATA)
                 || is(folders.imported().data(), Fact.MEMBER_DATA)

@@ -19,16 +19,16 @@ import java.util.Set;
  *
  * @param dialects the variables that it reads
  * @param presets the variables that it sets for users' scripts, which therefore choose nothing
- * @param dataOf the images in whose folders it looks for data and volumes, in this order
- * @param filesOf the images whose configuration files it reads, after the official image's and Bitnami's
- * @param idsOf the images in whose folders it looks for a script's {@code myid}, after the chosen folder
+ * @param dataSources the images in whose folders it looks for data and volumes, in this order
+ * @param fileSources the images whose configuration files it reads, after the official image's and Bitnami's
+ * @param idSources the images in whose folders it looks for a script's {@code myid}, after the chosen folder
  */
 public record OwnImage(
         Set<Dialect> dialects,
         Map<String, String> presets,
-        List<ReplacedImage> dataOf,
-        List<ReplacedImage> filesOf,
-        List<ReplacedImage> idsOf,
+        List<ReplacedImage> dataSources,
+        List<ReplacedImage> fileSources,
+        List<ReplacedImage> idSources,
         Set<Imitation> imitations,
         Set<Trait> traits) {
 
@@ -45,12 +45,13 @@ public record OwnImage(
         PREVENTS_SERVING_ALONE
     }
 
-    public static final OwnImage OPERATORS = new OwnImage(
+    /** The image that the operator runs. */
+    public static final OwnImage ENSEMBLE = new OwnImage(
             EnumSet.complementOf(EnumSet.of(Dialect.DROP_IN)),
             /* presets= */ Map.of(),
-            /* dataOf= */ List.of(OFFICIAL, BITNAMI, CONFLUENT),
-            /* filesOf= */ List.of(),
-            /* idsOf= */ List.of(),
+            /* dataSources= */ List.of(OFFICIAL, BITNAMI, CONFLUENT),
+            /* fileSources= */ List.of(),
+            /* idSources= */ List.of(),
             /* imitations= */ Set.of(),
             /* traits= */ Set.of());
 
@@ -65,14 +66,14 @@ public record OwnImage(
                     Map.entry("ZOO_LOG_DIR", "/logs"),
                     Map.entry("ZOO_USER", "zookeeper")),
             // The official folders are last, because not every engine shows that their volumes are anonymous.
-            /* dataOf= */ List.of(BITNAMI, CONFLUENT, DEBEZIUM, WURSTMEISTER, SAMPLE, OFFICIAL),
-            /* filesOf= */ List.of(CONFLUENT, DEBEZIUM, WURSTMEISTER),
-            /* idsOf= */ List.of(ReplacedImage.values()),
+            /* dataSources= */ List.of(BITNAMI, CONFLUENT, DEBEZIUM, WURSTMEISTER, SAMPLE, OFFICIAL),
+            /* fileSources= */ List.of(CONFLUENT, DEBEZIUM, WURSTMEISTER),
+            /* idSources= */ List.of(ReplacedImage.values()),
             Set.of(Imitation.values()),
             Set.of(Trait.values()));
 
     static OwnImage ofThisProcess() {
-        return Boolean.parseBoolean(System.getProperty("quorate.dropIn")) ? DROP_IN : OPERATORS;
+        return Boolean.parseBoolean(System.getProperty("quorate.dropIn")) ? DROP_IN : ENSEMBLE;
     }
 
     boolean has(Trait trait) {
@@ -80,6 +81,6 @@ public record OwnImage(
     }
 
     List<ReplacedImage> notSearched() {
-        return List.copyOf(EnumSet.complementOf(EnumSet.copyOf(dataOf)));
+        return List.copyOf(EnumSet.complementOf(EnumSet.copyOf(dataSources)));
     }
 }

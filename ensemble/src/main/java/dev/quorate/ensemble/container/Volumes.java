@@ -23,9 +23,9 @@ public final class Volumes {
 
     /**
      * @param chosen the folders as the replaced image names them, which may hold ZooKeeper's files
-     * @param used those that the member opens
+     * @param opened those that the member opens
      */
-    public record Choice(DataFolders chosen, DataFolders used) {}
+    public record Choice(DataFolders chosen, DataFolders opened) {}
 
     private final Mounts mounts;
     private final OwnImage image;
@@ -93,7 +93,8 @@ public final class Volumes {
                     + " The log is useless without the snapshots: mount a volume there too.");
         }
         if (!dataIsKept) {
-            warnings.accept(chosen.data() + " is not on a " + (image.has(Trait.DECLARES_VOLUMES) ? "named volume or a host folder" : "volume")
+            warnings.accept(chosen.data() + " is not on a "
+                    + (image.has(Trait.DECLARES_VOLUMES) ? "named volume or a host folder" : "volume")
                     + ", so the data is lost when this container is removed");
         }
         var own = chosen.ofMember();
@@ -112,7 +113,7 @@ public final class Volumes {
                             : list((own.hasSeparateLog() ? own : own.withoutLog()).both(), " and "))
                     + " away and import again.");
         }
-        var used = choice.used();
+        var used = choice.opened();
         if ((logIsKept || logIsConfigured) && used.both().size() < chosen.both().size()) {
             warnings.accept(chosen.log() + (logIsKept ? " was added later" : " is not on a volume")
                     + ", so the log stays in " + own.data());

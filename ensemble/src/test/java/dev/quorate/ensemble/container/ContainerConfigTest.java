@@ -118,7 +118,7 @@ class ContainerConfigTest {
         "4LW_COMMANDS_WHITELIST, 4lw.commands.whitelist"
     })
     void confluentNamesFindTheirKeys(String name, String key) throws Exception {
-        var file = new Translation(Map.of("ZOOKEEPER_" + name, "x"), OwnImage.OPERATORS).toFile(new Properties());
+        var file = new Translation(Map.of("ZOOKEEPER_" + name, "x"), OwnImage.ENSEMBLE).toFile(new Properties());
         assertThat(file.lines()).containsOnly(Map.entry(key, "x"));
     }
 
@@ -376,7 +376,7 @@ class ContainerConfigTest {
         for (var variable : variables) {
             environment.put(variable.replaceFirst("=.*", ""), variable.substring(variable.indexOf('=') + 1));
         }
-        return new ContainerConfig(root, environment, OwnImage.OPERATORS);
+        return new ContainerConfig(root, environment, OwnImage.ENSEMBLE);
     }
 
     private Config load(String... variables) throws ConfigException, IOException {

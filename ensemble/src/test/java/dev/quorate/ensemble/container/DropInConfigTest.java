@@ -326,9 +326,10 @@ class DropInConfigTest {
         assertThat(container(OwnImage.DROP_IN, "JVMFLAGS=-Dcom.sun.management.jmxremote.port=")
                         .jmxFlags())
                 .isEmpty();
-        assertThat(container(OwnImage.DROP_IN, "JMXPORT=9101", "JMXDISABLE=true").jmxFlags())
+        assertThat(container(OwnImage.DROP_IN, "JMXPORT=9101", "JMXDISABLE=true")
+                        .jmxFlags())
                 .isEmpty();
-        assertThat(container(OwnImage.OPERATORS, "JMXPORT=9101").jmxFlags()).isEmpty();
+        assertThat(container(OwnImage.ENSEMBLE, "JMXPORT=9101").jmxFlags()).isEmpty();
     }
 
     private void assertFolders(Config config, String data, String log) {
@@ -367,6 +368,6 @@ class DropInConfigTest {
     }
 
     private Config operatorsImage(String... variables) throws ConfigException, IOException {
-        return container(OwnImage.OPERATORS, variables).load(new Mounts(mountInfo));
+        return container(OwnImage.ENSEMBLE, variables).load(new Mounts(mountInfo));
     }
 }

@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests which folders each image opens. A changed row means that an existing container may not find its data. */
+/**
+ * Tests which folders each image chooses. A changed row means that an existing container may not find its data.
+ * {@link Volumes#check} may still refuse a choice, such as a log that is kept without its data.
+ */
 class FolderChoiceTest {
     private static final List<DataFolders> CANDIDATES =
             List.of(new DataFolders(Path.of("a"), Path.of("a-log")), new DataFolders(Path.of("b"), Path.of("b-log")));
@@ -60,14 +63,14 @@ class FolderChoiceTest {
             observed.computeIfAbsent(Path.of(parts[0]), folder -> EnumSet.noneOf(Fact.class))
                     .add(Fact.valueOf(parts[1]));
         }
-        assertThat(Stream.of(OwnImage.OPERATORS, OwnImage.DROP_IN))
+        assertThat(Stream.of(OwnImage.ENSEMBLE, OwnImage.DROP_IN))
                 .map(image -> used(new FolderChoice(observed), image, log))
                 .containsExactly(operators, dropIn);
     }
 
     private static String used(FolderChoice choice, OwnImage image, @Nullable Path log) {
         try {
-            var used = choice.choose(image, CANDIDATES, log).used();
+            var used = choice.choose(image, CANDIDATES, log).opened();
             return used.both().stream().map(Path::toString).collect(Collectors.joining(" "));
         } catch (UnusableDataDirException refused) {
             assertThat(refused).hasMessageStartingWith("Both a and b hold data");
