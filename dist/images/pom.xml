@@ -25,10 +25,6 @@
     <!-- For the training runs. -->
     <dependency>
       <groupId>dev.quorate</groupId>
-      <artifactId>testkit</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.quorate</groupId>
       <artifactId>admin-api</artifactId>
     </dependency>
     <dependency>
@@ -50,6 +46,11 @@
       <groupId>dev.quorate</groupId>
       <artifactId>cli</artifactId>
       <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.quorate</groupId>
+      <artifactId>testkit</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.awaitility</groupId>

@@ -1,23 +1,14 @@
 package dev.quorate.images;
 
-import dev.quorate.testkit.ChildProcess;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Callable;
 
 /**
  * Creates the JDK's ahead-of-time cache for a program: the classes that a training run has used, loaded and linked, and
  * the profiles of its hot methods. No two runs produce the same bytes.
  */
 final class AotCache {
-    /** The time for each step of a training run, which is generous for an overloaded build machine. */
-    static final Duration STEP_LIMIT = Duration.ofMinutes(5);
-
-    private static final int POLL_MS = 100;
-
     /**
      * This code is hot in a training run, because that has no cache. A JVM compiles at its start what the training run
      * has compiled, so the run must not compile it.
@@ -65,36 +56,7 @@ final class AotCache {
         }
         training.run(recorded, Files.createDirectory(work.resolve("training")));
         var create = portable.with("-XX:AOTMode=create", "-XX:AOTCache=" + cache);
-        run(create.command(), work.resolve("create.log"));
+        new TrainingProcess(create.command(), work.resolve("create.log")).awaitSuccess();
         Files.delete(recording);
-    }
-
-    /** Runs a command that must succeed. */
-    static void run(ProcessBuilder command, Path log) throws IOException {
-        awaitSuccess(new ChildProcess(command, log), "The JVM with the log " + log);
-    }
-
-    /** Waits for a condition that needs the process to be running. */
-    static void await(ChildProcess process, String what, Callable<Boolean> condition) throws Exception {
-        long deadlineNs = System.nanoTime() + STEP_LIMIT.toNanos();
-        while (!condition.call()) {
-            if (!process.isAlive() || System.nanoTime() - deadlineNs > 0) {
-                throw failure("The training run has waited in vain for " + what, process);
-            }
-            Thread.sleep(POLL_MS);
-        }
-    }
-
-    /** Waits for the process to exit with code 0. */
-    static void awaitSuccess(ChildProcess process, String name) {
-        process.awaitExit(STEP_LIMIT);
-        if (process.exitCode() != 0) {
-            throw failure(name + " exited with code " + process.exitCode(), process);
-        }
-    }
-
-    private static IllegalStateException failure(String what, ChildProcess process) {
-        return new IllegalStateException(
-                what + ":\n" + process.logTail() + "\nTo build without training runs, pass -DREPRODUCIBLE=true.");
     }
 }

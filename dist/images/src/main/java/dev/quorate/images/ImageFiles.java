@@ -50,7 +50,8 @@ public record ImageFiles(
             // The default archive is the launcher's. A JVM loads all classes of its cache, so that one is small.
             AotCache.write(
                     staged.program("dev.quorate.ensemble.LauncherTraining"),
-                    (recorded, folder) -> AotCache.run(recorded.command("--container"), folder.resolve("log")),
+                    (recorded, folder) ->
+                            new TrainingProcess(recorded.command("--container"), folder.resolve("log")).awaitSuccess(),
                     staged.archive(),
                     work.resolve("launcher"));
             ServerTraining.writeCache(

@@ -1,7 +1,6 @@
 package dev.quorate.images;
 
 import dev.quorate.admin.Routes;
-import dev.quorate.testkit.MemberPorts;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -26,7 +25,7 @@ final class ServerTraining {
     /** @param server runs the members that are not recorded */
     private static void run(Program server, Program recorded, Path work) throws Exception {
         var quick = server.with("-Xmx256m", "-XX:TieredStopAtLevel=1");
-        var ports = Stream.generate(MemberPorts::allocate).limit(MEMBERS).toList();
+        var ports = TrainingPorts.allocate(MEMBERS);
         try (var trainee = new TrainingMember(work, 1, ports);
                 var second = new TrainingMember(work, 2, ports);
                 var third = new TrainingMember(work, 3, ports)) {

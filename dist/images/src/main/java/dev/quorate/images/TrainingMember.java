@@ -1,12 +1,11 @@
 package dev.quorate.images;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.quorate.admin.Routes;
-import dev.quorate.testkit.ChildProcess;
-import dev.quorate.testkit.MemberPorts;
-import dev.quorate.testkit.RawClient;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,11 +19,11 @@ final class TrainingMember implements AutoCloseable {
     private static final int PROBE_TIMEOUT_MS = 2_000;
 
     private final Path folder;
-    private final MemberPorts ports;
-    private @Nullable ChildProcess process;
+    private final TrainingPorts ports;
+    private @Nullable TrainingProcess process;
 
     /** @param all the ports of all members, in the order of their ids */
-    TrainingMember(Path work, int id, List<MemberPorts> all) throws IOException {
+    TrainingMember(Path work, int id, List<TrainingPorts> all) throws IOException {
         folder = work.resolve("member-" + id);
         ports = all.get(id - 1);
         var data = Files.createDirectories(folder.resolve("data"));
@@ -45,26 +44,24 @@ final class TrainingMember implements AutoCloseable {
     void start(Program server) throws IOException {
         var command = server.with("-Dquorate.bind=" + HOST)
                 .command(folder.resolve("zoo.cfg").toString());
-        process = new ChildProcess(command, folder.resolve("log"));
+        process = new TrainingProcess(command, folder.resolve("log"));
     }
 
-    /** Shuts the member down gracefully. A recording JVM writes its data as it exits. */
-    void stop() {
-        running().terminate();
-        AotCache.awaitSuccess(running(), "A member of the training run");
+    void stop() throws IOException, InterruptedException {
+        running().stop();
     }
 
     boolean leads() {
-        return mode().equals("leader");
+        return srvr().contains("Mode: leader");
     }
 
     void awaitServing() throws Exception {
-        AotCache.await(running(), "a member to serve", () -> !mode().isEmpty());
+        running().await("a member to serve", () -> srvr().contains("Mode: "));
     }
 
     /** Asks the leader to hand over until this member leads. It must be the only other running member. */
     void takeOverFrom(TrainingMember leader) throws Exception {
-        AotCache.await(running(), "a member to lead", () -> {
+        running().await("a member to lead", () -> {
             if (leader.leads()) {
                 leader.request("POST", Routes.HAND_OVER);
             }
@@ -72,9 +69,20 @@ final class TrainingMember implements AutoCloseable {
         });
     }
 
-    private String mode() {
-        return RawClient.mode(new InetSocketAddress(InetAddress.getLoopbackAddress(), ports.client()), PROBE_TIMEOUT_MS)
-                .orElse("");
+    private String srvr() {
+        try {
+            return ask(ports.client(), "srvr", PROBE_TIMEOUT_MS);
+        } catch (IOException notListening) {
+            return "";
+        }
+    }
+
+    private static String ask(int port, String request, int timeoutMs) throws IOException {
+        try (var socket = new Socket(InetAddress.ofLiteral(HOST), port)) {
+            socket.setSoTimeout(timeoutMs);
+            socket.getOutputStream().write(request.getBytes(UTF_8));
+            return new String(socket.getInputStream().readAllBytes(), UTF_8);
+        }
     }
 
     String clientAddress() {
@@ -91,14 +99,14 @@ final class TrainingMember implements AutoCloseable {
 
     /** Sends a request to the admin port, and discards the response. */
     void request(String method, String route) throws IOException {
-        RawClient.ask(
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), ports.admin()),
+        ask(
+                ports.admin(),
                 "%s %s HTTP/1.0\r\nAuthorization: Bearer %s\r\nContent-Length: 0\r\n\r\n"
                         .formatted(method, route, TOKEN),
-                (int) AotCache.STEP_LIMIT.toMillis());
+                (int) TrainingProcess.STEP_LIMIT.toMillis());
     }
 
-    private ChildProcess running() {
+    private TrainingProcess running() {
         if (process == null) {
             throw new IllegalStateException("The member has not been started");
         }

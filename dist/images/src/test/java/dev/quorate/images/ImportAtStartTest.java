@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.quorate.testkit.ChildProcess;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -115,7 +116,7 @@ class ImportAtStartTest {
         }
         var script = Stream.concat(collect.stream(), imports.stream()).collect(Collectors.joining("\n"));
         var shell = new ProcessBuilder("sh", "-exc", script).directory(folder.toFile());
-        AotCache.awaitSuccess(new ChildProcess(shell, folder.resolve("log")), "The import");
+        new ChildProcess(shell, folder.resolve("log")).awaitSuccess("The import", Duration.ofMinutes(5));
 
         for (var name : ENSEMBLE) {
             containers.start(name, with(memberOptions(name), IMPORT));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.testkit.ChildProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -54,7 +55,7 @@ class KafkaComposeTest {
                 "--file=../../e2e/src/test/applications/kafka/pom.xml",
                 "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies",
                 "-DoutputDirectory=" + context.resolve("lib"));
-        AotCache.awaitSuccess(new ChildProcess(maven, context.resolve("maven.log")), "Maven");
+        new ChildProcess(maven, context.resolve("maven.log")).awaitSuccess("Maven", Duration.ofMinutes(5));
         for (var file : List.of("Dockerfile", "server.properties", "Topics.java")) {
             Files.copy(FILES.resolve(file), context.resolve(file));
         }
