@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Named.named;
 
 import dev.quorate.testkit.BadServer;
+import dev.quorate.testkit.TcpServer;
 import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpTimeoutException;
@@ -74,7 +75,7 @@ class BadRepliesTest {
         try (var client = new AdminClient(SHORT, LONG);
                 var trickling = BadServer.trickling(head(200));
                 var stalling = BadServer.stalling(head(200))) {
-            for (BadServer server : new BadServer[] {trickling, stalling}) {
+            for (TcpServer server : new TcpServer[] {trickling, stalling}) {
                 try (InputStream body =
                         client.history(uri(server), "t", HISTORY).get()) {
                     assertThatThrownBy(body::readAllBytes).hasMessageEndingWith("nothing for 2000 ms");
@@ -122,7 +123,7 @@ class BadRepliesTest {
         return "HTTP/1.1 " + status + " Status\r\nConnection: close\r\n\r\n";
     }
 
-    private static URI uri(BadServer server) {
+    private static URI uri(TcpServer server) {
         return URI.create("http://" + server.address());
     }
 

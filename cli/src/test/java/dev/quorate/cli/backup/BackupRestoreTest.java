@@ -9,8 +9,9 @@ import static org.awaitility.Awaitility.await;
 import dev.quorate.admin.AdminClient;
 import dev.quorate.cli.Cli;
 import dev.quorate.ensemble.InProcessEnsemble;
-import dev.quorate.testkit.CuttingRelay;
 import dev.quorate.testkit.RawClient;
+import dev.quorate.testkit.Relay;
+import dev.quorate.testkit.TcpServer;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.URI;
@@ -76,9 +77,9 @@ class BackupRestoreTest {
             long epoch = ensemble.status(1).epoch();
             int leader = ensemble.leader();
             var epochAtLoss = new AtomicLong();
-            var relays = new ArrayList<CuttingRelay>();
+            var relays = new ArrayList<TcpServer>();
             for (int id : IDS) {
-                relays.add(new CuttingRelay(ensemble.adminAddress(id), 300_000, () -> {
+                relays.add(Relay.cutting(ensemble.adminAddress(id), 300_000, () -> {
                     boolean first = lost.compareAndSet(0, id);
                     if (first) {
                         epochAtLoss.set(ensemble.status(id).epoch());
@@ -90,7 +91,7 @@ class BackupRestoreTest {
                     return first;
                 }));
             }
-            String endpoints = relays.stream().map(CuttingRelay::address).collect(Collectors.joining(","));
+            String endpoints = relays.stream().map(TcpServer::address).collect(Collectors.joining(","));
             SortedMap<String, String> model;
             try (var client = connect(ensemble.clientAddress(leader));
                     var load = new WriteLoad(client)) {
@@ -109,9 +110,7 @@ class BackupRestoreTest {
                 assertThat(zxid).isGreaterThan(acknowledged).isLessThan(load.lastAcknowledgedZxid());
                 model = load.modelAt(zxid);
             } finally {
-                for (var relay : relays) {
-                    relay.close();
-                }
+                relays.forEach(TcpServer::close);
             }
 
             replaceWithRestored(ensemble);

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.cli.Cli;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.ensemble.InProcessEnsemble;
-import dev.quorate.testkit.CuttingRelay;
+import dev.quorate.testkit.Relay;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -173,9 +173,9 @@ class BadBackupTest {
     @Test
     void onlyMemberThatBreaksOffOrStallsLeavesNoBackup(@TempDir Path folder) throws Exception {
         var released = new CountDownLatch(1);
-        try (var broken = new CuttingRelay(ensemble.adminAddress(1), 100_000, () -> true);
-                var stalled = new CuttingRelay(
-                        ensemble.adminAddress(1), 100_000, () -> released.await(2, TimeUnit.MINUTES))) {
+        try (var broken = Relay.cutting(ensemble.adminAddress(1), 100_000, () -> true);
+                var stalled =
+                        Relay.cutting(ensemble.adminAddress(1), 100_000, () -> released.await(2, TimeUnit.MINUTES))) {
             assertThat(ensemble.cli().fails(ExitCode.UNREACHABLE, line("backup", folder, "-e", broken.address())))
                     .contains("Cannot read the history of");
             assertThat(ensemble.cli()

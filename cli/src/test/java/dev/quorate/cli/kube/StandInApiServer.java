@@ -8,6 +8,7 @@ import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsExchange;
 import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
+import dev.quorate.testkit.TcpServer;
 import dev.quorate.testkit.TestProxy;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -34,7 +35,7 @@ final class StandInApiServer implements AutoCloseable {
 
     private final HttpsServer secure = HttpsServer.create(new InetSocketAddress(LOOPBACK, 0), 0);
     private final HttpServer plain = HttpServer.create(new InetSocketAddress(LOOPBACK, 0), 0);
-    private final TestProxy proxy = new TestProxy(secure.getAddress().getPort(), this::recordTunnel);
+    private final TcpServer proxy = TestProxy.start(secure.getAddress().getPort(), this::recordTunnel);
     private final List<String> seen = new CopyOnWriteArrayList<>();
 
     StandInApiServer(SSLContext tls) throws IOException {

@@ -8,8 +8,8 @@ import dev.quorate.admin.MigrationStatus.Phase;
 import dev.quorate.cli.Cli;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.ensemble.InProcessEnsemble;
-import dev.quorate.testkit.CuttingRelay;
 import dev.quorate.testkit.FreePorts;
+import dev.quorate.testkit.Relay;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -57,7 +57,7 @@ class LiveExportTest {
         var zooKeeperServes = new AtomicBoolean();
         // The relay turns the client away while ZooKeeper starts; see ZooKeeperProcess.
         try (var quorate = new InProcessEnsemble(folder.resolve("quorate"), 3, LONG_SESSIONS);
-                var relay = new CuttingRelay(zooKeeperAddress, 0, () -> !zooKeeperServes.get());
+                var relay = Relay.cutting(zooKeeperAddress, 0, () -> !zooKeeperServes.get());
                 var client = Trees.connect(quorate.clientAddress(2) + "," + relay.address())) {
             var events = new CopyOnWriteArrayList<WatchedEvent>();
             create(client, "/ephemeral", CreateMode.EPHEMERAL);

@@ -57,7 +57,7 @@ class BaseImageTest {
                 new HttpsConfigurator(ca.issue("CN=registry", "registry.test").context()));
         registry.createContext("/", BaseImageTest::serve);
         registry.start();
-        try (var proxy = new TestProxy(registry.getAddress().getPort(), head -> head.contains("Basic " + LOGIN))) {
+        try (var proxy = TestProxy.start(registry.getAddress().getPort(), head -> head.contains("Basic " + LOGIN))) {
             Files.writeString(
                     folder.resolve("config.json"), "{\"auths\": {\"registry.test\": {\"auth\": \"" + LOGIN + "\"}}}");
             var command = Jvm.running(Pull.class.getName());

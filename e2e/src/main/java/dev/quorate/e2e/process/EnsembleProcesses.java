@@ -96,7 +96,7 @@ public final class EnsembleProcesses implements AutoCloseable {
         return new EnsembleProcesses(options, network, members);
     }
 
-    private static String serverLine(int id, MemberPorts ports, @Nullable PeerNetwork network) throws IOException {
+    private static String serverLine(int id, MemberPorts ports, @Nullable PeerNetwork network) {
         return network == null ? ports.serverLine(id) : network.add(id, ports);
     }
 

@@ -1,9 +1,9 @@
 package dev.quorate.e2e.process;
 
-import dev.quorate.testkit.DelayingRelay;
 import dev.quorate.testkit.MemberPorts;
+import dev.quorate.testkit.Relay;
+import dev.quorate.testkit.TcpServer;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -11,13 +11,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntPredicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** A network between Quorate's member processes, with a delay and partitions. Clients connect directly. */
 public final class PeerNetwork implements AutoCloseable {
     private final Duration delay;
-    private final Map<Integer, DelayingRelay> relays = new ConcurrentHashMap<>();
+    private final Map<Integer, TcpServer> relays = new ConcurrentHashMap<>();
+
+    /** Selects, for each member, the connections to it that are held back, by the port of their client. */
+    private final Map<Integer, IntPredicate> blocked = new ConcurrentHashMap<>();
 
     /** @param delay the delay in one direction */
     public PeerNetwork(Duration delay) {
@@ -25,9 +29,10 @@ public final class PeerNetwork implements AutoCloseable {
     }
 
     /** Starts a relay in front of a member's peer port, and returns the server line that leads through it. */
-    String add(int id, MemberPorts ports) throws IOException {
-        relays.put(id, new DelayingRelay(ports.peer(), delay));
-        return ports.serverLine(id, DelayingRelay.HOST);
+    String add(int id, MemberPorts ports) {
+        IntPredicate isBlocked = port -> blocked.getOrDefault(id, any -> false).test(port);
+        relays.put(id, Relay.delaying(ports.peer(), delay, isBlocked));
+        return ports.serverLine(id, Relay.HOST);
     }
 
     /** Holds back all traffic between this member and the others, whichever side has dialed, until {@link #heal}. */
@@ -35,8 +40,10 @@ public final class PeerNetwork implements AutoCloseable {
         long pid = member.pid();
         relays.forEach((id, relay) -> {
             Map<Integer, Boolean> dialedByMember = new ConcurrentHashMap<>();
-            relay.block(port -> id == member.id()
-                    || dialedByMember.computeIfAbsent(port, unused -> hasConnection(pid, port, relay.port())));
+            blocked.put(
+                    id,
+                    port -> id == member.id()
+                            || dialedByMember.computeIfAbsent(port, unused -> hasConnection(pid, port, relay.port())));
         });
     }
 
@@ -70,17 +77,11 @@ public final class PeerNetwork implements AutoCloseable {
     }
 
     public void heal() {
-        relays.values().forEach(relay -> relay.block(port -> false));
+        blocked.clear();
     }
 
     @Override
     public void close() {
-        try {
-            for (DelayingRelay relay : relays.values()) {
-                relay.close();
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        relays.values().forEach(TcpServer::close);
     }
 }

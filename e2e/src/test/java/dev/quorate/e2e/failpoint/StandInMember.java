@@ -1,17 +1,15 @@
 package dev.quorate.e2e.failpoint;
 
 import dev.quorate.crds.EnsembleNames;
+import dev.quorate.testkit.TcpServer;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 
 /**
@@ -19,26 +17,18 @@ import java.util.function.BiFunction;
  * would need two platform threads for each.
  */
 final class StandInMember implements AutoCloseable {
-    private static final int BACKLOG = 50;
-
-    private final ServerSocket listener;
+    private final TcpServer server;
     private final BiFunction<String, String, ModelMembers.Response> routes;
-    private final Set<Socket> connections = ConcurrentHashMap.newKeySet();
     private volatile boolean hangs;
 
     /** @param routes answers a path and a body */
     StandInMember(String ip, BiFunction<String, String, ModelMembers.Response> routes) {
         this.routes = routes;
-        try {
-            listener = new ServerSocket(EnsembleNames.ADMIN_PORT, BACKLOG, InetAddress.ofLiteral(ip));
-        } catch (IOException failed) {
-            throw new UncheckedIOException(failed);
-        }
-        Thread.startVirtualThread(this::accept);
+        server = new TcpServer(new InetSocketAddress(InetAddress.ofLiteral(ip), EnsembleNames.ADMIN_PORT), this::serve);
     }
 
     String ip() {
-        return listener.getInetAddress().getHostAddress();
+        return server.socketAddress().getAddress().getHostAddress();
     }
 
     /** From now on it reads requests and never responds. */
@@ -46,34 +36,16 @@ final class StandInMember implements AutoCloseable {
         hangs = true;
     }
 
-    private void accept() {
-        try {
-            while (true) {
-                Socket connection = listener.accept();
-                connections.add(connection);
-                Thread.startVirtualThread(() -> serve(connection));
+    private void serve(Socket connection) throws IOException {
+        var in = new BufferedReader(new InputStreamReader(connection.getInputStream(), StandardCharsets.US_ASCII));
+        for (String request = in.readLine(); request != null; request = in.readLine()) {
+            String body = readBody(in);
+            if (!hangs) {
+                ModelMembers.Response response = routes.apply(request.split(" ", -1)[1], body);
+                String text = "HTTP/1.1 " + response.code() + " \r\nContent-Length: "
+                        + response.body().length() + "\r\n\r\n" + response.body();
+                connection.getOutputStream().write(text.getBytes(StandardCharsets.US_ASCII));
             }
-        } catch (IOException closed) {
-            // The member has stopped.
-        }
-    }
-
-    private void serve(Socket connection) {
-        try (connection) {
-            var in = new BufferedReader(new InputStreamReader(connection.getInputStream(), StandardCharsets.US_ASCII));
-            for (String request = in.readLine(); request != null; request = in.readLine()) {
-                String body = readBody(in);
-                if (!hangs) {
-                    ModelMembers.Response response = routes.apply(request.split(" ", -1)[1], body);
-                    String text = "HTTP/1.1 " + response.code() + " \r\nContent-Length: "
-                            + response.body().length() + "\r\n\r\n" + response.body();
-                    connection.getOutputStream().write(text.getBytes(StandardCharsets.US_ASCII));
-                }
-            }
-        } catch (IOException closed) {
-            // The operator gave up, or the member has stopped.
-        } finally {
-            connections.remove(connection);
         }
     }
 
@@ -94,13 +66,6 @@ final class StandInMember implements AutoCloseable {
 
     @Override
     public void close() {
-        try {
-            listener.close();
-            for (Socket connection : connections) {
-                connection.close();
-            }
-        } catch (IOException failed) {
-            throw new UncheckedIOException(failed);
-        }
+        server.close();
     }
 }

@@ -7,8 +7,9 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.quorate.cli.Main;
 import dev.quorate.cli.terminal.Terminal;
-import dev.quorate.testkit.CuttingRelay;
 import dev.quorate.testkit.Jvm;
+import dev.quorate.testkit.Relay;
+import dev.quorate.testkit.TcpServer;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -255,10 +256,10 @@ class BackupProcessesTest {
     /** Returns the zxid of the backup. */
     private long backUpAndKillTheSource(EnsembleProcesses ensemble, Path backup) throws Exception {
         var killed = new AtomicBoolean();
-        var relays = new ArrayList<CuttingRelay>();
+        var relays = new ArrayList<TcpServer>();
         try {
             for (MemberProcess member : ensemble.members()) {
-                relays.add(new CuttingRelay(member.adminAddress().getAuthority(), ZNODES * 80L, () -> {
+                relays.add(Relay.cutting(member.adminAddress().getAuthority(), ZNODES * 80L, () -> {
                     boolean first = killed.compareAndSet(false, true);
                     if (first) {
                         member.kill();
@@ -266,7 +267,7 @@ class BackupProcessesTest {
                     return first;
                 }));
             }
-            String endpoints = relays.stream().map(CuttingRelay::address).collect(Collectors.joining(","));
+            String endpoints = relays.stream().map(TcpServer::address).collect(Collectors.joining(","));
             Path result = folder.resolve("result.json");
             assertThat(succeed("backup", backup, "-e", endpoints, "--result-file", result)
                             .output())
@@ -275,9 +276,7 @@ class BackupProcessesTest {
             return Long.decode(
                     new ObjectMapper().readTree(result.toFile()).get("zxid").asText());
         } finally {
-            for (CuttingRelay relay : relays) {
-                relay.close();
-            }
+            relays.forEach(TcpServer::close);
         }
     }
 

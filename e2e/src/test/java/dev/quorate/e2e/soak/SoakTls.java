@@ -4,7 +4,7 @@ import dev.quorate.admin.TlsStatus;
 import dev.quorate.admin.tls.AdminTls;
 import dev.quorate.admin.tls.Certificates;
 import dev.quorate.testkit.Credential;
-import dev.quorate.testkit.DelayingRelay;
+import dev.quorate.testkit.Relay;
 import dev.quorate.testkit.TestCa;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -74,7 +74,7 @@ final class SoakTls {
     void renew() throws IOException {
         // ZooKeeper's client verifies the name that the address resolves to.
         String name = InetAddress.getAllByName(HOST)[0].getHostName();
-        Credential credential = current.issue("CN=member", HOST, name, DelayingRelay.HOST);
+        Credential credential = current.issue("CN=member", HOST, name, Relay.HOST);
         write("tls.key", credential.keyPem());
         write("tls.crt", credential.certificatePem());
         write("members.pem", current.pem() + next.pem());

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.testkit.BadServer;
+import dev.quorate.testkit.TcpServer;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -28,11 +29,11 @@ class LearnerLinkTest {
     private static final int LEADERINFO = 17;
     private static final int PACKET_BYTES = 20;
 
-    private static SourceServer leader(BadServer server) {
+    private static SourceServer leader(TcpServer server) {
         return new SourceServer(1, "localhost", server.port(), 1, 0, true);
     }
 
-    private static LearnerLink open(BadServer server) throws IOException {
+    private static LearnerLink open(TcpServer server) throws IOException {
         return LearnerLink.open(
                 leader(server), new Socket(LOOPBACK, server.port()), LearnerLink.FOLLOWERINFO, 99, TIMEOUT);
     }

@@ -12,6 +12,7 @@ import dev.quorate.ensemble.zab.MemberMessage;
 import dev.quorate.ensemble.zab.Message;
 import dev.quorate.ensemble.zab.Payload;
 import dev.quorate.ensemble.zab.Zxid;
+import dev.quorate.testkit.Relay;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -22,6 +23,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -372,20 +374,21 @@ class PeerTransportTest {
     @Test
     void partialMessageCountsAsActivity() throws IOException {
         addresses = TestPeer.addresses(2);
-        try (var slow = new SlowRelay(addresses.get(1))) {
+        var pieces = new Semaphore(Integer.MAX_VALUE);
+        try (var slow = Relay.throttling(addresses.get(1).getPort(), pieces)) {
             var called = new TestPeer(2, addresses, KEY).startWithoutDialing(2, "c");
-            peers.add(new TestPeer(1, List.of(addresses.get(0), slow.address()), KEY).start("c"));
+            peers.add(new TestPeer(1, List.of(addresses.get(0), slow.socketAddress()), KEY).start("c"));
             peers.add(called);
             awaitPair();
-            slow.pause();
+            pieces.drainPermits();
             var large = propose(1, 1, 3 << 20);
             peers.get(0).send(2, large);
             await().untilAsserted(() -> {
-                slow.release(1);
+                pieces.release(1);
                 assertThat(peers.get(1).events).contains("activity 1");
             });
             assertThat(peers.get(1).messages).isEmpty();
-            slow.release(1000);
+            pieces.release(1000);
             await().untilAsserted(() -> assertThat(peers.get(1).messages).containsExactly(large));
         }
     }

@@ -1,7 +1,8 @@
 package dev.quorate.bench.server;
 
-import dev.quorate.testkit.DelayingRelay;
 import dev.quorate.testkit.MemberPorts;
+import dev.quorate.testkit.Relay;
+import dev.quorate.testkit.TcpServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -45,7 +46,7 @@ public final class Members implements AutoCloseable {
     private final @Nullable AllocationAgent agent;
     private final List<MemberProcess> processes = new CopyOnWriteArrayList<>();
     private final List<Cgroups.Group> groups = new CopyOnWriteArrayList<>();
-    private final List<DelayingRelay> relays = new CopyOnWriteArrayList<>();
+    private final List<TcpServer> relays = new CopyOnWriteArrayList<>();
 
     private Members(Path root, @Nullable AllocationAgent agent) {
         this.agent = agent;
@@ -101,8 +102,8 @@ public final class Members implements AutoCloseable {
         Duration peerDelay = settings.peerDelay();
         if (peerDelay != null) {
             for (MemberPorts member : ports) {
-                relays.add(new DelayingRelay(member.peer(), peerDelay));
-                relays.add(new DelayingRelay(member.election(), peerDelay));
+                relays.add(Relay.delaying(member.peer(), peerDelay, port -> false));
+                relays.add(Relay.delaying(member.election(), peerDelay, port -> false));
             }
         }
         for (int id = 1; id <= count; id++) {
@@ -221,9 +222,7 @@ public final class Members implements AutoCloseable {
         processes.forEach(MemberProcess::awaitExit);
         try {
             DataDirectory.deleteRecursively(root);
-            for (DelayingRelay relay : relays) {
-                relay.close();
-            }
+            relays.forEach(TcpServer::close);
             for (Cgroups.Group group : groups) {
                 group.delete();
             }

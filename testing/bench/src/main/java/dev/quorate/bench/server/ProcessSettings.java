@@ -1,7 +1,7 @@
 package dev.quorate.bench.server;
 
 import dev.quorate.testkit.Credential;
-import dev.quorate.testkit.DelayingRelay;
+import dev.quorate.testkit.Relay;
 import dev.quorate.testkit.TestCa;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -78,7 +78,7 @@ public record ProcessSettings(
 
     /** Returns the host at which a member reaches the others. */
     String peerHost() {
-        return peerDelay == null ? Members.HOST : DelayingRelay.HOST;
+        return peerDelay == null ? Members.HOST : Relay.HOST;
     }
 
     /** Returns the command with the launcher in front, if there is one. That counts the fsyncs in the file. */
