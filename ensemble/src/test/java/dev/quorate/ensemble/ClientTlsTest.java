@@ -19,6 +19,7 @@ import dev.quorate.admin.tls.Certificates;
 import dev.quorate.testkit.Credential;
 import dev.quorate.testkit.FreePorts;
 import dev.quorate.testkit.RawClient;
+import dev.quorate.testkit.SaslClients;
 import dev.quorate.testkit.TestCa;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,6 +1,6 @@
 package dev.quorate.ensemble;
 
-import static dev.quorate.ensemble.SaslClients.identities;
+import static dev.quorate.testkit.SaslClients.identities;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.apache.zookeeper.CreateMode.PERSISTENT;
 import static org.apache.zookeeper.ZooDefs.Ids.CREATOR_ALL_ACL;
@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.testkit.FreePorts;
+import dev.quorate.testkit.SaslClients;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

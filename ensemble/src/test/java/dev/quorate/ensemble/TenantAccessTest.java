@@ -13,6 +13,7 @@ import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.testkit.FreePorts;
 import dev.quorate.testkit.InProcessMembers;
 import dev.quorate.testkit.RawClient;
+import dev.quorate.testkit.SaslClients;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -13,6 +13,7 @@ import dev.quorate.admin.Routes;
 import dev.quorate.ensemble.tree.ZnodePaths;
 import dev.quorate.testkit.FreePorts;
 import dev.quorate.testkit.RawClient;
+import dev.quorate.testkit.SaslClients;
 import java.io.ByteArrayOutputStream;
 import java.net.URI;
 import java.net.http.HttpClient;

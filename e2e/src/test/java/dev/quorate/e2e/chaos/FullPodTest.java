@@ -13,8 +13,8 @@ import dev.quorate.crds.EnsembleNames;
 import dev.quorate.e2e.Clusters;
 import dev.quorate.e2e.MemberMemory;
 import dev.quorate.e2e.load.GreedyClients;
-import dev.quorate.e2e.load.Requests;
 import dev.quorate.localcluster.Cluster;
+import dev.quorate.testkit.Jute;
 import dev.quorate.testkit.RawClient;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.io.IOException;
@@ -336,7 +336,7 @@ class FullPodTest {
     /** Returns the zxid of the last write. */
     private static long sendFailingWrites(RawClient client, int thousands, int dataBytes) throws IOException {
         var write = new SetDataRequest("/missing", new byte[dataBytes], -1);
-        byte[] frames = Requests.frames(1_000, OpCode.setData, i -> write);
+        byte[] frames = Jute.frames(1_000, OpCode.setData, i -> write);
         long zxid = 0;
         for (int round = 0; round < thousands; round++) {
             client.sendBytes(frames);

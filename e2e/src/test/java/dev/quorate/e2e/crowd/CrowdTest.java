@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.SoftAssertions.assertSoftly;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.quorate.e2e.process.Programs;
 import dev.quorate.e2e.process.ServerKind;
 import dev.quorate.testkit.ChildProcess;
 import dev.quorate.testkit.Durations;
 import dev.quorate.testkit.Jvm;
+import dev.quorate.testkit.Programs;
 import dev.quorate.testkit.Tether;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,6 +3,7 @@ package dev.quorate.e2e.load;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.testkit.Jute;
 import dev.quorate.testkit.RawClient;
 import dev.quorate.testkit.RawClient.Session;
 import java.io.IOException;
@@ -167,8 +168,8 @@ public final class GreedyClients implements AutoCloseable {
         int accepted = 0;
         for (int sent = 0; accepted == sent; sent += WATCHES_IN_FLIGHT) {
             int first = sent;
-            client.sendBytes(Requests.frames(
-                    WATCHES_IN_FLIGHT, OpCode.exists, i -> new ExistsRequest("/w/" + (first + i), true)));
+            client.sendBytes(
+                    Jute.frames(WATCHES_IN_FLIGHT, OpCode.exists, i -> new ExistsRequest("/w/" + (first + i), true)));
             for (int i = 0; i < WATCHES_IN_FLIGHT; i++) {
                 accepted += client.requireReply().error() == Code.NONODE.intValue() ? 1 : 0;
             }
@@ -178,8 +179,7 @@ public final class GreedyClients implements AutoCloseable {
     }
 
     private static void readSlowly(RawClient client) throws IOException, InterruptedException {
-        client.sendBytes(
-                Requests.frames(READS_PER_READER, OpCode.getData, i -> new GetDataRequest(LARGE_ZNODE, false)));
+        client.sendBytes(Jute.frames(READS_PER_READER, OpCode.getData, i -> new GetDataRequest(LARGE_ZNODE, false)));
         for (int i = 0; i < READS_PER_READER; i++) {
             client.receiveSlowly(READER_BUFFER_BYTES, Duration.ofSeconds(1));
         }
@@ -187,9 +187,9 @@ public final class GreedyClients implements AutoCloseable {
 
     private static void stopReading(RawClient client) throws IOException, InterruptedException {
         var read = new GetDataRequest(LARGE_ZNODE, false);
-        client.sendBytes(Requests.frames(1, OpCode.getData, i -> read));
+        client.sendBytes(Jute.frames(1, OpCode.getData, i -> read));
         client.requireReply();
-        client.sendBytes(Requests.frames(READS_PER_STALLED_READER, OpCode.getData, i -> read));
+        client.sendBytes(Jute.frames(READS_PER_STALLED_READER, OpCode.getData, i -> read));
         Thread.sleep(STALL);
     }
 

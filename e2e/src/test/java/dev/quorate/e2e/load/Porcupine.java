@@ -1,12 +1,12 @@
 package dev.quorate.e2e.load;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.quorate.e2e.process.Programs;
 import dev.quorate.sim.history.Call;
 import dev.quorate.sim.history.Errors;
 import dev.quorate.sim.history.HistoryViolation;
 import dev.quorate.sim.history.Op;
 import dev.quorate.sim.history.Result;
+import dev.quorate.testkit.Programs;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

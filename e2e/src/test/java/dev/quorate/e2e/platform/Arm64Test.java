@@ -7,9 +7,9 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quorate.admin.AdminClient;
-import dev.quorate.e2e.process.Programs;
 import dev.quorate.testkit.ChildProcess;
 import dev.quorate.testkit.MemberPorts;
+import dev.quorate.testkit.Programs;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

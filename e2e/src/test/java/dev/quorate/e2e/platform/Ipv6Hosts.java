@@ -3,7 +3,7 @@ package dev.quorate.e2e.platform;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.quorate.e2e.process.Programs;
+import dev.quorate.testkit.Programs;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

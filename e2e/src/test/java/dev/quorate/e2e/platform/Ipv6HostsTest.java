@@ -3,10 +3,10 @@ package dev.quorate.e2e.platform;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.e2e.process.Programs;
 import dev.quorate.e2e.process.ServerKind;
 import dev.quorate.testkit.ChildProcess;
 import dev.quorate.testkit.Jvm;
+import dev.quorate.testkit.Programs;
 import dev.quorate.testkit.TestCa;
 import dev.quorate.testkit.Tether;
 import java.io.IOException;

@@ -10,7 +10,7 @@ import dev.quorate.cli.terminal.Terminal;
 import dev.quorate.e2e.process.DataFolders;
 import dev.quorate.e2e.process.DiskDamage;
 import dev.quorate.e2e.process.MemberProcess;
-import dev.quorate.e2e.process.Programs;
+import dev.quorate.testkit.Programs;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

@@ -1,8 +1,8 @@
 package dev.quorate.e2e.soak;
 
 import dev.quorate.e2e.process.MemberProcess;
-import dev.quorate.e2e.process.Programs;
 import dev.quorate.testkit.Jvm;
+import dev.quorate.testkit.Programs;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,5 @@
-package dev.quorate.e2e.load;
+package dev.quorate.testkit;
 
-import dev.quorate.testkit.RawClient;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -9,8 +8,8 @@ import org.apache.jute.BinaryOutputArchive;
 import org.apache.jute.Record;
 
 /** Encodes requests for a {@link RawClient} that sends many at once, at a fraction of the cost of ZooKeeper's client. */
-public final class Requests {
-    private Requests() {}
+public final class Jute {
+    private Jute() {}
 
     /** Returns this many requests of one type, each with its length prefix. */
     public static byte[] frames(int count, int type, IntFunction<Record> body) throws IOException {

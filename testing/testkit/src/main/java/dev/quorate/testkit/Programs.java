@@ -1,4 +1,4 @@
-package dev.quorate.e2e.process;
+package dev.quorate.testkit;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,4 +1,4 @@
-package dev.quorate.ensemble;
+package dev.quorate.testkit;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -15,11 +15,13 @@ import org.apache.zookeeper.data.ClientInfo;
 import org.jspecify.annotations.Nullable;
 
 /** Opens ZooKeeper clients that log in by SASL. Each gets its own section in the JVM's login configuration. */
-final class SaslClients implements AutoCloseable {
+public final class SaslClients implements AutoCloseable {
+    private static final int SESSION_TIMEOUT_MS = 40_000;
+
     private final Map<String, AppConfigurationEntry> sections = new ConcurrentHashMap<>();
     private final List<ZooKeeper> handles = new ArrayList<>();
 
-    SaslClients() {
+    public SaslClients() {
         Configuration.setConfiguration(new Configuration() {
             @Override
             public AppConfigurationEntry @Nullable [] getAppConfigurationEntry(String name) {
@@ -29,18 +31,18 @@ final class SaslClients implements AutoCloseable {
         });
     }
 
-    ZooKeeper anonymous(String address) throws IOException {
+    public ZooKeeper anonymous(String address) throws IOException {
         return open(address, new ZKClientConfig());
     }
 
-    ZooKeeper withPassword(String address, String user, String password) throws IOException {
+    public ZooKeeper withPassword(String address, String user, String password) throws IOException {
         var config = section(
                 "org.apache.zookeeper.server.auth.DigestLoginModule", Map.of("username", user, "password", password));
         config.setProperty("zookeeper.fips-mode", "false"); // the client refuses DIGEST-MD5 otherwise
         return open(address, config);
     }
 
-    ZooKeeper withKeytab(String address, String principal, String keytab, String service) throws IOException {
+    public ZooKeeper withKeytab(String address, String principal, String keytab, String service) throws IOException {
         var options = new HashMap<>(Map.of("principal", principal, "keyTab", keytab));
         List.of("useKeyTab", "storeKey", "doNotPrompt", "refreshKrb5Config").forEach(key -> options.put(key, "true"));
         var config = section("com.sun.security.auth.module.Krb5LoginModule", options);
@@ -49,7 +51,7 @@ final class SaslClients implements AutoCloseable {
     }
 
     /** Returns the client's identities as {@code scheme:id}, without its address. */
-    static List<String> identities(ZooKeeper client) throws Exception {
+    public static List<String> identities(ZooKeeper client) throws Exception {
         client.exists("/", false); // whoAmI reports no errors
         return client.whoAmI().stream()
                 .filter(info -> !info.getAuthScheme().equals("ip"))
@@ -70,7 +72,7 @@ final class SaslClients implements AutoCloseable {
     }
 
     private ZooKeeper open(String address, ZKClientConfig config) throws IOException {
-        var handle = new ZooKeeper(address, TestClients.SESSION_TIMEOUT_MS, event -> {}, config);
+        var handle = new ZooKeeper(address, SESSION_TIMEOUT_MS, event -> {}, config);
         handles.add(handle);
         return handle;
     }
