@@ -1,11 +1,9 @@
 package dev.quorate.cli;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.testkit.Jvm;
+import dev.quorate.testkit.Programs;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** Runs the tool in its own JVM, for behaviour that depends on how its libraries are initialized. */
@@ -17,13 +15,6 @@ public final class CliProcess {
             throws IOException, InterruptedException {
         List<String> command = Jvm.running(Main.class.getName(), words);
         command.addAll(1, jvmFlags);
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        try {
-            String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            assertThat(process.waitFor()).as("exit code after %.1000s", output).isEqualTo(expected.code());
-            return output;
-        } finally {
-            process.destroyForcibly();
-        }
+        return Programs.assertExit(expected.code(), new ProcessBuilder(command));
     }
 }

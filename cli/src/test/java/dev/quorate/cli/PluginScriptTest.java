@@ -3,8 +3,8 @@ package dev.quorate.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.testkit.NeedsLinux;
+import dev.quorate.testkit.Programs;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -80,13 +80,10 @@ class PluginScriptTest {
         var command =
                 new ArrayList<>(List.of(root.resolve("bin/kubectl-quorate").toString()));
         command.addAll(List.of(args));
-        var builder = new ProcessBuilder(command).redirectErrorStream(true);
+        var builder = new ProcessBuilder(command);
         builder.environment().put("JAVA_HOME", root.resolve("jdk").toString());
         builder.environment().put("XDG_CACHE_HOME", root.resolve("cache").toString());
         builder.environment().remove("QUORATE_CLI_JVM_FLAGS");
-        Process process = builder.start();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as(output).isEqualTo(exitCode);
-        return output;
+        return Programs.assertExit(exitCode, builder);
     }
 }

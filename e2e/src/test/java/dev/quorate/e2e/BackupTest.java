@@ -9,6 +9,7 @@ import dev.quorate.crds.EnsembleStatus;
 import dev.quorate.e2e.process.DataFolders;
 import dev.quorate.localcluster.LocalCluster;
 import dev.quorate.operator.desired.meta.Labels;
+import dev.quorate.testkit.Folders;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
 import io.fabric8.kubernetes.client.dsl.Resource;
@@ -73,14 +74,14 @@ class BackupTest {
         try (var cluster = LocalCluster.start(folder.resolve("cluster"))) {
             bootstrap(cluster);
             for (int id = 1; id <= 2; id++) { // No client writes, so a copy is as good as a snapshot.
-                DataFolders.copy(volume(cluster, folder, id), folder.resolve("snapshot-" + id));
+                Folders.copy(volume(cluster, folder, id), folder.resolve("snapshot-" + id));
             }
             long zxid = write(cluster);
             DataFolders.awaitPeerWatermark(volume(cluster, folder, 3), 1, zxid);
             DataFolders.awaitPeerWatermark(volume(cluster, folder, 3), 2, zxid);
             stopAll(cluster);
             for (int id = 1; id <= 2; id++) {
-                DataFolders.copy(folder.resolve("snapshot-" + id), volume(cluster, folder, id));
+                Folders.copy(folder.resolve("snapshot-" + id), volume(cluster, folder, id));
             }
             cluster.startOperator();
             QuorumLossTest.awaitStatus(
@@ -170,7 +171,7 @@ class BackupTest {
     /** Replaces a PVC as a backup tool does: same name, labels, annotations and content, but a new UID. */
     private static void replace(LocalCluster cluster, PersistentVolumeClaim old, Path folder) throws IOException {
         Path backup = folder.resolve(old.getMetadata().getName());
-        DataFolders.copy(volume(folder, old), backup);
+        Folders.copy(volume(folder, old), backup);
         cluster.client().resource(old).delete();
         await().atMost(QuorumLossTest.LIMIT).until(() -> !Files.exists(volume(folder, old)));
         var restored = new PersistentVolumeClaimBuilder()
@@ -186,8 +187,7 @@ class BackupTest {
                 .withVolumeName(null)
                 .endSpec()
                 .build();
-        DataFolders.copy(
-                backup, volume(folder, cluster.client().resource(restored).create()));
+        Folders.copy(backup, volume(folder, cluster.client().resource(restored).create()));
     }
 
     private static Path volume(LocalCluster cluster, Path folder, int id) {

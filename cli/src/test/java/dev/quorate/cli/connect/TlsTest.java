@@ -4,14 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.admin.tls.Pem;
 import dev.quorate.cli.Cli;
-import dev.quorate.cli.Main;
+import dev.quorate.cli.CliProcess;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.ensemble.InProcessEnsemble;
 import dev.quorate.testkit.FreePorts;
-import dev.quorate.testkit.Jvm;
 import dev.quorate.testkit.TestCa;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -79,19 +77,17 @@ class TlsTest {
     @Test
     void librariesPrintNothingWithoutVerbose() throws Exception {
         Path own = folder.resolve("my keys");
-        Process process = new ProcessBuilder(Jvm.running(
-                        Main.class.getName(),
-                        "ls",
-                        "--server=127.0.0.1:" + securePort,
-                        "--timeout=60s",
-                        "--cacert=" + own.resolve("ca.crt"),
-                        "--cert=" + own.resolve("tls.crt"),
-                        "--key=" + own.resolve("tls.key")))
-                .redirectErrorStream(true)
-                .start();
+        String output = CliProcess.run(
+                ExitCode.OK,
+                List.of(),
+                "ls",
+                "--server=127.0.0.1:" + securePort,
+                "--timeout=60s",
+                "--cacert=" + own.resolve("ca.crt"),
+                "--cert=" + own.resolve("tls.crt"),
+                "--key=" + own.resolve("tls.key"));
 
-        assertThat(process.inputReader(StandardCharsets.UTF_8).lines().toList()).containsExactly("zookeeper");
-        assertThat(process.waitFor()).isZero();
+        assertThat(output.lines()).containsExactly("zookeeper");
     }
 
     @Test

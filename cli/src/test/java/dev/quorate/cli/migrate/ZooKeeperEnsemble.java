@@ -1,5 +1,6 @@
 package dev.quorate.cli.migrate;
 
+import dev.quorate.testkit.Folders;
 import dev.quorate.testkit.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,7 +20,7 @@ final class ZooKeeperEnsemble implements AutoCloseable {
         try {
             for (int id = 1; id <= size; id++) {
                 Path data = folder.resolve(String.valueOf(id), "data");
-                copy(exported.resolve("version-2"), Files.createDirectories(data.resolve("version-2")));
+                Folders.copy(exported.resolve("version-2"), Files.createDirectories(data.resolve("version-2")));
                 Files.writeString(data.resolve("myid"), String.valueOf(id));
                 String own = id == 1 ? address : "127.0.0.1:" + FreePorts.next();
                 servers.add(ZooKeeperProcess.starting(data, own, voters));
@@ -35,14 +36,6 @@ final class ZooKeeperEnsemble implements AutoCloseable {
         return IntStream.rangeClosed(1, size)
                 .mapToObj(id -> "server.%d=127.0.0.1:%d:%d\n".formatted(id, FreePorts.next(), FreePorts.next()))
                 .collect(Collectors.joining("", "initLimit=30\nsyncLimit=15\n", ""));
-    }
-
-    private static void copy(Path from, Path to) throws IOException {
-        try (var files = Files.list(from)) {
-            for (Path file : files.toList()) {
-                Files.copy(file, to.resolve(file.getFileName()));
-            }
-        }
     }
 
     List<ZooKeeperProcess> servers() {

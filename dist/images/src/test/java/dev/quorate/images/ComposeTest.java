@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.testkit.FreePorts;
+import dev.quorate.testkit.Programs;
 import dev.quorate.testkit.RawClient;
 import dev.quorate.testkit.TestCa;
 import java.net.InetAddress;
@@ -158,7 +159,7 @@ class ComposeTest {
                 "docker run --rm -v " + name + ":/data busybox chown -R 1000:1000 /data");
     }
 
-    private static void assertRefused(Docker.Result result, int exitCode, String message) {
+    private static void assertRefused(Programs.Finished result, int exitCode, String message) {
         assertThat(result.output()).contains(message);
         assertThat(result.exitCode()).isEqualTo(exitCode);
     }

@@ -1,19 +1,16 @@
 package dev.quorate.images;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.testkit.Programs;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /** Runs the {@code docker} command with additional variables. */
 record Docker(Map<String, String> variables) {
-    /** @param output standard output and standard error */
-    record Result(int exitCode, String output) {}
 
     /** Returns the output, and fails unless the command succeeds. */
     String run(List<String> start, String... arguments) throws IOException, InterruptedException {
@@ -32,15 +29,12 @@ record Docker(Map<String, String> variables) {
         return address;
     }
 
-    Result attempt(List<String> start, String... arguments) throws IOException, InterruptedException {
+    Programs.Finished attempt(List<String> start, String... arguments) throws IOException, InterruptedException {
         var command = new ArrayList<>(List.of("docker"));
         command.addAll(start);
         command.addAll(List.of(arguments));
-        var builder = new ProcessBuilder(command).redirectErrorStream(true);
+        var builder = new ProcessBuilder(command);
         builder.environment().putAll(variables);
-        var process = builder.start();
-        CompletableFuture.delayedExecutor(6, TimeUnit.MINUTES).execute(process::destroyForcibly);
-        var output = new String(process.getInputStream().readAllBytes(), UTF_8);
-        return new Result(process.waitFor(), output);
+        return Programs.run(builder, Duration.ofMinutes(6));
     }
 }

@@ -2,9 +2,9 @@ package dev.quorate.images;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.testkit.Programs;
 import java.io.File;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -46,11 +46,8 @@ class ImagesTest {
                 .filter(line -> !line.isBlank() && !line.startsWith("#"))
                 .toList();
         var java = BUILT.resolve("ensemble/root").resolve(Staged.JAVA).resolve("bin/java");
-        var jvm = new ProcessBuilder(java.toString(), "-XX:+PrintCommandLineFlags", "-version")
-                .redirectErrorStream(true)
-                .start();
-        assertThat(new String(jvm.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
-                .contains(flags);
+        var jvm = new ProcessBuilder(java.toString(), "-XX:+PrintCommandLineFlags", "-version");
+        assertThat(Programs.succeed(jvm)).contains(flags);
     }
 
     /** A collection changes the archive only now and then, so comparing two builds would seldom reveal it. */

@@ -1,10 +1,10 @@
 package dev.quorate.images;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import dev.quorate.testkit.FreePorts;
+import dev.quorate.testkit.Programs;
 import java.io.IOException;
 import java.lang.instrument.Instrumentation;
 import java.nio.file.Files;
@@ -29,11 +29,9 @@ class JvmOptionsTest {
     @ValueSource(strings = {"ensemble", "operator", "tools"})
     void runtimeStartsWithAnAgentRemoteJmxAndAFlightRecording(String image) throws Exception {
         var java = Path.of("target", image, "root", Staged.JAVA, "bin/java");
-        var command = new ProcessBuilder(java.toString(), "-version").redirectErrorStream(true);
+        var command = new ProcessBuilder(java.toString(), "-version");
         command.environment().put("JAVA_TOOL_OPTIONS", monitoringOptions(folder));
-        var jvm = command.start();
-        assertThat(new String(jvm.getInputStream().readAllBytes(), UTF_8)).contains(Agent.GREETING);
-        assertThat(jvm.waitFor()).isZero();
+        assertThat(Programs.succeed(command)).contains(Agent.GREETING);
         assertThat(folder.resolve("recording.jfr")).isNotEmptyFile();
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.quorate.testkit.ChildProcess;
 import dev.quorate.testkit.Durations;
 import dev.quorate.testkit.FreePorts;
 import dev.quorate.testkit.RawClient;
@@ -96,19 +97,13 @@ class MemberStartTest {
 
     private static Duration timeUntilServing(Path folder, String userFlags) throws Exception {
         int port = FreePorts.next();
-        var command = command(Files.createDirectories(folder), port, userFlags)
-                .directory(ROOT.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(folder.resolve("log").toFile());
+        var command = command(Files.createDirectories(folder), port, userFlags).directory(ROOT.toFile());
         long startNs = System.nanoTime();
-        Process member = command.start();
-        try {
+        try (var member = new ChildProcess(command, folder.resolve("log"))) {
             await().atMost(Duration.ofMinutes(1))
                     .pollInterval(Duration.ofMillis(10))
                     .until(() -> isServing(port));
             return Duration.ofNanos(System.nanoTime() - startNs);
-        } finally {
-            member.destroyForcibly().waitFor();
         }
     }
 

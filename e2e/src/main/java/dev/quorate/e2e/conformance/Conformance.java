@@ -3,6 +3,7 @@ package dev.quorate.e2e.conformance;
 import dev.quorate.e2e.conformance.ClassRun.Verdict;
 import dev.quorate.e2e.process.ServerKind;
 import dev.quorate.testkit.ChildProcess;
+import dev.quorate.testkit.Folders;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -183,7 +184,7 @@ public final class Conformance implements Callable<Integer> {
         var run = folders.read(testClass, server).orElseThrow();
         if (run.surprises().isEmpty()) {
             try {
-                ResultFolders.delete(temporary);
+                Folders.delete(temporary);
             } catch (IOException | UncheckedIOException stillWriting) {
                 // A server that a test left running exits only now. Its data goes with the next run.
             }

@@ -1,6 +1,7 @@
 package dev.quorate.e2e.conformance;
 
 import dev.quorate.testkit.ChildProcess;
+import dev.quorate.testkit.Folders;
 import dev.quorate.testkit.FreePorts;
 import dev.quorate.testkit.Jvm;
 import java.io.File;
@@ -29,7 +30,7 @@ final class PytestRunner implements TestRunner {
         var requirements = checkout.sources().resolve("requirements.txt");
         var installed = folder.resolve("installed.txt");
         if (!Files.exists(installed) || Files.mismatch(requirements, installed) != -1) {
-            ResultFolders.delete(packages);
+            Folders.delete(packages);
             install("python3", "-m", "venv", folder.toString());
             install(python(), "-m", "pip", "install", "--target", packages.toString(), "-r", requirements.toString());
             Files.copy(requirements, installed, StandardCopyOption.REPLACE_EXISTING);

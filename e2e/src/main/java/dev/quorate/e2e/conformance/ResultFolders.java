@@ -2,10 +2,10 @@ package dev.quorate.e2e.conformance;
 
 import dev.quorate.admin.BuildInfo;
 import dev.quorate.e2e.process.ServerKind;
+import dev.quorate.testkit.Folders;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -25,7 +25,7 @@ record ResultFolders(Path root) {
     /** Removes the earlier run, and returns the empty folder. */
     Path begin(TestClass testClass, ServerKind server) throws IOException {
         var folder = folder(testClass, server);
-        delete(folder);
+        Folders.delete(folder);
         return Files.createDirectories(folder);
     }
 
@@ -42,15 +42,5 @@ record ResultFolders(Path root) {
         var report = folder.resolve(REPORT);
         List<TestResult> results = Files.exists(report) ? JUnitReport.read(testClass, report) : List.of();
         return Optional.of(new ClassRun(testClass, server, Files.readString(folder.resolve(BUILD)), results));
-    }
-
-    static void delete(Path folder) throws IOException {
-        if (Files.exists(folder)) {
-            try (var files = Files.walk(folder)) {
-                for (var file : files.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.deleteIfExists(file);
-                }
-            }
-        }
     }
 }

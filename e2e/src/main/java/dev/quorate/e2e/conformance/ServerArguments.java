@@ -2,6 +2,7 @@ package dev.quorate.e2e.conformance;
 
 import dev.quorate.e2e.process.ServerKind;
 import dev.quorate.testkit.ChildProcess;
+import dev.quorate.testkit.Folders;
 import dev.quorate.testkit.FreePorts;
 import dev.quorate.testkit.Jvm;
 import dev.quorate.testkit.Tether;
@@ -84,7 +85,7 @@ final class ServerArguments {
         new ChildProcess(create, work.resolve("create.log"))
                 .awaitSuccess("The JVM that creates " + cache, TestRunner.INSTALL_LIMIT);
         Files.move(created, cache, StandardCopyOption.ATOMIC_MOVE);
-        ResultFolders.delete(work);
+        Folders.delete(work);
     }
 
     private static Path write(Path file, List<String> arguments) throws IOException {

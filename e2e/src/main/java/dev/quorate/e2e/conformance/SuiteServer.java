@@ -1,8 +1,8 @@
 package dev.quorate.e2e.conformance;
 
-import dev.quorate.testkit.ChildProcess;
 import dev.quorate.testkit.Jvm;
 import dev.quorate.testkit.RawClient;
+import dev.quorate.testkit.ServerProcess;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -14,14 +14,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 
 /**
  * A server process in place of one that a Java test would run in its own JVM. This class is loaded in that JVM, so it
  * uses only the JDK and {@code testkit}.
  */
-public final class SuiteServer implements AutoCloseable {
+public final class SuiteServer extends ServerProcess {
     /** Names the file of {@link ServerArguments}. */
     static final String ARGUMENTS_PROPERTY = "conformance.server";
 
@@ -33,10 +32,8 @@ public final class SuiteServer implements AutoCloseable {
             Pattern.compile("(zookeeper|jute|znode|readonlymode)\\..*|java\\.security\\.auth\\.login\\.config");
 
     private static final Duration LIMIT = Duration.ofMinutes(3);
-    private static final int PROBE_TIMEOUT_MS = 1000;
 
-    private final InetSocketAddress address;
-    private final ChildProcess process;
+    private final List<String> command = new ArrayList<>(List.of(Jvm.JAVA));
 
     /**
      * Starts a server with this JVM's system properties. Its zoo.cfg and its log stay in the working directory.
@@ -55,43 +52,40 @@ public final class SuiteServer implements AutoCloseable {
 
     SuiteServer(Path arguments, List<String> flags, Map<String, String> settings, Path folder)
             throws IOException, InterruptedException {
-        address = loopback(Objects.requireNonNull(settings.get("clientPort")));
-        var name = "server-" + address.getPort();
+        super("The server", clientPort(settings), folder.resolve("server-" + clientPort(settings) + ".log"));
+        var name = "server-" + clientPort(settings);
         var lines = new ArrayList<>(List.of("clientPortAddress=127.0.0.1"));
         new TreeMap<>(settings).forEach((key, value) -> lines.add(key + "=" + value));
         var config = Files.write(folder.resolve(name + ".cfg").toAbsolutePath(), lines);
 
-        var command = new ArrayList<>(List.of(Jvm.JAVA));
         command.addAll(flags);
         command.addAll(List.of("@" + arguments, config.toString()));
-        process = new ChildProcess(new ProcessBuilder(command), folder.resolve(name + ".log"));
+        start();
         try {
             awaitStart(members(settings));
-        } catch (IOException | InterruptedException | RuntimeException failed) {
-            process.kill();
+        } catch (InterruptedException | RuntimeException failed) {
+            kill();
             throw failed;
         }
+    }
+
+    private static int clientPort(Map<String, String> settings) {
+        return Integer.parseInt(Objects.requireNonNull(settings.get("clientPort")));
+    }
+
+    @Override
+    protected ProcessBuilder command() {
+        return new ProcessBuilder(command);
     }
 
     /**
      * A test starts the members of an ensemble one by one, so a member may have no quorum yet. The last one waits for
      * all, because tests assume that every member has joined, as it soon does in their own JVM.
      */
-    private void awaitStart(List<InetSocketAddress> members) throws IOException, InterruptedException {
-        await(() -> members.isEmpty() ? serves(address) : answers(address));
+    private void awaitStart(List<InetSocketAddress> members) throws InterruptedException {
+        await(List.of(this), LIMIT, server -> members.isEmpty() ? serves(clientSocket()) : answers(clientSocket()));
         if (members.stream().allMatch(SuiteServer::answers)) {
-            await(() -> members.stream().allMatch(SuiteServer::serves));
-        }
-    }
-
-    private void await(BooleanSupplier started) throws IOException, InterruptedException {
-        long end = System.nanoTime() + LIMIT.toNanos();
-        while (!started.getAsBoolean()) {
-            process.checkAlive("The server");
-            if (System.nanoTime() > end) {
-                throw new IOException("The server did not start within " + LIMIT + ":\n" + process.logTail());
-            }
-            Thread.sleep(20); // Polling interval: another process cannot notify this one.
+            await(List.of(this), LIMIT, server -> members.stream().allMatch(SuiteServer::serves));
         }
     }
 
@@ -122,7 +116,7 @@ public final class SuiteServer implements AutoCloseable {
 
     /** Makes the server load the classes that serve a client. */
     void openSession() throws IOException {
-        try (var client = new RawClient(address)) {
+        try (var client = new RawClient(clientSocket())) {
             client.handshake();
         }
     }
@@ -130,9 +124,6 @@ public final class SuiteServer implements AutoCloseable {
     /** Shuts the server down gracefully. Its data stays. */
     @Override
     public void close() {
-        process.terminate();
-        if (!process.awaitExit(LIMIT)) {
-            throw new IllegalStateException("The server did not exit within " + LIMIT + ":\n" + process.logTail());
-        }
+        stop(LIMIT);
     }
 }

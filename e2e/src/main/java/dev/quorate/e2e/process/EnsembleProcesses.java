@@ -3,6 +3,7 @@ package dev.quorate.e2e.process;
 import dev.quorate.localcluster.process.ServerClasses;
 import dev.quorate.testkit.Jvm;
 import dev.quorate.testkit.MemberPorts;
+import dev.quorate.testkit.ServerProcess;
 import dev.quorate.testkit.Tether;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -152,6 +153,13 @@ public final class EnsembleProcesses implements AutoCloseable {
         return members.get(id - 1);
     }
 
+    /** All members but these, in id order. */
+    public List<MemberProcess> others(MemberProcess... excluded) {
+        return members.stream()
+                .filter(member -> !List.of(excluded).contains(member))
+                .toList();
+    }
+
     /** A connect string that lists every member. */
     public String connectString() {
         return members.stream().map(MemberProcess::clientAddress).collect(Collectors.joining(","));
@@ -193,18 +201,7 @@ public final class EnsembleProcesses implements AutoCloseable {
      * @throws IllegalStateException with a member's last log lines, if it exited or does not serve within the limit
      */
     public void awaitServing(Duration limit) throws InterruptedException {
-        long end = System.nanoTime() + limit.toNanos();
-        for (var member : members) {
-            while (member.role().isEmpty()) {
-                if (!member.isAlive() || System.nanoTime() > end) {
-                    // A member that has exited is the likely reason why this one does not serve.
-                    members.forEach(MemberProcess::checkAlive);
-                    throw new IllegalStateException(
-                            "Member " + member.id() + " does not serve:\n" + member.lastLines());
-                }
-                Thread.sleep(20); // Polling interval: other processes cannot notify this one.
-            }
-        }
+        ServerProcess.awaitServing(members, limit);
     }
 
     /** Kills every process; the folders stay. */

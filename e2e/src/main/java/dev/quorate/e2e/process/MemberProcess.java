@@ -3,12 +3,10 @@ package dev.quorate.e2e.process;
 import dev.quorate.admin.AdminJson;
 import dev.quorate.admin.MemberStatus;
 import dev.quorate.admin.Routes;
-import dev.quorate.testkit.ChildProcess;
 import dev.quorate.testkit.MemberPorts;
 import dev.quorate.testkit.RawClient;
+import dev.quorate.testkit.ServerProcess;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -18,14 +16,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /** One member as a child process. A test can kill, pause and restart it on the same directory. */
-public final class MemberProcess implements AutoCloseable {
+public final class MemberProcess extends ServerProcess {
     private static final HttpClient HTTP = HttpClient.newHttpClient();
-
-    /** For a member that may be paused or down. */
-    private static final int PROBE_TIMEOUT_MS = 1000;
 
     /** For a member that has to answer, also on a busy machine. */
     private static final int ANSWER_TIMEOUT_MS = 30_000;
@@ -37,7 +31,6 @@ public final class MemberProcess implements AutoCloseable {
     private final Function<String, List<String>> commandForClassPath;
     private String classPath;
     private String pvcUid = "";
-    private @Nullable ChildProcess process;
 
     MemberProcess(
             int id,
@@ -46,6 +39,7 @@ public final class MemberProcess implements AutoCloseable {
             String serverLine,
             String classPath,
             Function<String, List<String>> commandForClassPath) {
+        super("Member " + id, ports.client(), folder.resolve("member.log"));
         this.id = id;
         this.folder = folder;
         this.ports = ports;
@@ -79,16 +73,6 @@ public final class MemberProcess implements AutoCloseable {
         return folder;
     }
 
-    /** The output of all its runs. */
-    public Path log() {
-        return folder.resolve("member.log");
-    }
-
-    /** Where clients connect: host:port. */
-    public String clientAddress() {
-        return "127.0.0.1:" + clientPort();
-    }
-
     /** The port in {@link #clientAddress}. */
     public int clientPort() {
         return ports.client();
@@ -99,65 +83,26 @@ public final class MemberProcess implements AutoCloseable {
         return URI.create("http://127.0.0.1:" + ports.admin());
     }
 
-    /** The id of the current process. */
-    public long pid() {
-        return running().handle().pid();
-    }
-
-    /** True from {@link #start()} until the process exits. A paused process is alive. */
-    public synchronized boolean isAlive() {
-        return process != null && process.isAlive();
-    }
-
-    /** Throws, with the exit code and the last log lines, if the process has exited. */
-    public void checkAlive() {
-        running().checkAlive("Member " + id);
-    }
-
-    /** Starts the process; it is not serving yet when this returns. */
-    public synchronized void start() throws IOException {
-        if (isAlive()) {
-            throw new IllegalStateException("Member " + id + " is already running");
-        }
+    @Override
+    protected ProcessBuilder command() {
         var builder = new ProcessBuilder(commandForClassPath.apply(classPath)).directory(folder.toFile());
         builder.environment().put("QUORATE_CLAIM_UID", pvcUid);
-        process = new ChildProcess(builder, log());
-    }
-
-    /** kill -9; returns when the process is gone. */
-    public void kill() {
-        running().kill();
-    }
-
-    /**
-     * Sends SIGTERM and waits for the process to exit.
-     *
-     * @return the exit code
-     * @throws IllegalStateException if the process did not exit within the limit and was killed
-     */
-    public int stop(Duration limit) throws InterruptedException {
-        var stopping = running();
-        stopping.terminate();
-        if (!stopping.awaitExit(limit)) {
-            throw new IllegalStateException(
-                    "Member " + id + " did not exit within " + limit + " of SIGTERM, see " + log());
-        }
-        return stopping.exitCode();
+        return builder;
     }
 
     /** The exit code of the process, which must have exited. */
     public int exitCode() {
-        return running().exitCode();
+        return process().exitCode();
     }
 
     /** SIGSTOP: the process keeps its sockets and does nothing. */
     public void pause() throws IOException {
-        running().signal("STOP");
+        process().signal("STOP");
     }
 
     /** SIGCONT after {@link #pause()}. */
     public void resume() throws IOException {
-        running().signal("CONT");
+        process().signal("CONT");
     }
 
     /**
@@ -196,41 +141,8 @@ public final class MemberProcess implements AutoCloseable {
         return status(ANSWER_TIMEOUT_MS).orElseThrow(() -> new AssertionError("Member " + id + " does not answer"));
     }
 
-    /**
-     * The mode that {@code srvr} reports: {@code leader}, {@code follower}, {@code observer} or {@code standalone}.
-     * Empty while the member does not serve.
-     */
-    public Optional<String> role() {
-        return RawClient.mode(clientSocket(), PROBE_TIMEOUT_MS);
-    }
-
     /** The answer to a four-letter word. */
     public String fourLetterWord(String word) throws IOException {
         return RawClient.ask(clientSocket(), word, ANSWER_TIMEOUT_MS);
-    }
-
-    /** The same as {@link #clientAddress}. */
-    public InetSocketAddress clientSocket() {
-        return new InetSocketAddress(InetAddress.getLoopbackAddress(), clientPort());
-    }
-
-    /** Kills the process if it is running. */
-    @Override
-    public void close() {
-        if (isAlive()) {
-            kill();
-        }
-    }
-
-    /** The last log lines, for failure messages. */
-    String lastLines() {
-        return running().logTail();
-    }
-
-    private synchronized ChildProcess running() {
-        if (process == null) {
-            throw new IllegalStateException("Member " + id + " was not started");
-        }
-        return process;
     }
 }

@@ -2,7 +2,6 @@ package dev.quorate.e2e.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.e2e.process.DataFolders;
 import dev.quorate.ensemble.member.port.Storage;
 import dev.quorate.ensemble.storage.FileStorage;
 import dev.quorate.ensemble.storage.io.LogExecutor;
@@ -11,6 +10,7 @@ import dev.quorate.ensemble.storage.io.StorageSettings;
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.RecoveredState;
 import dev.quorate.ensemble.zab.Zxid;
+import dev.quorate.testkit.Folders;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
@@ -41,7 +41,7 @@ final class CommittedLog {
      */
     void add(int id, Path data, Path scratch) throws IOException {
         Path copy = Files.createTempDirectory(scratch, "disk");
-        DataFolders.copy(data, copy);
+        Folders.copy(data, copy);
         var settings = new StorageSettings(
                 copy.toString(), copy.toString(), id, "", "", false, StorageSettings.Limits.DEFAULT, () -> 1);
         var storage = FileStorage.open(
@@ -73,7 +73,7 @@ final class CommittedLog {
             previous = entry.zxid();
         }
         storage.close();
-        DataFolders.delete(copy);
+        Folders.delete(copy);
     }
 
     /** Returns the log from its start up to the given committed zxid. */

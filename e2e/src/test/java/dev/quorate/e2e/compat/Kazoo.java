@@ -1,10 +1,10 @@
 package dev.quorate.e2e.compat;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.testkit.Programs;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
@@ -23,12 +23,9 @@ final class Kazoo {
                 var lock = file.lock()) {
             String script = "\"$0/bin/python\" -c 'import kazoo, puresasl, pytest' || (python3 -m venv \"$0\""
                     + " && \"$0/bin/python\" -m pip install --quiet " + PACKAGES + ")";
-            var install = new ProcessBuilder("sh", "-c", script, FOLDER.toString())
-                    .redirectErrorStream(true)
-                    .start();
-            String output = new String(install.getInputStream().readAllBytes(), UTF_8);
-            assertThat(install.waitFor())
-                    .as("This test needs python3 with venv, and %s: %s", PACKAGES, output)
+            var install = Programs.run(new ProcessBuilder("sh", "-c", script, FOLDER.toString()));
+            assertThat(install.exitCode())
+                    .as("This test needs python3 with venv, and %s: %s", PACKAGES, install.output())
                     .isZero();
         }
         return FOLDER.resolve("bin/python");

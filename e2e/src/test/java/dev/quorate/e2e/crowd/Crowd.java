@@ -103,7 +103,7 @@ final class Crowd implements AutoCloseable {
     }
 
     List<MemberProcess> followers() {
-        return ensemble.members().stream().filter(each -> each != server).toList();
+        return ensemble.others(server);
     }
 
     /** Creates a new znode, and returns its path. */

@@ -1,9 +1,7 @@
 package dev.quorate.e2e.diagnosis;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThat;
-
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.quorate.testkit.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -65,12 +63,8 @@ final class Prometheus {
                                 List.of("alerts.yaml"),
                                 "tests",
                                 List.of(Map.of("interval", "1m", "input_series", series, "promql_expr_test", checks))));
-        Process promtool = new ProcessBuilder("promtool", "test", "rules", "alerts_test.yaml")
-                .directory(folder.toFile())
-                .redirectErrorStream(true)
-                .start();
-        String output = new String(promtool.getInputStream().readAllBytes(), UTF_8);
-        assertThat(promtool.waitFor()).as(output).isZero();
+        Programs.assertExit(
+                0, new ProcessBuilder("promtool", "test", "rules", "alerts_test.yaml").directory(folder.toFile()));
     }
 
     private static String values(Scrape scrape, String series) {

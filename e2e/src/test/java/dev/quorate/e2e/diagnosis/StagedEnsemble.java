@@ -13,6 +13,7 @@ import dev.quorate.localcluster.LocalCluster;
 import dev.quorate.localcluster.kubelet.Kubelet;
 import dev.quorate.operator.Operator;
 import dev.quorate.operator.Settings;
+import dev.quorate.testkit.Folders;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.client.dsl.PodResource;
@@ -27,7 +28,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -197,15 +197,7 @@ final class StagedEnsemble implements AutoCloseable {
 
     /** Empties the data directory of a stopped member. */
     void wipe(int id) throws IOException {
-        Path dataDir = dataDir(id);
-        try (Stream<Path> files = Files.walk(dataDir)) {
-            for (Path file : files.skip(1)
-                    .filter(each -> !each.endsWith("myid"))
-                    .sorted(Comparator.reverseOrder())
-                    .toList()) {
-                Files.delete(file);
-            }
-        }
+        Folders.wipeData(dataDir(id));
     }
 
     @Override

@@ -11,7 +11,6 @@ import io.fabric8.kubernetes.client.http.BasicBuilder;
 import io.fabric8.kubernetes.client.http.HttpRequest;
 import io.fabric8.kubernetes.client.http.Interceptor;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -80,15 +79,8 @@ public final class MeasuredOperator implements AutoCloseable {
                 << 10;
     }
 
-    /** The histogram counts only what a full collection leaves. */
-    long liveHeapBytes() throws IOException {
-        Process jcmd = new ProcessBuilder(
-                        Path.of(Jvm.JAVA).resolveSibling("jcmd").toString(),
-                        Long.toString(process.handle().pid()),
-                        "GC.class_histogram")
-                .redirectErrorStream(true)
-                .start();
-        return number("Total +\\d+ +(\\d+)", new String(jcmd.getInputStream().readAllBytes(), StandardCharsets.UTF_8));
+    long liveHeapBytes() throws IOException, InterruptedException {
+        return Jvm.liveHeapBytes(process.handle().pid());
     }
 
     private static long number(String regex, String text) {

@@ -26,10 +26,7 @@ class AdminReconfigTest extends MembershipTestBase {
     @Test
     void removedLeaderHandsOver() throws Exception {
         var leader = ensemble.leader();
-        var follower = ensemble.members().stream()
-                .filter(member -> !member.equals(leader))
-                .findFirst()
-                .orElseThrow();
+        var follower = ensemble.others(leader).getFirst();
         try (var client = new ZooKeeperAdminClient(follower)) {
             var joiner = ensemble.join();
             var swap = ReconfigRequest.incremental(List.of(joiner.serverLine()), List.of(leader.id()));

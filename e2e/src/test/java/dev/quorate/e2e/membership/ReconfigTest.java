@@ -213,10 +213,7 @@ class ReconfigTest extends MembershipTestBase {
     }
 
     private MemberProcess follower(MemberProcess leader) {
-        return ensemble.members().stream()
-                .filter(member -> !member.equals(leader))
-                .findFirst()
-                .orElseThrow();
+        return ensemble.others(leader).getFirst();
     }
 
     /** ZooKeeper disconnects its clients when the leader is removed, so the reply is lost. */

@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quorate.admin.RecoverResponse;
 import dev.quorate.admin.RequestRefusedException;
-import dev.quorate.e2e.process.DataFolders;
 import dev.quorate.e2e.process.MemberProcess;
+import dev.quorate.testkit.Folders;
 import java.io.IOException;
 import java.util.Objects;
 import org.apache.zookeeper.CreateMode;
@@ -57,13 +57,8 @@ class RecoveryTest extends MembershipTestBase {
     @Test
     void membersDeclaredLostCannotOverrideTheRecovery() throws Exception {
         var leader = ensemble.awaitLeader(ZooKeeperAdminClient.LIMIT);
-        var last = ensemble.members().stream()
-                .filter(member -> !member.equals(leader))
-                .findFirst()
-                .orElseThrow();
-        var others = ensemble.members().stream()
-                .filter(member -> !member.equals(last))
-                .toList();
+        var last = ensemble.others(leader).getFirst();
+        var others = ensemble.others(last);
         try (var before = new ZooKeeperAdminClient(last)) {
             create(before, "/kept", "1");
         }
@@ -158,7 +153,7 @@ class RecoveryTest extends MembershipTestBase {
     /** Kills the member and deletes its directory. */
     private static void lose(MemberProcess member) throws IOException {
         member.kill();
-        DataFolders.delete(member.folder());
+        Folders.delete(member.folder());
     }
 
     /** Waits until the member refuses this recovery for another reason than that it has a leader. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.e2e.process.DataFolders;
+import dev.quorate.testkit.Folders;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -89,7 +90,7 @@ class RevertTest extends MembershipTestBase {
             ensemble.member(id).pause();
         }
         for (int id : ids) {
-            DataFolders.copy(data(id), snapshots.resolve("of-" + id));
+            Folders.copy(data(id), snapshots.resolve("of-" + id));
             ensemble.member(id).resume();
         }
     }
@@ -99,7 +100,7 @@ class RevertTest extends MembershipTestBase {
             ensemble.member(id).kill();
         }
         for (int id : ids) {
-            DataFolders.copy(snapshots.resolve("of-" + id), data(id));
+            Folders.copy(snapshots.resolve("of-" + id), data(id));
             ensemble.member(id).start();
         }
     }

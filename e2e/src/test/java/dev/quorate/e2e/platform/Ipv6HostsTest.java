@@ -130,7 +130,8 @@ class Ipv6HostsTest {
                 .pollInterval(Duration.ofSeconds(2))
                 .failFast(() -> members.forEach((id, member) -> member.checkAlive("Member " + id)))
                 .until(() -> quorate(arguments), finished -> finished.exitCode() == 0)
-                .output();
+                .output()
+                .strip();
     }
 
     private Programs.Finished quorate(String... arguments) throws IOException, InterruptedException {

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.quorate.cli.Main;
 import dev.quorate.cli.terminal.Terminal;
 import dev.quorate.testkit.Jvm;
+import dev.quorate.testkit.Programs;
 import dev.quorate.testkit.Relay;
 import dev.quorate.testkit.TcpServer;
 import java.io.ByteArrayOutputStream;
@@ -133,16 +134,14 @@ class BackupProcessesTest {
         command.addAll(List.of("-XX:NewRatio=5", "@../bin/lib/compiler.options")); // as in bin/quorate
         command.addAll(List.of(JIT, "-cp", System.getProperty("java.class.path"), "dev.quorate.cli.Main"));
         Stream.of(arguments).map(String::valueOf).forEach(command::add);
-        var builder = new ProcessBuilder(command).redirectErrorStream(true);
+        var builder = new ProcessBuilder(command);
         builder.environment().putAll(environment());
         long startNs = System.nanoTime();
-        Process process = builder.start();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        int exitCode = process.waitFor();
-        double cpuSeconds = Stream.of(output.lines().toList().getLast().split(" ", -1))
+        var tool = Programs.run(builder);
+        double cpuSeconds = Stream.of(tool.output().lines().toList().getLast().split(" ", -1))
                 .mapToDouble(time -> Double.parseDouble(time.replace(',', '.')))
                 .sum();
-        return new Finished(exitCode, output, secondsSince(startNs), cpuSeconds);
+        return new Finished(tool.exitCode(), tool.output(), secondsSince(startNs), cpuSeconds);
     }
 
     private Map<String, String> environment() {

@@ -1,5 +1,6 @@
 package dev.quorate.e2e.process;
 
+import dev.quorate.testkit.Folders;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -23,16 +24,7 @@ public final class DiskDamage {
 
     /** Deletes everything except {@code myid}. */
     public void wipe() throws IOException {
-        List<Path> all;
-        try (Stream<Path> walk = Files.walk(data)) {
-            all = walk.filter(path ->
-                            !path.equals(data) && !path.getFileName().toString().equals("myid"))
-                    .sorted(Comparator.reverseOrder())
-                    .toList();
-        }
-        for (Path path : all) {
-            Files.delete(path);
-        }
+        Folders.wipeData(data);
     }
 
     /** Flips one bit of a log, snapshot or epoch file, and describes which. */

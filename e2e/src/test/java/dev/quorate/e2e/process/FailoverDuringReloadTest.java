@@ -45,13 +45,13 @@ class FailoverDuringReloadTest {
         try (var ensemble = EnsembleProcesses.start(options)) {
             ensemble.awaitServing(LIMIT);
             var first = ensemble.awaitLeader(LIMIT);
-            var loading = other(ensemble, first, first);
+            var loading = ensemble.others(first).getFirst();
             loading.kill();
             try (var client = connect(first)) {
                 fill(client);
             }
             var leader = ensemble.awaitLeader(LIMIT);
-            var survivor = other(ensemble, leader, loading);
+            var survivor = ensemble.others(leader, loading).getFirst();
 
             try (var client = connect(survivor)) {
                 loading.start();
@@ -93,13 +93,6 @@ class FailoverDuringReloadTest {
                                 .isEqualTo(survivor.assertStatus().digest()));
             }
         }
-    }
-
-    private static MemberProcess other(EnsembleProcesses ensemble, MemberProcess one, MemberProcess another) {
-        return ensemble.members().stream()
-                .filter(member -> member != one && member != another)
-                .findFirst()
-                .orElseThrow();
     }
 
     /** Writes without a pause, and returns the longest wait for a write that completed once {@code counts} was set. */

@@ -70,10 +70,7 @@ class FullHeapTest {
         try (var ensemble = EnsembleProcesses.start(options);
                 var client = connect(ensemble.awaitLeader(LIMIT))) {
             var leader = ensemble.leader();
-            var follower = ensemble.members().stream()
-                    .filter(member -> member != leader)
-                    .findFirst()
-                    .orElseThrow();
+            var follower = ensemble.others(leader).getFirst();
             var data = new byte[znodeBytes];
             client.create("/small", null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.quorate.testkit.ChildProcess;
 import dev.quorate.testkit.Durations;
 import dev.quorate.testkit.Durations.Limit;
 import dev.quorate.testkit.FreePorts;
@@ -51,23 +52,18 @@ class ServerScriptTest {
                 clientPortAddress=127.0.0.1
                 admin.enableServer=false
                 """.formatted(folder.resolve("data"), address.getPort()));
-        Process server = new ProcessBuilder(ROOT.resolve("bin/quorate-server").toString(), file.toString())
-                .redirectErrorStream(true)
-                .redirectOutput(folder.resolve("log").toFile())
-                .start();
-        try {
+        var command = new ProcessBuilder(ROOT.resolve("bin/quorate-server").toString(), file.toString());
+        try (var server = new ChildProcess(command, folder.resolve("log"))) {
             starts.add(Durations.time(() -> await().atMost(LIMIT)
                     .ignoreExceptions()
                     .until(() -> RawClient.ask(address, "srvr").contains("Mode: standalone"))));
-            server.destroy();
+            server.terminate();
             exits.add(Durations.time(
-                    () -> assertThat(server.waitFor(LIMIT)).as("exited").isTrue()));
-            assertThat(server.exitValue()).isZero();
+                    () -> assertThat(server.awaitExit(LIMIT)).as("exited").isTrue()));
+            assertThat(server.exitCode()).isZero();
             assertThat(Files.getLastModifiedTime(BUILD))
                     .as("wrote no file beside the jar, such as a class archive, which delays the exit")
                     .isEqualTo(builtAt);
-        } finally {
-            server.destroyForcibly();
         }
     }
 }

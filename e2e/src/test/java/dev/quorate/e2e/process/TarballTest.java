@@ -1,12 +1,12 @@
 package dev.quorate.e2e.process;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.quorate.testkit.ChildProcess;
 import dev.quorate.testkit.FreePorts;
-import java.io.IOException;
+import dev.quorate.testkit.Programs;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,7 +26,7 @@ class TarballTest {
     private static final Path BUILT = Path.of("../dist/target");
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
-    private final List<Process> members = new ArrayList<>();
+    private final List<ChildProcess> members = new ArrayList<>();
 
     @TempDir
     Path folder;
@@ -41,17 +41,16 @@ class TarballTest {
         home = Files.createDirectory(folder.resolve("a folder with spaces"));
         try (var tarballs = Files.newDirectoryStream(BUILT, "quorate-*.tar.gz")) {
             String tarball = tarballs.iterator().next().toString();
-            run(new ProcessBuilder("tar", "-xf", tarball, "--strip-components=1", "-C", home.toString()));
+            Programs.assertExit(
+                    0, new ProcessBuilder("tar", "-xf", tarball, "--strip-components=1", "-C", home.toString()));
         }
-        run(new ProcessBuilder("chmod", "-R", "a-w", home.toString()));
-        run(new ProcessBuilder("chmod", "777", folder.toString()));
+        Programs.assertExit(0, new ProcessBuilder("chmod", "-R", "a-w", home.toString()));
+        Programs.assertExit(0, new ProcessBuilder("chmod", "777", folder.toString()));
     }
 
     @AfterEach
-    void stopMembers() throws InterruptedException {
-        for (Process member : members) {
-            member.destroyForcibly().waitFor();
-        }
+    void stopMembers() {
+        members.forEach(ChildProcess::kill);
     }
 
     @ParameterizedTest
@@ -111,16 +110,13 @@ class TarballTest {
     private void startMember(int id, String config) throws Exception {
         Path data = Files.createDirectory(folder.resolve("data" + id));
         Files.writeString(data.resolve("myid"), id + "\n");
-        run(new ProcessBuilder("chmod", "777", data.toString()));
+        Programs.assertExit(0, new ProcessBuilder("chmod", "777", data.toString()));
         Path file = Files.writeString(folder.resolve(id + ".cfg"), config.replace("/var/lib/quorate", data.toString()));
-        members.add(asUser("quorate-server", file.toString())
-                .redirectErrorStream(true)
-                .redirectOutput(folder.resolve(id + ".log").toFile())
-                .start());
+        members.add(new ChildProcess(asUser("quorate-server", file.toString()), folder.resolve(id + ".log")));
     }
 
     private String quorate(String... arguments) throws Exception {
-        return run(asUser("quorate", arguments));
+        return Programs.assertExit(0, asUser("quorate", arguments));
     }
 
     /** Root would ignore the missing write permission, so it runs the scripts as another user. */
@@ -134,12 +130,5 @@ class TarballTest {
         var process = new ProcessBuilder(command).directory(folder.toFile());
         process.environment().put("JAVA_HOME", System.getProperty("java.home"));
         return process;
-    }
-
-    private static String run(ProcessBuilder command) throws IOException, InterruptedException {
-        Process process = command.redirectErrorStream(true).start();
-        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-        assertThat(process.waitFor()).as("%s: %s", command.command(), output).isZero();
-        return output;
     }
 }

@@ -5,12 +5,12 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quorate.localcluster.process.ServerClasses;
 import dev.quorate.localcluster.quickstart.Quickstart;
+import dev.quorate.testkit.ChildProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,25 +29,23 @@ class QuickstartTest {
         await().atMost(LIMIT).untilAsserted(() -> assertThat(output()).content().contains(text));
     }
 
-    private Process start(Path file) throws IOException {
+    private ChildProcess start(Path file) throws IOException {
         // A background build ignores SIGINT, and its children would inherit that.
-        return new ProcessBuilder(
-                        "env",
-                        "--default-signal=INT",
-                        ProcessHandle.current().info().command().orElse("java"),
-                        "-XX:+UseSerialGC",
-                        "-XX:TieredStopAtLevel=1",
-                        "--sun-misc-unsafe-memory-access=allow",
-                        "-Dquorate.archive=" + System.getProperty("quorate.archive", ""),
-                        "-cp",
-                        ServerClasses.path(),
-                        Quickstart.class.getName(),
-                        "--data",
-                        folder.resolve("data").toString(),
-                        file.toString())
-                .redirectErrorStream(true)
-                .redirectOutput(output().toFile())
-                .start();
+        var command = new ProcessBuilder(
+                "env",
+                "--default-signal=INT",
+                ProcessHandle.current().info().command().orElse("java"),
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
+                "--sun-misc-unsafe-memory-access=allow",
+                "-Dquorate.archive=" + System.getProperty("quorate.archive", ""),
+                "-cp",
+                ServerClasses.path(),
+                Quickstart.class.getName(),
+                "--data",
+                folder.resolve("data").toString(),
+                file.toString());
+        return new ChildProcess(command, output());
     }
 
     @Test
@@ -66,19 +64,14 @@ class QuickstartTest {
             Files.writeString(file, example.replace("replicas: 3", "replicas: 1"));
             awaitOutput("applied again");
             awaitOutput(" gone");
-            List<ProcessHandle> members = quickstart.descendants().toList();
+            List<ProcessHandle> members = quickstart.handle().descendants().toList();
             assertThat(members).isNotEmpty();
-            interrupt(quickstart);
-            assertThat(quickstart.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+            quickstart.signal("INT"); // as Ctrl-C does
+            assertThat(quickstart.awaitExit(LIMIT)).isTrue();
             assertThat(members).noneMatch(ProcessHandle::isAlive);
         } finally {
-            quickstart.descendants().forEach(ProcessHandle::destroyForcibly);
-            quickstart.destroyForcibly();
+            quickstart.handle().descendants().forEach(ProcessHandle::destroyForcibly);
+            quickstart.kill();
         }
-    }
-
-    /** As Ctrl-C does. */
-    private static void interrupt(Process process) throws IOException, InterruptedException {
-        new ProcessBuilder("sh", "-c", "kill -s INT " + process.pid()).start().waitFor();
     }
 }

@@ -9,10 +9,12 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.quorate.cli.Main;
 import dev.quorate.cli.terminal.Terminal;
 import dev.quorate.e2e.Release;
-import dev.quorate.e2e.process.DataFolders;
 import dev.quorate.e2e.process.EnsembleProcesses;
 import dev.quorate.e2e.process.MemberProcess;
 import dev.quorate.e2e.process.ServerKind;
+import dev.quorate.testkit.Folders;
+import dev.quorate.testkit.Jvm;
+import dev.quorate.testkit.Programs;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -74,15 +76,12 @@ class DataAndBackupsTest {
 
     /** Runs a release's command-line tool, which must succeed. */
     static void runOf(Release release, Object... arguments) throws Exception {
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         var command = Stream.concat(
-                Stream.of(java, "-XX:TieredStopAtLevel=1", "-cp", release.classPath("cli"), "dev.quorate.cli.Main"),
+                Stream.of(Jvm.JAVA, "-XX:TieredStopAtLevel=1", "-cp", release.classPath("cli"), "dev.quorate.cli.Main"),
                 Stream.of(arguments).map(String::valueOf));
-        var builder = new ProcessBuilder(command.toList()).redirectErrorStream(true);
+        var builder = new ProcessBuilder(command.toList());
         builder.environment().putAll(PATIENT);
-        Process tool = builder.start();
-        String output = new String(tool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(tool.waitFor()).as(output).isZero();
+        Programs.assertExit(0, builder);
     }
 
     private EnsembleProcesses.Options options(String name) throws IOException {
@@ -170,7 +169,7 @@ class DataAndBackupsTest {
 
     private static MemberProcess startWithData(FileSystem fixture, EnsembleProcesses ensemble) throws IOException {
         MemberProcess member = ensemble.member(1);
-        DataFolders.copy(fixture.getPath("data"), data(ensemble));
+        Folders.copy(fixture.getPath("data"), data(ensemble));
         JsonNode stored = JSON.readTree(Files.readString(fixture.getPath("status.json")));
         member.start();
         await().atMost(LIMIT).untilAsserted(() -> ReleasedDataTest.assertSameState(member, stored));

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.admin.AdminClient;
 import dev.quorate.admin.RuntimeSettings;
 import dev.quorate.e2e.Release;
-import dev.quorate.e2e.process.DataFolders;
 import dev.quorate.e2e.process.EnsembleProcesses;
 import dev.quorate.e2e.process.MemberProcess;
+import dev.quorate.testkit.Folders;
 import java.io.IOException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -60,9 +60,9 @@ final class DataFixtureWriter {
             Files.writeString(zip.getPath("status.json"), member.assertStatusJson());
             member.kill();
             assertThat(newestSnapshotZxid(data)).isLessThanOrEqualTo(lastZxidBeforeLog);
-            DataFolders.copy(data, zip.getPath("data"));
+            Folders.copy(data, zip.getPath("data"));
         } finally {
-            DataFolders.delete(work);
+            Folders.delete(work);
         }
     }
 

@@ -8,10 +8,10 @@ import dev.quorate.admin.AdminClient;
 import dev.quorate.admin.LevelRequest;
 import dev.quorate.admin.MemberStatus;
 import dev.quorate.e2e.Release;
-import dev.quorate.e2e.process.DataFolders;
 import dev.quorate.e2e.process.EnsembleProcesses;
 import dev.quorate.e2e.process.MemberProcess;
 import dev.quorate.e2e.process.ServerKind;
+import dev.quorate.testkit.Folders;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -161,9 +161,7 @@ class FeatureLevelTest {
 
     private void emptyDiskOfLast() throws Exception {
         last.kill();
-        Path data = last.folder().resolve("data");
-        DataFolders.delete(data);
-        Files.writeString(Files.createDirectory(data).resolve("myid"), last.id() + "\n");
+        Folders.wipeData(last.folder().resolve("data"));
     }
 
     private void restartLast(String classPath, int expectedLevel) throws Exception {
@@ -188,8 +186,7 @@ class FeatureLevelTest {
         assertThat(last.stop(LIMIT)).as("exit code").isZero();
         assertReleaseExits(release, level);
 
-        List<MemberProcess> others =
-                ensemble.members().stream().filter(member -> member != last).toList();
+        List<MemberProcess> others = ensemble.others(last);
         for (MemberProcess other : others) {
             other.pause();
         }

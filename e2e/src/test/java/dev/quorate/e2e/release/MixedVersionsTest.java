@@ -6,13 +6,13 @@ import static org.awaitility.Awaitility.await;
 import dev.quorate.admin.MemberStatus;
 import dev.quorate.e2e.Release;
 import dev.quorate.e2e.load.HistoryClient;
-import dev.quorate.e2e.process.DataFolders;
 import dev.quorate.e2e.process.EnsembleProcesses;
 import dev.quorate.e2e.process.MemberProcess;
 import dev.quorate.e2e.process.ServerKind;
 import dev.quorate.sim.history.FiredWatch;
 import dev.quorate.sim.history.HistoryChecker;
 import dev.quorate.sim.history.Op;
+import dev.quorate.testkit.Folders;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -114,9 +114,7 @@ class MixedVersionsTest {
 
     private void switchVersion(String from, String to) throws Exception {
         MemberProcess oldLeader = ensemble.awaitLeader(LIMIT);
-        List<MemberProcess> followers = ensemble.members().stream()
-                .filter(member -> member != oldLeader)
-                .toList();
+        List<MemberProcess> followers = ensemble.others(oldLeader);
         for (MemberProcess follower : followers) {
             restart(follower, to);
         }
@@ -136,9 +134,7 @@ class MixedVersionsTest {
 
     private void restartWithEmptyDisk(MemberProcess member) throws Exception {
         member.kill();
-        Path data = member.folder().resolve("data");
-        DataFolders.delete(data);
-        Files.writeString(Files.createDirectory(data).resolve("myid"), member.id() + "\n");
+        Folders.wipeData(member.folder().resolve("data"));
         member.start();
         writeAndVerify();
     }

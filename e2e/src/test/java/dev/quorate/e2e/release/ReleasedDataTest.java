@@ -10,6 +10,7 @@ import dev.quorate.e2e.process.DataFolders;
 import dev.quorate.e2e.process.EnsembleProcesses;
 import dev.quorate.e2e.process.MemberProcess;
 import dev.quorate.e2e.process.ServerKind;
+import dev.quorate.testkit.Folders;
 import java.io.IOException;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
@@ -46,7 +47,7 @@ class ReleasedDataTest {
                 var ensemble = EnsembleProcesses.prepare(options)) {
             MemberProcess member = ensemble.member(1);
             Path data = member.folder().resolve("data");
-            DataFolders.copy(fixture.getPath("data"), data);
+            Folders.copy(fixture.getPath("data"), data);
             JsonNode stored = JSON.readTree(Files.readString(fixture.getPath("status.json")));
             member.start();
 

@@ -7,9 +7,9 @@ import dev.quorate.admin.MemberStatus;
 import dev.quorate.cli.Main;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Terminal;
-import dev.quorate.e2e.process.DataFolders;
 import dev.quorate.e2e.process.DiskDamage;
 import dev.quorate.e2e.process.MemberProcess;
+import dev.quorate.testkit.Folders;
 import dev.quorate.testkit.Programs;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
@@ -186,7 +186,7 @@ final class Faults {
         String zxid = new ObjectMapper().readTree(result.toFile()).path("zxid").asText();
         assertThat(Long.decode(zxid)).as("zxid of the backup").isGreaterThanOrEqualTo(committed);
         quorate("restore", file, "--data-dir", place.resolve("restored"));
-        DataFolders.delete(place);
+        Folders.delete(place);
         return "A backup at zxid " + zxid + " was written and restored";
     }
 

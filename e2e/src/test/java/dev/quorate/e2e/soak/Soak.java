@@ -3,8 +3,8 @@ package dev.quorate.e2e.soak;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import dev.quorate.e2e.load.Porcupine;
-import dev.quorate.e2e.process.DataFolders;
 import dev.quorate.e2e.process.MemberProcess;
+import dev.quorate.testkit.Folders;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -100,7 +100,7 @@ public final class Soak implements Callable<Integer> {
             }
             ensemble.close();
             for (MemberProcess member : ensemble.members()) {
-                DataFolders.delete(SoakEnsemble.data(member));
+                Folders.delete(SoakEnsemble.data(member));
             }
         }
         progress.print("PASSED. The chart is " + folder.resolve(ResourceLog.CHART));

@@ -200,7 +200,7 @@ final class BenchmarkSession {
             Path file = recordings.resolve(prefix + "-" + member.id() + ".jfr");
             Profile.dump(member.pid(), file);
             String title = side.title() + " member " + member.id() + ", "
-                    + member.mode().orElse("not serving");
+                    + member.role().orElse("not serving");
             Profile.print(title, file, since, System.out);
         }
     }

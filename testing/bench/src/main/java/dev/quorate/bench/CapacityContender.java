@@ -3,13 +3,13 @@ package dev.quorate.bench;
 import static java.util.Objects.requireNonNull;
 
 import dev.quorate.bench.client.Znodes;
-import dev.quorate.bench.server.LiveHeap;
 import dev.quorate.bench.server.MemberProcess;
 import dev.quorate.bench.server.Members;
 import dev.quorate.bench.server.Pod;
 import dev.quorate.bench.server.ProcessSettings;
 import dev.quorate.bench.server.Product;
 import dev.quorate.bench.server.Side;
+import dev.quorate.testkit.Jvm;
 import java.io.IOException;
 
 /** Counts the znodes that a standalone member holds with the memory limit of a Pod. */
@@ -34,7 +34,7 @@ record CapacityContender(Side side, ProcessSettings settings) implements Contend
         int znodes = 0;
         int added;
         do {
-            added = Znodes.extend(member.client(), znodes, STEP_ZNODES, DATA);
+            added = Znodes.extend(member.clientSocket(), znodes, STEP_ZNODES, DATA);
             znodes += added;
         } while (added == STEP_ZNODES);
         return znodes;
@@ -43,12 +43,12 @@ record CapacityContender(Side side, ProcessSettings settings) implements Contend
     /** Each step fills half of what seems to be left, so that few full collections are needed. */
     private int fillHeap(MemberProcess member) throws IOException, InterruptedException {
         long fullBytes = requireNonNull(settings.pod()).memoryBytes() * Pod.HEAP_PERCENT * LIVE_HEAP_PERCENT / 10_000;
-        long emptyBytes = LiveHeap.bytes(member.pid());
+        long emptyBytes = Jvm.liveHeapBytes(member.pid());
         int znodes = 0;
         long step = STEP_ZNODES;
         while (step > 0) {
-            znodes += Znodes.extend(member.client(), znodes, Math.toIntExact(step), DATA);
-            long liveBytes = LiveHeap.bytes(member.pid());
+            znodes += Znodes.extend(member.clientSocket(), znodes, Math.toIntExact(step), DATA);
+            long liveBytes = Jvm.liveHeapBytes(member.pid());
             long left = (fullBytes - liveBytes) * znodes / (liveBytes - emptyBytes);
             step = (left > STEP_ZNODES ? left / 2 : left) / Znodes.COUNT * Znodes.COUNT;
         }

@@ -19,15 +19,15 @@ final class FirstRead {
     static double awaitMs(MemberProcess member, String path, long startNanos) throws IOException, InterruptedException {
         while (true) {
             // ZooKeeper never answers a connect request that arrives too early.
-            if (member.mode(PROBE_TIMEOUT_MS).isPresent()) {
-                try (var client = BlockingClient.probe(member.client())) {
+            if (member.role(PROBE_TIMEOUT_MS).isPresent()) {
+                try (var client = BlockingClient.probe(member.clientSocket())) {
                     client.getData(path);
                     return (System.nanoTime() - startNanos) / Latencies.NANOS_PER_MS;
                 } catch (IOException e) {
-                    member.checkAlive();
+                    member.requireAlive();
                 }
             }
-            member.checkAlive();
+            member.requireAlive();
             long elapsedNanos = System.nanoTime() - startNanos;
             if (elapsedNanos > LIMIT_NANOS) {
                 throw new IOException("Member " + member.id() + " has not returned " + path + " after 15 minutes.");

@@ -65,7 +65,7 @@ final class LeaderGaps {
     private static List<Writer> changeLeader(Members members, MemberProcess leader, Workload.LeaderChange removal)
             throws IOException, InterruptedException {
         List<InetSocketAddress> others = members.clients().stream()
-                .filter(client -> !client.equals(leader.client()))
+                .filter(client -> !client.equals(leader.clientSocket()))
                 .toList();
         var writers = new ArrayList<Writer>();
         try {

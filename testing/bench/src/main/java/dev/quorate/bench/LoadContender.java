@@ -102,7 +102,7 @@ final class LoadContender implements Contender {
             case Workload.Flooded flooded -> Sample.of(Flood.run(flooded.load(), timed));
             case Workload.HotZnode hot -> Sample.of(HotReads.run(hot.writesPerSecond(), Workload.SMALL, timed));
             case Workload.ReadAfterWrite reads ->
-                Sample.of(StaleReads.run(Workload.SMALL, members.leader().client(), timed));
+                Sample.of(StaleReads.run(Workload.SMALL, members.leader().clientSocket(), timed));
             case Workload.LibraryRequests requests -> Sample.of(LibraryLoad.run(requests.load(), timed));
             case Workload.Watchers watchers -> Sample.of(WatchFanOut.run(watchers.count(), Workload.SMALL, timed));
             case Workload.Lock lock -> Sample.of(LockContention.run(lock.contenders(), timed));
@@ -118,10 +118,10 @@ final class LoadContender implements Contender {
     private Target select(Workload.Through through, Target all) throws IOException {
         return switch (through) {
             case ALL -> all;
-            case LEADER -> all.only(members.leader().client());
+            case LEADER -> all.only(members.leader().clientSocket());
             case ONE_FOLLOWER -> {
                 var followers = new ArrayList<>(members.clients());
-                followers.remove(members.leader().client());
+                followers.remove(members.leader().clientSocket());
                 yield all.only(followers.getFirst());
             }
         };

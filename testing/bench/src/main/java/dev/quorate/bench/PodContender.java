@@ -56,7 +56,7 @@ record PodContender(Side side, ProcessSettings settings, Plan plan) implements C
         double cpus = (double) (members.cpuNanos() - cpuNanos) / (System.nanoTime() - startNanos);
         long residentBytes = 0;
         for (MemberProcess member : members.processes()) {
-            member.checkAlive();
+            member.requireAlive();
             residentBytes += member.residentBytes();
         }
         int count = members.processes().size();

@@ -6,11 +6,11 @@ import dev.quorate.bench.client.PacedWriters;
 import dev.quorate.bench.client.Target;
 import dev.quorate.bench.client.Usage;
 import dev.quorate.bench.client.Znodes;
-import dev.quorate.bench.server.LiveHeap;
 import dev.quorate.bench.server.MemberProcess;
 import dev.quorate.bench.server.Members;
 import dev.quorate.bench.server.ProcessSettings;
 import dev.quorate.bench.server.Side;
+import dev.quorate.testkit.Jvm;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -68,8 +68,8 @@ final class TreeContender implements Contender {
     @Override
     public void prepare() throws IOException, InterruptedException {
         Znodes.prepare(members.clients(), Workload.SMALL);
-        emptyHeapBytes = LiveHeap.bytes(follower.pid());
-        addedZnodes = Znodes.fill(members.leader().client(), znodes, Znodes.data(Workload.SMALL));
+        emptyHeapBytes = Jvm.liveHeapBytes(follower.pid());
+        addedZnodes = Znodes.fill(members.leader().clientSocket(), znodes, Znodes.data(Workload.SMALL));
         writeUntilAllHaveNewSnapshots();
         catchUp();
     }
@@ -100,7 +100,7 @@ final class TreeContender implements Contender {
     @Override
     public Sample measure(Workload workload) throws IOException, InterruptedException {
         if (workload == Workload.OnMember.HEAP) {
-            return Sample.of((double) (LiveHeap.bytes(follower.pid()) - emptyHeapBytes) / addedZnodes);
+            return Sample.of((double) (Jvm.liveHeapBytes(follower.pid()) - emptyHeapBytes) / addedZnodes);
         }
         if (workload == Workload.OnMember.CATCH_UP) {
             return catchUp();
@@ -113,7 +113,7 @@ final class TreeContender implements Contender {
         killFollower();
         follower.data().erase();
         List<InetSocketAddress> others = members.clients().stream()
-                .filter(client -> !client.equals(follower.client()))
+                .filter(client -> !client.equals(follower.clientSocket()))
                 .toList();
         try (var writers = PacedWriters.start(others, Workload.SMALL)) {
             double catchUpMs = startFollowerMs();
@@ -126,7 +126,6 @@ final class TreeContender implements Contender {
             throw new IOException("The leader has changed.");
         }
         follower.kill();
-        follower.awaitExit();
     }
 
     private double startFollowerMs() throws IOException, InterruptedException {

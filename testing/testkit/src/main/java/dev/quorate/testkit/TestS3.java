@@ -27,11 +27,8 @@ public final class TestS3 implements AutoCloseable {
     /** Returns whether an rclone with this server, 1.65 or later, is installed. */
     public static boolean isInstalled() throws InterruptedException {
         try {
-            Process help = new ProcessBuilder("rclone", "serve", "s3", "--help")
-                    .redirectErrorStream(true)
-                    .start();
-            boolean known = help.inputReader().lines().toList().stream().anyMatch(line -> line.contains("--auth-key"));
-            return help.waitFor() == 0 && known;
+            var help = Programs.run(new ProcessBuilder("rclone", "serve", "s3", "--help"));
+            return help.exitCode() == 0 && help.output().contains("--auth-key");
         } catch (IOException missing) {
             return false;
         }

@@ -3,6 +3,7 @@ package dev.quorate.bench.server;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import dev.quorate.testkit.Folders;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -81,7 +82,7 @@ public final class Build {
         Path directory = Files.createTempDirectory(Files.createDirectories(TARGET), prefix + "-");
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
             try {
-                DataDirectory.deleteRecursively(directory);
+                Folders.delete(directory);
             } catch (IOException e) {
                 System.err.println("Cannot remove " + directory + ": " + e);
             }

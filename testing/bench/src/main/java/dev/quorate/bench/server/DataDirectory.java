@@ -1,11 +1,10 @@
 package dev.quorate.bench.server;
 
+import dev.quorate.testkit.Folders;
 import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -28,18 +27,6 @@ public record DataDirectory(Path path) {
 
     /** Deletes everything except {@code myid}. The member must be stopped. */
     public void erase() throws IOException {
-        for (File child : children(path.toFile()).toList()) {
-            if (!child.getName().equals("myid")) {
-                deleteRecursively(child.toPath());
-            }
-        }
-    }
-
-    static void deleteRecursively(Path root) throws IOException {
-        try (Stream<Path> all = Files.walk(root)) {
-            for (Path file : all.sorted(Comparator.reverseOrder()).toList()) {
-                Files.deleteIfExists(file);
-            }
-        }
+        Folders.wipeData(path);
     }
 }

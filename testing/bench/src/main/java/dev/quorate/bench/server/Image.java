@@ -1,10 +1,9 @@
 package dev.quorate.bench.server;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.quorate.images.ImageFiles;
+import dev.quorate.testkit.Programs;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -59,13 +58,7 @@ public record Image(Path root, List<String> entryPoint) {
     }
 
     private static void extract(Path tar, Path directory) throws IOException, InterruptedException {
-        Process process = new ProcessBuilder("tar", "-xf", tar.toAbsolutePath().toString(), "-C", directory.toString())
-                .redirectErrorStream(true)
-                .start();
-        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-        if (process.waitFor() != 0) {
-            throw new IOException(output.strip());
-        }
+        Programs.succeed(new ProcessBuilder("tar", "-xf", tar.toAbsolutePath().toString(), "-C", directory.toString()));
     }
 
     /** Returns the command without its arguments. The flags go where a Pod has them, in the environment. */

@@ -1,10 +1,8 @@
 package dev.quorate.bench.server;
 
-import dev.quorate.testkit.ChildProcess;
 import dev.quorate.testkit.MemberPorts;
+import dev.quorate.testkit.ServerProcess;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -18,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** One member process, with its directory and its log. */
-public final class MemberProcess {
+public final class MemberProcess extends ServerProcess {
     /** The file in which {@code slow-fsync.c} counts. */
     static final String FSYNC_COUNT = "fsyncs";
 
@@ -27,47 +25,37 @@ public final class MemberProcess {
     private final Side side;
     private final Path folder;
     private final int id;
-    private final InetSocketAddress client;
     private final int adminPort;
     private final List<String> command;
-    private ChildProcess process;
 
     /** Starts the process. */
     MemberProcess(Side side, Path folder, int id, MemberPorts ports, List<String> command) throws IOException {
+        super(side.title() + " member " + id, ports.client(), folder.resolve("server.log"));
         this.side = side;
         this.folder = folder;
         this.id = id;
-        this.client = new InetSocketAddress(InetAddress.getLoopbackAddress(), ports.client());
         this.adminPort = ports.admin();
         this.command = command;
-        this.process = launch();
+        start();
     }
 
-    private ChildProcess launch() throws IOException {
+    @Override
+    protected ProcessBuilder command() throws IOException {
         Members.checkNotExiting();
-        return new ChildProcess(new ProcessBuilder(command), folder.resolve("server.log"));
+        return new ProcessBuilder(command);
     }
 
     public int id() {
         return id;
     }
 
-    /** Returns the client address. */
-    public InetSocketAddress client() {
-        return client;
+    @Override
+    public Optional<String> role() {
+        return role(ModeProbe.TIMEOUT_MS);
     }
 
-    public long pid() {
-        return process.handle().pid();
-    }
-
-    /** Returns leader, follower or standalone, or empty if the member is not serving. */
-    public Optional<String> mode() {
-        return mode(ModeProbe.TIMEOUT_MS);
-    }
-
-    public Optional<String> mode(int timeoutMs) {
-        return ModeProbe.of(side.product(), client, timeoutMs);
+    public Optional<String> role(int timeoutMs) {
+        return ModeProbe.of(side.product(), clientSocket(), timeoutMs);
     }
 
     public DataDirectory data() {
@@ -76,7 +64,12 @@ public final class MemberProcess {
 
     /** CPU time used so far, ns. */
     long cpuNanos() {
-        return process.handle().info().totalCpuDuration().map(Duration::toNanos).orElse(0L);
+        return process()
+                .handle()
+                .info()
+                .totalCpuDuration()
+                .map(Duration::toNanos)
+                .orElse(0L);
     }
 
     double fsyncs() throws IOException {
@@ -97,14 +90,9 @@ public final class MemberProcess {
         return Long.parseLong(line.replaceAll("\\D", "")) * 1024;
     }
 
-    /** Sends SIGKILL, and does not wait for the exit. */
-    public void kill() {
-        process.handle().destroyForcibly();
-    }
-
     /** Sends SIGTERM. */
     public void terminate() {
-        process.terminate();
+        process().terminate();
     }
 
     /** Asks a Quorate leader to hand over. */
@@ -123,23 +111,20 @@ public final class MemberProcess {
     /** Waits for the process to exit, and starts it again on the same data. */
     public void restart() throws IOException {
         awaitExit();
-        process = launch();
+        start();
     }
 
     /** Waits for the process to exit, and kills it after 20 s. */
     public void awaitExit() {
-        process.awaitExit(STOP_LIMIT);
+        process().awaitExit(STOP_LIMIT);
     }
 
-    /** Throws an exception with the last log lines if the process has exited. */
-    public void checkAlive() throws IOException {
-        if (!process.isAlive()) {
-            throw new IOException("%s member %d exited with code %d; its log ends with:%n%s"
-                    .formatted(side.title(), id, process.exitCode(), logTail()));
+    /** Like {@link #checkAlive}, with the exception that the benchmark reports as a failed measurement. */
+    public void requireAlive() throws IOException {
+        try {
+            checkAlive();
+        } catch (IllegalStateException exited) {
+            throw new IOException(exited.getMessage(), exited);
         }
-    }
-
-    String logTail() {
-        return process.logTail();
     }
 }

@@ -1,7 +1,9 @@
 package dev.quorate.bench.server;
 
+import dev.quorate.testkit.Folders;
 import dev.quorate.testkit.MemberPorts;
 import dev.quorate.testkit.Relay;
+import dev.quorate.testkit.ServerProcess;
 import dev.quorate.testkit.TcpServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -26,8 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class Members implements AutoCloseable {
     static final String HOST = "127.0.0.1";
 
-    private static final long SERVING_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(60);
-    private static final int POLL_MS = 20;
+    private static final Duration SERVING_LIMIT = Duration.ofSeconds(60);
     private static final int IDLE_CHECKS = 50;
     private static final int IDLE_CHECK_MS = 100;
     /** The CPU time that idle members use at most during one check. */
@@ -127,27 +128,22 @@ public final class Members implements AutoCloseable {
      * @throws IOException if a member exits, or if they are not all serving within 60 s
      */
     public void awaitServing() throws IOException, InterruptedException {
-        long deadline = System.nanoTime() + SERVING_LIMIT_NANOS;
-        for (MemberProcess member : processes) {
-            while (member.mode().isEmpty()) {
-                member.checkAlive();
-                if (System.nanoTime() > deadline) {
-                    throw new IOException("Member " + member.id() + " does not serve after 60 s; its log ends with:\n"
-                            + member.logTail());
-                }
-                Thread.sleep(POLL_MS);
-            }
+        try {
+            ServerProcess.awaitServing(processes, SERVING_LIMIT);
+        } catch (IllegalStateException notServing) {
+            throw new IOException(notServing.getMessage(), notServing);
         }
     }
 
     public boolean areServing() {
-        return processes.stream().allMatch(member -> member.mode().isPresent());
+        return processes.stream().allMatch(member -> member.role().isPresent());
     }
 
     /** The last lines of every member's log. */
     public String logTails() {
         return processes.stream()
-                .map(member -> "member " + member.id() + ":\n" + member.logTail() + "\n")
+                .map(member ->
+                        "member " + member.id() + ":\n" + member.process().logTail() + "\n")
                 .collect(Collectors.joining());
     }
 
@@ -157,13 +153,13 @@ public final class Members implements AutoCloseable {
 
     /** Client addresses of all members. */
     public List<InetSocketAddress> clients() {
-        return processes.stream().map(MemberProcess::client).toList();
+        return processes.stream().map(MemberProcess::clientSocket).toList();
     }
 
     /** Returns the current leader. */
     public MemberProcess leader() throws IOException {
         return processes.stream()
-                .filter(member -> member.mode().filter("leader"::equals).isPresent())
+                .filter(member -> member.role().filter("leader"::equals).isPresent())
                 .findFirst()
                 .orElseThrow(() -> new IOException("No member reports that it is the leader."));
     }
@@ -219,9 +215,8 @@ public final class Members implements AutoCloseable {
             return;
         }
         processes.forEach(MemberProcess::kill);
-        processes.forEach(MemberProcess::awaitExit);
         try {
-            DataDirectory.deleteRecursively(root);
+            Folders.delete(root);
             relays.forEach(TcpServer::close);
             for (Cgroups.Group group : groups) {
                 group.delete();

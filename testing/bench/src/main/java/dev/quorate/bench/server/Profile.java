@@ -1,5 +1,6 @@
 package dev.quorate.bench.server;
 
+import dev.quorate.testkit.Jvm;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -44,7 +45,7 @@ public final class Profile {
 
     /** Dumps the recording of a running JVM. A member exits by halting, which would lose it. */
     public static void dump(long pid, Path file) throws IOException, InterruptedException {
-        String answer = Jcmd.run(pid, "JFR.dump", "filename=" + file.toAbsolutePath());
+        String answer = Jvm.jcmd(pid, "JFR.dump", "filename=" + file.toAbsolutePath());
         if (!Files.isRegularFile(file)) {
             throw new IOException("jcmd left no recording of process " + pid + ":\n" + answer);
         }

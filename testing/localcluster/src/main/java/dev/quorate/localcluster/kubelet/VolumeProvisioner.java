@@ -1,5 +1,6 @@
 package dev.quorate.localcluster.kubelet;
 
+import dev.quorate.testkit.Folders;
 import io.fabric8.kubernetes.api.model.ObjectReferenceBuilder;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeBuilder;
@@ -10,7 +11,6 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 
 /**
  * The local StorageClass. It binds a PVC to a directory when a Pod first uses it, and deletes the directory with the
@@ -101,17 +101,7 @@ final class VolumeProvisioner {
     /** Deletes the volume of a deleted PVC. */
     void reclaim(PersistentVolumeClaim pvc) throws IOException {
         client.persistentVolumes().withName(volumeName(pvc)).delete();
-        deleteTree(folder(pvc));
-    }
-
-    static void deleteTree(Path root) throws IOException {
-        if (Files.exists(root)) {
-            try (var paths = Files.walk(root)) {
-                for (var path : paths.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.deleteIfExists(path);
-                }
-            }
-        }
+        Folders.delete(folder(pvc));
     }
 
     private PersistentVolume volume(PersistentVolumeClaim pvc, Path path) {

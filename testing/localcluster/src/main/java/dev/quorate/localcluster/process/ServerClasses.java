@@ -1,5 +1,6 @@
 package dev.quorate.localcluster.process;
 
+import dev.quorate.testkit.Folders;
 import dev.quorate.testkit.FreePorts;
 import dev.quorate.testkit.Jvm;
 import java.io.File;
@@ -10,7 +11,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -97,11 +97,7 @@ public final class ServerClasses {
             return false;
         }
         Files.move(written, archive, StandardCopyOption.ATOMIC_MOVE);
-        try (var files = Files.walk(work)) {
-            for (var file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
-        }
+        Folders.delete(work);
         return true;
     }
 
