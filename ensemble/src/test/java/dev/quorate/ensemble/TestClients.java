@@ -1,5 +1,6 @@
 package dev.quorate.ensemble;
 
+import dev.quorate.testkit.BackgroundLoad;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,12 +24,11 @@ public final class TestClients implements AutoCloseable {
     static final int SESSION_TIMEOUT_MS = 40_000;
     private static final int IN_FLIGHT = 16;
 
-    private final List<Thread> threads = new ArrayList<>();
+    private final BackgroundLoad load = new BackgroundLoad("clients");
     private final List<ZooKeeper> handles = Collections.synchronizedList(new ArrayList<>());
     private final List<Long> latenciesNs = Collections.synchronizedList(new ArrayList<>());
     private final AtomicInteger losses = new AtomicInteger();
     private final AtomicLong loadedBytes = new AtomicLong();
-    private volatile boolean closed;
 
     /** Opens a session. A disconnect before {@link #close} counts as a loss. */
     public ZooKeeper connect(String address) throws IOException, InterruptedException {
@@ -44,7 +44,7 @@ public final class TestClients implements AutoCloseable {
     private void onEvent(WatchedEvent event, CountDownLatch connected) {
         if (event.getState() == Watcher.Event.KeeperState.SyncConnected) {
             connected.countDown();
-        } else if (!closed) {
+        } else if (!load.isStopped()) {
             losses.incrementAndGet();
         }
     }
@@ -55,7 +55,7 @@ public final class TestClients implements AutoCloseable {
         if (handle.exists(path, false) == null) {
             handle.create(path, new byte[8], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
         }
-        start("probe " + path, () -> {
+        repeat(() -> {
             long startNs = System.nanoTime();
             handle.getData(path, false, null);
             latenciesNs.add(System.nanoTime() - startNs);
@@ -74,7 +74,7 @@ public final class TestClients implements AutoCloseable {
         byte[] value = new byte[valueBytes];
         handle.create(path, value, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
         var inFlight = new Semaphore(IN_FLIGHT);
-        start("load " + path, () -> {
+        repeat(() -> {
             if (inFlight.tryAcquire(100, TimeUnit.MILLISECONDS)) {
                 handle.setData(
                         path,
@@ -89,23 +89,14 @@ public final class TestClients implements AutoCloseable {
         });
     }
 
-    /** One iteration of a client thread. */
-    private interface Iteration {
-        void run() throws KeeperException, InterruptedException;
-    }
-
-    private void start(String name, Iteration iteration) {
-        threads.add(Thread.ofPlatform().name(name).daemon().start(() -> {
-            while (!closed) {
-                try {
-                    iteration.run();
-                } catch (KeeperException failed) {
-                    losses.incrementAndGet();
-                } catch (InterruptedException interrupted) {
-                    return;
-                }
+    private void repeat(BackgroundLoad.Work step) {
+        load.repeat(() -> {
+            try {
+                step.run();
+            } catch (KeeperException failed) {
+                losses.incrementAndGet();
             }
-        }));
+        });
     }
 
     /** Returns the bytes of acknowledged {@link #load} writes. */
@@ -132,13 +123,11 @@ public final class TestClients implements AutoCloseable {
 
     @Override
     public void close() throws InterruptedException {
-        closed = true;
-        for (var thread : threads) {
-            thread.interrupt();
-            thread.join(10_000);
-        }
+        load.interrupt();
+        load.stop();
         for (var handle : handles) {
             handle.close(1_000);
         }
+        load.check();
     }
 }

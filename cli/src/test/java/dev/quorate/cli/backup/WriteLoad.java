@@ -1,16 +1,13 @@
 package dev.quorate.cli.backup;
 
-import static org.awaitility.Awaitility.await;
-
+import dev.quorate.testkit.BackgroundLoad;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Op;
@@ -24,29 +21,21 @@ final class WriteLoad implements AutoCloseable {
     private static final int NAMES = 50;
 
     private final ConcurrentSkipListMap<Long, Write> writes = new ConcurrentSkipListMap<>();
-    private final AtomicBoolean running = new AtomicBoolean(true);
-    private final CompletableFuture<Boolean> finished = new CompletableFuture<>();
+    private final BackgroundLoad load = new BackgroundLoad("writes");
 
     /** @param data null for a delete */
     private record Write(String path, @Nullable String data) {}
 
     WriteLoad(ZooKeeper client) throws KeeperException, InterruptedException {
         Clients.createZnode(client, "/load", "");
-        Thread.ofPlatform().daemon().start(() -> {
-            try {
-                write(client);
-                finished.complete(true);
-            } catch (KeeperException | InterruptedException | RuntimeException e) {
-                finished.completeExceptionally(e);
-            }
-        });
+        load.start(() -> write(client));
         awaitMoreWrites();
     }
 
     private void write(ZooKeeper client) throws KeeperException, InterruptedException {
         var random = new Random(1);
         var present = new HashSet<String>();
-        for (long count = 0; running.get(); count++) {
+        for (long count = 0; !load.isStopped(); count++) {
             var write = new Write("/load/" + random.nextInt(NAMES), "value " + count);
             byte[] data = Clients.bytes("value " + count);
             Op op;
@@ -65,9 +54,9 @@ final class WriteLoad implements AutoCloseable {
         }
     }
 
-    void awaitMoreWrites() {
+    void awaitMoreWrites() throws InterruptedException {
         int before = writes.size();
-        await().atMost(Clients.LIMIT).until(() -> writes.size() > before + NAMES || finished.isDone());
+        load.await(Clients.LIMIT, () -> writes.size() > before + NAMES);
     }
 
     long lastAcknowledgedZxid() {
@@ -82,8 +71,7 @@ final class WriteLoad implements AutoCloseable {
     }
 
     @Override
-    public void close() {
-        running.set(false);
-        finished.join();
+    public void close() throws InterruptedException {
+        load.close();
     }
 }

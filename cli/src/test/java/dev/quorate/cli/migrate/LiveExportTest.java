@@ -8,6 +8,7 @@ import dev.quorate.admin.MigrationStatus.Phase;
 import dev.quorate.cli.Cli;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.ensemble.InProcessEnsemble;
+import dev.quorate.testkit.BackgroundLoad;
 import dev.quorate.testkit.FreePorts;
 import dev.quorate.testkit.Relay;
 import java.nio.file.Files;
@@ -15,7 +16,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
@@ -64,18 +64,13 @@ class LiveExportTest {
             create(client, "/queue", CreateMode.PERSISTENT);
             client.getData("/ephemeral", events::add, null);
             List<String> acknowledged = new CopyOnWriteArrayList<>();
-            var stop = new AtomicBoolean();
-            var writer = new FutureTask<>(() -> {
-                while (!stop.get()) {
-                    try {
-                        acknowledged.add(create(client, "/queue/n", CreateMode.PERSISTENT_SEQUENTIAL));
-                    } catch (KeeperException.ConnectionLossException unknown) {
-                        // The write may or may not exist.
-                    }
+            var writer = new BackgroundLoad("writer").repeat(() -> {
+                try {
+                    acknowledged.add(create(client, "/queue/n", CreateMode.PERSISTENT_SEQUENTIAL));
+                } catch (KeeperException.ConnectionLossException unknown) {
+                    // The write may or may not exist.
                 }
-                return true;
             });
-            Thread.ofPlatform().daemon().start(writer);
             await().atMost(Trees.LIMIT).until(() -> acknowledged.size() > 20);
 
             quorate.cli().ok(line("export", "--live", "--to", data, "--yes"));
@@ -86,9 +81,8 @@ class LiveExportTest {
             int beforeMove = acknowledged.size();
             try (var zooKeeper = new ZooKeeperEnsemble(data, folder.resolve("zookeeper"), servers, zooKeeperAddress)) {
                 zooKeeperServes.set(true);
-                await().atMost(Trees.LIMIT).until(() -> acknowledged.size() > beforeMove + 20 || writer.isDone());
-                stop.set(true);
-                assertThat(writer.get()).isTrue();
+                writer.await(Trees.LIMIT, () -> acknowledged.size() > beforeMove + 20);
+                writer.close();
 
                 client.setData("/ephemeral", new byte[1], -1);
                 await().atMost(Trees.LIMIT)

@@ -11,12 +11,11 @@ import dev.quorate.cli.connect.Session;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Units;
 import dev.quorate.ensemble.InProcessEnsemble;
+import dev.quorate.testkit.BackgroundLoad;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,27 +31,19 @@ class EnsembleCommandsTest {
                 var session = Session.open(ensemble.clientAddress(2), null, new Login.Anonymous(), LIMIT)) {
             Cli cli = ensemble.cli();
             cli.ok("create", "/hot");
-            var stop = new AtomicBoolean();
-            var load = new FutureTask<>(() -> {
-                while (!stop.get()) {
-                    session.zooKeeper().setData("/hot", new byte[1], -1);
-                    session.zooKeeper().exists("/hot", false);
-                    session.zooKeeper().exists("/warm", false);
-                }
-                return true;
+            var load = new BackgroundLoad("hot znode").repeat(() -> {
+                session.zooKeeper().setData("/hot", new byte[1], -1);
+                session.zooKeeper().exists("/hot", false);
+                session.zooKeeper().exists("/warm", false);
             });
-            Thread.ofPlatform().daemon().start(load);
-            try {
+            try (load) {
                 checkStatus(ensemble);
                 checkTop(cli, session.zooKeeper().getSessionId());
                 JsonNode handOver = cli.ok("handover", "-o", "json").json();
                 assertThat(handOver.get("leader")).isNotEqualTo(handOver.get("previousLeader"));
                 assertThat(ensemble.status(handOver.get("leader").asInt()).role())
                         .isEqualTo(MemberStatus.Role.LEADER);
-            } finally {
-                stop.set(true);
             }
-            assertThat(load.get()).isTrue();
         }
     }
 

@@ -7,7 +7,7 @@ import dev.quorate.admin.AdminClient;
 import dev.quorate.admin.MemberStatus;
 import dev.quorate.admin.MemberStatus.Role;
 import dev.quorate.admin.ReconfigRequest;
-import dev.quorate.e2e.load.HistoryClient;
+import dev.quorate.e2e.load.HistoryClients;
 import dev.quorate.e2e.load.Porcupine;
 import dev.quorate.e2e.process.DiskDamage;
 import dev.quorate.e2e.process.EnsembleProcesses;
@@ -61,7 +61,7 @@ class FaultsUnderLoadTest {
 
     private final long seed = Long.getLong("quorate.chaos.seed", 1);
     private final Random random = new Random(seed);
-    private final List<HistoryClient> clients = new ArrayList<>();
+    private final HistoryClients clients = new HistoryClients();
     private final Map<Fault, Integer> injected = new EnumMap<>(Fault.class);
     /** The members that have not been removed. */
     private final List<MemberProcess> members = new CopyOnWriteArrayList<>();
@@ -101,17 +101,12 @@ class FaultsUnderLoadTest {
                                 token.toString())),
                 links);
         members.addAll(ensemble.members());
-        for (int i = 0; i < CLIENTS; i++) {
-            clients.add(new HistoryClient(i, this::addresses, seed));
-            clients.getLast().start();
-        }
+        clients.start(CLIENTS, this::addresses, seed);
     }
 
     @AfterEach
     void stop() throws Exception {
-        for (HistoryClient client : clients) {
-            client.close();
-        }
+        clients.close();
         if (ensemble != null) {
             ensemble.close();
         }
@@ -152,12 +147,8 @@ class FaultsUnderLoadTest {
             awaitHealed(what);
             awaitWrites(what);
         }
-        List<Op> ops = new ArrayList<>();
-        List<FiredWatch> fired = new ArrayList<>();
-        for (HistoryClient client : clients) {
-            ops.addAll(client.finish());
-            fired.addAll(client.fired());
-        }
+        List<Op> ops = clients.finish();
+        List<FiredWatch> fired = clients.fired();
         awaitEqual();
         Files.write(
                 folder.resolve("history.txt"), ops.stream().map(Op::toString).toList());
@@ -170,7 +161,7 @@ class FaultsUnderLoadTest {
                 ops.size(),
                 linearized,
                 ops.stream().filter(op -> op.done() == null).count(),
-                clients.stream().mapToInt(HistoryClient::expired).sum(),
+                clients.expired(),
                 injected);
     }
 
@@ -322,10 +313,7 @@ class FaultsUnderLoadTest {
         await(after + ", seed " + seed)
                 .atMost(HEALED_WITHIN)
                 .pollInterval(Duration.ofMillis(50))
-                .until(() -> {
-                    clients.forEach(HistoryClient::check);
-                    return clients.stream().allMatch(client -> client.lastWriteNs() - sinceNs > 0);
-                });
+                .until(() -> clients.wroteSince(sinceNs));
     }
 
     private void awaitEqual() {

@@ -9,6 +9,7 @@ import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleStatus;
 import dev.quorate.e2e.Clusters;
 import dev.quorate.e2e.load.HistoryClient;
+import dev.quorate.e2e.load.HistoryClients;
 import dev.quorate.localcluster.Cluster;
 import dev.quorate.sim.history.FiredWatch;
 import dev.quorate.sim.history.HistoryChecker;
@@ -27,7 +28,6 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -59,7 +59,7 @@ final class LoadedEnsemble implements AutoCloseable {
     private final Cluster cluster;
     private final KubernetesClient client;
     private final String name;
-    private final List<HistoryClient> clients = new ArrayList<>();
+    private final HistoryClients clients = new HistoryClients();
     private final ScenarioTimeline scenarios = new ScenarioTimeline(System::nanoTime);
     private final Map<String, InetSocketAddress> addresses = new ConcurrentHashMap<>();
     /** Looks up the members in the background, so that a slow API server does not show as a write gap. */
@@ -92,10 +92,7 @@ final class LoadedEnsemble implements AutoCloseable {
         });
         var unused = memberLookup.scheduleWithFixedDelay(
                 () -> members = findMembers(), 0, LOOKUP_INTERVAL_MS, TimeUnit.MILLISECONDS);
-        for (int i = 0; i < load; i++) {
-            clients.add(new HistoryClient(i, () -> members, 1));
-            clients.getLast().start();
-        }
+        clients.start(load, () -> members, 1);
         unchecked = true;
         for (int i = 0; i < BASELINE_WRITES; i++) {
             awaitWrites();
@@ -104,7 +101,7 @@ final class LoadedEnsemble implements AutoCloseable {
 
     /** Makes the clients use TLS, or plain text with null. They keep their sessions. */
     void useTls(@Nullable SSLContext context) {
-        clients.forEach(load -> load.useTls(context));
+        clients.all().forEach(load -> load.useTls(context));
     }
 
     /** The body of a scenario. */
@@ -138,9 +135,9 @@ final class LoadedEnsemble implements AutoCloseable {
     }
 
     private void keepingSessions(String what, Duration longestGap, Action action) {
-        int expired = expired();
+        int expired = clients.expired();
         runScenario(what, longestGap, action);
-        assertThat(expired()).as("sessions that expired: " + what).isEqualTo(expired);
+        assertThat(clients.expired()).as("sessions that expired: " + what).isEqualTo(expired);
     }
 
     private void runScenario(String what, Duration longestGap, Action action) {
@@ -151,11 +148,7 @@ final class LoadedEnsemble implements AutoCloseable {
     }
 
     private int lockAcquisitions() {
-        return clients.stream().mapToInt(HistoryClient::locks).sum();
-    }
-
-    private int expired() {
-        return clients.stream().mapToInt(HistoryClient::expired).sum();
+        return clients.all().stream().mapToInt(HistoryClient::locks).sum();
     }
 
     /**
@@ -167,13 +160,11 @@ final class LoadedEnsemble implements AutoCloseable {
         }
         unchecked = false;
         awaitWrites();
-        await("the lock is handed on").atMost(LIMIT).until(() -> lockAcquisitions() > clients.size());
-        List<Op> ops = new ArrayList<>();
-        List<FiredWatch> fired = new ArrayList<>();
-        for (HistoryClient load : clients) {
-            ops.addAll(load.finish());
-            fired.addAll(load.fired());
-        }
+        await("the lock is handed on")
+                .atMost(LIMIT)
+                .until(() -> lockAcquisitions() > clients.all().size());
+        List<Op> ops = clients.finish();
+        List<FiredWatch> fired = clients.fired();
         await("all members are equal")
                 .atMost(LIMIT)
                 .until(() -> pods().stream()
@@ -190,7 +181,7 @@ final class LoadedEnsemble implements AutoCloseable {
                 ops.stream().filter(op -> op.done() == null).count(),
                 fired.size(),
                 lockAcquisitions(),
-                expired());
+                clients.expired());
         check(ops, fired);
         assertThat(fired).isNotEmpty();
         scenarios.durations(ops).forEach(Comparison::report);
@@ -217,9 +208,7 @@ final class LoadedEnsemble implements AutoCloseable {
 
     @Override
     public void close() throws InterruptedException {
-        for (HistoryClient load : clients) {
-            load.close();
-        }
+        clients.close();
         memberLookup.close();
     }
 
@@ -325,7 +314,7 @@ final class LoadedEnsemble implements AutoCloseable {
 
     void awaitStatus(Predicate<EnsembleStatus> reached) {
         await().atMost(LIMIT).pollInterval(Duration.ofMillis(100)).until(() -> {
-            clients.forEach(HistoryClient::check);
+            clients.check();
             EnsembleStatus status = resource().require().getStatus();
             return status != null && reached.test(status);
         });
@@ -341,10 +330,7 @@ final class LoadedEnsemble implements AutoCloseable {
     /** Waits until every client has had another write acknowledged. */
     void awaitWrites() {
         long sinceNs = System.nanoTime();
-        await().atMost(LIMIT).pollInterval(Duration.ofMillis(50)).until(() -> {
-            clients.forEach(HistoryClient::check);
-            return clients.stream().allMatch(load -> load.lastWriteNs() - sinceNs > 0);
-        });
+        await().atMost(LIMIT).pollInterval(Duration.ofMillis(50)).until(() -> clients.wroteSince(sinceNs));
     }
 
     /** The members' client addresses, or the last known ones if the API server does not answer. */

@@ -1,5 +1,8 @@
 package dev.quorate.e2e.chaos;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.quorate.testkit.BackgroundLoad;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,8 +30,7 @@ final class Writer implements Watcher, AutoCloseable {
     private final int member;
     private final ZooKeeper client;
     private final List<Acknowledged> acknowledged = new ArrayList<>();
-    private final Thread thread;
-    private volatile boolean stopped;
+    private final BackgroundLoad load;
     private volatile boolean paused;
     private volatile boolean idle;
     private final AtomicInteger disconnects = new AtomicInteger();
@@ -41,7 +43,7 @@ final class Writer implements Watcher, AutoCloseable {
         this.parent = parent;
         this.member = member;
         this.client = new ZooKeeper(address, SESSION_TIMEOUT_MS, this);
-        this.thread = new Thread(this::run, parent);
+        this.load = new BackgroundLoad(parent);
     }
 
     int member() {
@@ -61,8 +63,9 @@ final class Writer implements Watcher, AutoCloseable {
         return expired;
     }
 
-    /** {@code System.nanoTime()} of the last acknowledgment. */
+    /** {@code System.nanoTime()} of the last acknowledgment. Throws if the writer has failed. */
     long lastAcknowledgedNs() {
+        load.check();
         return lastNs;
     }
 
@@ -77,7 +80,7 @@ final class Writer implements Watcher, AutoCloseable {
 
     /** Creates the parent, then writes until closed. */
     void start() {
-        thread.start();
+        load.start(this::run);
     }
 
     /** Lets the current write finish and starts no other until {@link #resume}. */
@@ -89,16 +92,11 @@ final class Writer implements Watcher, AutoCloseable {
         return idle;
     }
 
-    void resume() {
+    synchronized void resume() {
         paused = false;
         idle = false;
-        Thread waiting = thread;
-        synchronized (this) {
-            notifyAll();
-        }
-        if (!waiting.isAlive() && !stopped) {
-            throw new IllegalStateException("the writer " + parent + " died");
-        }
+        notifyAll();
+        load.check();
     }
 
     List<Acknowledged> acknowledged() {
@@ -107,23 +105,19 @@ final class Writer implements Watcher, AutoCloseable {
         }
     }
 
-    private void run() {
-        try {
-            boolean created = false;
-            while (!stopped && !created) {
-                created = createParent();
-            }
-            while (!stopped) {
-                awaitResumed();
-                write();
-            }
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
+    private void run() throws KeeperException, InterruptedException {
+        boolean created = false;
+        while (!load.isStopped() && !created) {
+            created = createParent();
+        }
+        while (!load.isStopped() && !expired) {
+            awaitResumed();
+            write();
         }
     }
 
     /** Returns false if the outcome is unknown. */
-    private boolean createParent() throws InterruptedException {
+    private boolean createParent() throws KeeperException, InterruptedException {
         try {
             client.create(parent, new byte[0], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             return true;
@@ -131,29 +125,22 @@ final class Writer implements Watcher, AutoCloseable {
             return false;
         } catch (KeeperException.NodeExistsException createdBefore) {
             return true;
-        } catch (KeeperException wrong) {
-            throw new IllegalStateException(parent, wrong);
         }
     }
 
     private synchronized void awaitResumed() throws InterruptedException {
-        while (paused && !stopped) {
+        while (paused) {
             idle = true;
             wait();
         }
         idle = false;
     }
 
-    private void write() throws InterruptedException {
+    private void write() throws KeeperException, InterruptedException {
         String path = parent + "/" + String.format("%08d", next++);
         Stat stat = new Stat();
         try {
-            client.create(
-                    path,
-                    path.getBytes(java.nio.charset.StandardCharsets.UTF_8),
-                    ZooDefs.Ids.OPEN_ACL_UNSAFE,
-                    CreateMode.PERSISTENT,
-                    stat);
+            client.create(path, path.getBytes(UTF_8), ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT, stat);
             synchronized (acknowledged) {
                 acknowledged.add(new Acknowledged(path, stat.getCzxid()));
             }
@@ -164,9 +151,6 @@ final class Writer implements Watcher, AutoCloseable {
             // The outcome is unknown, so the next create uses another name.
         } catch (KeeperException.SessionExpiredException gone) {
             expired = true;
-            stopped = true;
-        } catch (KeeperException wrong) {
-            throw new IllegalStateException(path, wrong);
         }
     }
 
@@ -190,9 +174,8 @@ final class Writer implements Watcher, AutoCloseable {
 
     @Override
     public void close() throws InterruptedException {
-        stopped = true;
-        thread.interrupt();
-        thread.join();
+        load.interrupt();
+        load.stop();
         client.close();
     }
 }

@@ -6,6 +6,7 @@ import dev.quorate.sim.history.Call;
 import dev.quorate.sim.history.FiredWatch;
 import dev.quorate.sim.history.Op;
 import dev.quorate.sim.history.Result;
+import dev.quorate.testkit.BackgroundLoad;
 import dev.quorate.testkit.RawClient;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -54,7 +55,7 @@ public final class HistoryClient implements AutoCloseable {
     private final String chroot;
     private final Duration think;
     private final List<Op> ops = new ArrayList<>();
-    private final Thread thread;
+    private final BackgroundLoad load;
     /** Index of the next member to try. As in ZooKeeper's clients, a member that failed is tried again last. */
     private int turn;
 
@@ -67,12 +68,10 @@ public final class HistoryClient implements AutoCloseable {
     private long order;
     private int values;
     private boolean ephemeralExists;
-    private volatile boolean stopped;
     private volatile @Nullable SSLContext tls;
     private final AtomicInteger expired = new AtomicInteger();
     private volatile long lastWriteNs = System.nanoTime();
     private long lastAnsweredNs;
-    private volatile @Nullable Throwable failure;
 
     public HistoryClient(int number, Supplier<List<InetSocketAddress>> members, long seed) {
         this(number, members, seed, "", THINK);
@@ -90,11 +89,11 @@ public final class HistoryClient implements AutoCloseable {
         this.members = members;
         this.random = new Random(seed * 1_000 + number);
         this.turn = number;
-        this.thread = Thread.ofPlatform().name("load-" + number).unstarted(this::run);
+        this.load = new BackgroundLoad("client " + number);
     }
 
     public void start() {
-        thread.start();
+        load.start(this::run);
     }
 
     /** Selects TLS, or plain text with null, from its next connection on. It reconnects every few seconds. */
@@ -119,9 +118,7 @@ public final class HistoryClient implements AutoCloseable {
 
     /** Throws if the client's thread failed. */
     public void check() {
-        if (failure != null) {
-            throw new IllegalStateException("client " + number + " failed", failure);
-        }
+        load.check();
     }
 
     /** Stops the client and returns its operations in order. */
@@ -143,31 +140,26 @@ public final class HistoryClient implements AutoCloseable {
 
     @Override
     public void close() throws InterruptedException {
-        stopped = true;
-        thread.join();
+        load.stop();
     }
 
-    private void run() {
-        try {
-            for (int root = 0; root < ROOTS.size() && !stopped; ) {
-                boolean sent = perform(new Call.Create(ROOTS.get(root), "", false, false));
-                root += sent && ops.getLast().done() != null ? 1 : 0;
-            }
-            while (!stopped) {
-                Call call = next();
-                if (perform(call) && call instanceof Call.Sync) {
-                    perform(new Call.GetData("/r/" + random.nextInt(REGISTERS), false));
-                }
-                if (random.nextInt(MEAN_CALLS_PER_CONNECTION) == 0) {
-                    session.disconnect();
-                }
-                LockSupport.parkNanos(think.toNanos());
-            }
-            perform(new Call.CloseSession());
-            session.close();
-        } catch (IOException | RuntimeException wrong) {
-            failure = wrong;
+    private void run() throws IOException {
+        for (int root = 0; root < ROOTS.size() && !load.isStopped(); ) {
+            boolean sent = perform(new Call.Create(ROOTS.get(root), "", false, false));
+            root += sent && ops.getLast().done() != null ? 1 : 0;
         }
+        while (!load.isStopped()) {
+            Call call = next();
+            if (perform(call) && call instanceof Call.Sync) {
+                perform(new Call.GetData("/r/" + random.nextInt(REGISTERS), false));
+            }
+            if (random.nextInt(MEAN_CALLS_PER_CONNECTION) == 0) {
+                session.disconnect();
+            }
+            LockSupport.parkNanos(think.toNanos());
+        }
+        perform(new Call.CloseSession());
+        session.close();
     }
 
     private Call next() {

@@ -3,7 +3,7 @@ package dev.quorate.e2e.migrate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.e2e.load.HistoryClient;
+import dev.quorate.e2e.load.HistoryClients;
 import dev.quorate.sim.history.Call;
 import dev.quorate.sim.history.FiredWatch;
 import dev.quorate.sim.history.HistoryChecker;
@@ -65,22 +65,19 @@ public final class ClientsContainer {
     }
 
     private static void run(String service, String pods) throws Exception {
-        var clients = new ArrayList<HistoryClient>();
-        for (String servers : List.of(service, pods, pods)) {
-            clients.add(new HistoryClient(clients.size(), () -> resolve(servers), 1));
-        }
+        var clients = new HistoryClients();
         long lastZooKeeperZxid;
         try (var locks = new LockContenders(pods, new DefaultZookeeperFactory());
                 CuratorFramework control = connect(service)) {
-            clients.forEach(HistoryClient::start);
+            for (String servers : List.of(service, pods, pods)) {
+                clients.start(1, () -> resolve(servers), 1);
+            }
             var stop = CompletableFuture.runAsync(() -> awaitStop(control));
             while (!stop.isDone()) {
                 long startNs = System.nanoTime();
                 long acquisitions = locks.acquisitions();
                 Thread.sleep(1000); // the reporting period
-                clients.forEach(HistoryClient::check);
-                if (locks.acquisitions() > acquisitions
-                        && clients.stream().allMatch(client -> client.lastWriteNs() > startNs)) {
+                if (clients.wroteSince(startNs) && locks.acquisitions() > acquisitions) {
                     System.out.println(PROGRESS);
                 }
             }
@@ -117,14 +114,10 @@ public final class ClientsContainer {
         await().forever().until(() -> control.checkExists().forPath(STOP) != null);
     }
 
-    private static void checkHistory(List<HistoryClient> clients, long lastZooKeeperZxid) throws InterruptedException {
-        var ops = new ArrayList<Op>();
-        var fired = new ArrayList<FiredWatch>();
-        for (HistoryClient client : clients) {
-            ops.addAll(client.finish());
-            fired.addAll(client.fired());
-            assertThat(client.expired()).as("expired sessions").isZero();
-        }
+    private static void checkHistory(HistoryClients clients, long lastZooKeeperZxid) throws InterruptedException {
+        List<Op> ops = clients.finish();
+        List<FiredWatch> fired = clients.fired();
+        assertThat(clients.expired()).as("expired sessions").isZero();
         HistoryChecker.checkMigration(ops, fired, lastZooKeeperZxid);
         assertThat(fired).isNotEmpty();
         System.out.printf("The history of %d operations and %d watch events is valid%n", ops.size(), fired.size());

@@ -3,7 +3,7 @@ package dev.quorate.e2e.migrate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.e2e.load.HistoryClient;
+import dev.quorate.e2e.load.HistoryClients;
 import dev.quorate.e2e.process.EnsembleProcesses;
 import dev.quorate.e2e.process.MemberProcess;
 import dev.quorate.sim.history.Call;
@@ -13,7 +13,6 @@ import dev.quorate.sim.history.Op;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -50,42 +49,32 @@ class LiveMigrationTest {
     /** Both systems and their clients. */
     private static final class Load implements AutoCloseable {
         final HostMigration hosts;
-        final List<HistoryClient> clients = new ArrayList<>();
+        final HistoryClients clients = new HistoryClients();
         final LockContenders locks;
 
         Load(Path folder) throws Exception {
             Files.createDirectories(folder);
             hosts = new HostMigration(folder, EnsembleProcesses.prepare(HostMigration.zooKeeperOptions(folder, 3)));
             locks = new LockContenders(hosts);
-            for (int i = 0; i < CLIENTS; i++) {
-                clients.add(new HistoryClient(i, hosts::addresses, folder.hashCode()));
-                clients.getLast().start();
-            }
+            clients.start(CLIENTS, hosts::addresses, folder.hashCode());
             awaitProgress();
         }
 
         void awaitProgress() {
             long sinceNs = System.nanoTime();
             long acquisitions = locks.acquisitions();
-            await().atMost(HostMigration.LIMIT).until(() -> {
-                clients.forEach(HistoryClient::check);
-                return clients.stream().allMatch(client -> client.lastWriteNs() - sinceNs > 0)
-                        && locks.acquisitions() > acquisitions + 10;
-            });
+            await().atMost(HostMigration.LIMIT)
+                    .until(() -> clients.wroteSince(sinceNs) && locks.acquisitions() > acquisitions + 10);
         }
 
         void verify() throws Exception {
             assertThat(hosts.zooKeeper.members()).noneMatch(MemberProcess::isAlive);
             awaitProgress();
             locks.finish();
-            var ops = new ArrayList<Op>();
-            var fired = new ArrayList<FiredWatch>();
-            for (HistoryClient client : clients) {
-                ops.addAll(client.finish());
-                fired.addAll(client.fired());
-            }
+            List<Op> ops = clients.finish();
+            List<FiredWatch> fired = clients.fired();
             HistoryChecker.checkMigration(ops, fired, hosts.migratedZxid());
-            assertThat(clients).allMatch(client -> client.expired() == 0, "no session expired");
+            assertThat(clients.expired()).as("expired sessions").isZero();
             System.out.printf("%d operations, longest write gap %d ms%n", ops.size(), longestWriteGapMs(ops));
         }
 
@@ -93,9 +82,7 @@ class LiveMigrationTest {
         public void close() throws Exception {
             try (hosts;
                     locks) {
-                for (HistoryClient client : clients) {
-                    client.close();
-                }
+                clients.close();
             }
         }
     }

@@ -3,6 +3,7 @@ package dev.quorate.e2e.migrate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.testkit.BackgroundLoad;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -28,13 +29,12 @@ final class LockContenders implements AutoCloseable {
     private static final int CONTENDERS = 3;
 
     private final List<CuratorFramework> clients = new ArrayList<>();
-    private final List<Thread> threads = new ArrayList<>();
+    private final BackgroundLoad load = new BackgroundLoad("lock contenders");
     private final List<String> violations = new CopyOnWriteArrayList<>();
     private final AtomicInteger holders = new AtomicInteger();
     private final AtomicLong acquisitions = new AtomicLong();
     private final InterProcessMutex longHeld;
     private final CompletableFuture<Boolean> waiterAcquired = new CompletableFuture<>();
-    private volatile boolean stopped;
 
     /** Curator 5.9 returns no path if a create loses its connection twice, also with Apache ZooKeeper. */
     private static final class RetryingDriver extends StandardLockInternalsDriver {
@@ -57,10 +57,6 @@ final class LockContenders implements AutoCloseable {
         }
     }
 
-    private interface Work {
-        void run() throws Exception;
-    }
-
     LockContenders(HostMigration hosts) throws Exception {
         this(
                 hosts.zooKeeper.connectString(),
@@ -71,7 +67,7 @@ final class LockContenders implements AutoCloseable {
         longHeld = new InterProcessMutex(connect(connectString, factory), "/locks/long");
         longHeld.acquire();
         var waiting = new InterProcessMutex(connect(connectString, factory), "/locks/long");
-        start(() -> {
+        load.start(() -> {
             waiting.acquire();
             waiterAcquired.complete(true);
         });
@@ -79,7 +75,7 @@ final class LockContenders implements AutoCloseable {
                 .until(() -> longHeld.getParticipantNodes().size() == 2);
         for (int i = 0; i < CONTENDERS; i++) {
             CuratorFramework client = connect(connectString, factory);
-            start(() -> contend(client));
+            load.start(() -> contend(client));
         }
     }
 
@@ -100,19 +96,9 @@ final class LockContenders implements AutoCloseable {
         return client;
     }
 
-    private void start(Work work) {
-        threads.add(Thread.ofPlatform().daemon().start(() -> {
-            try {
-                work.run();
-            } catch (Exception e) {
-                violations.add(e.toString());
-            }
-        }));
-    }
-
     private void contend(CuratorFramework client) throws Exception {
         var lock = new InterProcessMutex(client, "/locks/busy", new RetryingDriver());
-        while (!stopped) {
+        while (!load.isStopped()) {
             lock.acquire();
             if (holders.incrementAndGet() != 1) {
                 violations.add("The lock was held twice");
@@ -126,6 +112,7 @@ final class LockContenders implements AutoCloseable {
     }
 
     long acquisitions() {
+        load.check();
         assertThat(violations).isEmpty();
         return acquisitions.get();
     }
@@ -135,17 +122,14 @@ final class LockContenders implements AutoCloseable {
         assertThat(waiterAcquired).isNotDone();
         longHeld.release();
         assertThat(waiterAcquired).succeedsWithin(HostMigration.LIMIT);
-        stopped = true;
-        for (Thread thread : threads) {
-            assertThat(thread.join(HostMigration.LIMIT)).isTrue();
-        }
+        load.stop(HostMigration.LIMIT);
+        load.check();
         assertThat(violations).isEmpty();
     }
 
     @Override
     public void close() {
-        stopped = true;
-        threads.forEach(Thread::interrupt);
+        load.interrupt();
         clients.forEach(CuratorFramework::close);
     }
 }

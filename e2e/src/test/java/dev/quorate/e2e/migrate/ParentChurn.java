@@ -2,10 +2,10 @@ package dev.quorate.e2e.migrate;
 
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.testkit.BackgroundLoad;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooDefs;
@@ -23,32 +23,29 @@ final class ParentChurn implements AutoCloseable {
     private final ZooKeeper client;
     private final List<String> parents;
     private final AtomicLong rounds = new AtomicLong();
-    private final FutureTask<Boolean> task = new FutureTask<>(this::run);
-    private volatile boolean stopped;
+    private final BackgroundLoad load = new BackgroundLoad("parent churn");
 
     /** Returns once the load is under way. */
-    ParentChurn(HostMigration hosts, List<String> parents) throws IOException {
+    ParentChurn(HostMigration hosts, List<String> parents) throws IOException, InterruptedException {
         this.client = hosts.newClient(SESSION_TIMEOUT_MS, event -> {});
         this.parents = parents;
         await().atMost(HostMigration.LIMIT).until(() -> client.getState().isConnected());
-        Thread.ofPlatform().daemon().start(task);
-        await().atMost(HostMigration.LIMIT).until(() -> rounds.get() > parents.size() || task.isDone());
+        load.repeat(this::runRound).await(HostMigration.LIMIT, () -> rounds.get() > parents.size());
     }
 
-    private boolean run() throws Exception {
-        for (long round = 0; !stopped; round = rounds.incrementAndGet()) {
-            String parent = parents.get((int) (round % parents.size()));
-            if (round >= parents.size()) {
-                for (String child : client.getChildren(parent, false)) {
-                    client.delete(parent + "/" + child, -1);
-                }
-                client.delete(parent, -1);
+    private void runRound() throws Exception {
+        long round = rounds.get();
+        String parent = parents.get((int) (round % parents.size()));
+        if (round >= parents.size()) {
+            for (String child : client.getChildren(parent, false)) {
+                client.delete(parent + "/" + child, -1);
             }
-            client.create(parent, null, newAcl("parent" + round), CreateMode.PERSISTENT);
-            client.create(parent + "/lock", null, newAcl("lock" + round), CreateMode.EPHEMERAL_SEQUENTIAL);
-            client.create(parent + "/" + round, null, newAcl("child" + round), CreateMode.PERSISTENT);
+            client.delete(parent, -1);
         }
-        return true;
+        client.create(parent, null, newAcl("parent" + round), CreateMode.PERSISTENT);
+        client.create(parent + "/lock", null, newAcl("lock" + round), CreateMode.EPHEMERAL_SEQUENTIAL);
+        client.create(parent + "/" + round, null, newAcl("child" + round), CreateMode.PERSISTENT);
+        rounds.incrementAndGet();
     }
 
     private static List<ACL> newAcl(String user) {
@@ -58,9 +55,8 @@ final class ParentChurn implements AutoCloseable {
 
     @Override
     public void close() throws Exception {
-        stopped = true;
         try (client) {
-            task.get();
+            load.close();
         }
     }
 }

@@ -1,12 +1,10 @@
 package dev.quorate.e2e.migrate;
 
-import static org.awaitility.Awaitility.await;
-
+import dev.quorate.testkit.BackgroundLoad;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
@@ -29,34 +27,30 @@ final class RandomWriter implements AutoCloseable {
     private final boolean hasContainersAndTtls;
     private final Random random = new Random(1);
     private final AtomicLong writes = new AtomicLong();
-    private final FutureTask<Boolean> task = new FutureTask<>(this::run);
-    private volatile boolean stopped;
+    private final BackgroundLoad load = new BackgroundLoad("random writes");
 
     RandomWriter(HostMigration hosts, boolean hasContainersAndTtls) {
         this.hosts = hosts;
         this.hasContainersAndTtls = hasContainersAndTtls;
-        Thread.ofPlatform().daemon().start(task);
+        load.repeat(this::runSession);
     }
 
-    void awaitWrites(int count) {
+    void awaitWrites(int count) throws InterruptedException {
         long target = writes.get() + count;
-        await().atMost(HostMigration.LIMIT).until(() -> writes.get() >= target || task.isDone());
+        load.await(HostMigration.LIMIT, () -> writes.get() >= target);
     }
 
-    private boolean run() throws Exception {
-        while (!stopped) {
-            try (ZooKeeper client = hosts.newClient(SESSION_TIMEOUT_MS, event -> {})) {
-                for (int i = 0; i < 100 && !stopped; i++) {
-                    try {
-                        write(client);
-                        writes.incrementAndGet();
-                    } catch (KeeperException refused) {
-                        // A refused write is a transaction too.
-                    }
+    private void runSession() throws Exception {
+        try (ZooKeeper client = hosts.newClient(SESSION_TIMEOUT_MS, event -> {})) {
+            for (int i = 0; i < 100 && !load.isStopped(); i++) {
+                try {
+                    write(client);
+                    writes.incrementAndGet();
+                } catch (KeeperException refused) {
+                    // A refused write is a transaction too.
                 }
             }
         }
-        return true;
     }
 
     private void write(ZooKeeper client) throws Exception {
@@ -93,7 +87,6 @@ final class RandomWriter implements AutoCloseable {
 
     @Override
     public void close() throws Exception {
-        stopped = true;
-        task.get();
+        load.close();
     }
 }

@@ -45,4 +45,12 @@ final class BulkRequests {
                 .isTrue();
         return results;
     }
+
+    /** Logs more than the members keep, with large writes that fail. Those are logged too. */
+    static void logFailedWrites(ZooKeeper client, int inFlight) throws InterruptedException {
+        var large = new byte[100_000];
+        Sender write = (i, done) ->
+                client.setData("/missing", large, -1, (code, path, context, stat) -> done.accept(code), null);
+        assertThat(sendAll(3_000, inFlight, write)).containsOnlyKeys(Code.NONODE);
+    }
 }

@@ -5,6 +5,7 @@ import static dev.quorate.e2e.process.BulkRequests.sendAll;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.testkit.BackgroundLoad;
 import dev.quorate.testkit.Durations;
 import dev.quorate.testkit.Durations.Limit;
 import java.nio.file.Files;
@@ -12,9 +13,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.zookeeper.CreateMode;
@@ -58,10 +58,15 @@ class FailoverDuringReloadTest {
                 await().atMost(LIMIT)
                         .pollInterval(Duration.ofMillis(5))
                         .until(() -> Files.readString(loading.log()).contains("(SNAP)"));
-                var stop = new AtomicBoolean();
                 var killed = new AtomicBoolean();
-                var writer = new FutureTask<>(() -> longestGapMs(client, killed, stop));
-                Thread.ofPlatform().daemon().start(writer);
+                var longestGapNs = new AtomicLong();
+                var writer = new BackgroundLoad("writer").repeat(() -> {
+                    long startNs = System.nanoTime();
+                    client.setData("/n0", null, -1);
+                    if (killed.get()) {
+                        longestGapNs.accumulateAndGet(System.nanoTime() - startNs, Math::max);
+                    }
+                });
                 await().atMost(LIMIT)
                         .pollInterval(Duration.ofMillis(5))
                         .until(() -> Files.readString(loading.log()).contains("Dropping the tree"));
@@ -80,13 +85,13 @@ class FailoverDuringReloadTest {
                 await().atMost(LIMIT)
                         .untilAsserted(() ->
                                 assertThat(loading.assertStatus().inSync()).isTrue());
-                stop.set(true);
-                long gapMs = writer.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+                writer.stop(LIMIT);
+                writer.check();
                 Matcher reloaded = RELOADED.matcher(Files.readString(loading.log()));
                 assertThat(reloaded.find()).isTrue();
                 Durations.compare(
                         "longest gap",
-                        List.of(Duration.ofMillis(gapMs)),
+                        List.of(Duration.ofNanos(longestGapNs.get())),
                         new Limit(Duration.ZERO, 1, Duration.ofMillis(Long.parseLong(reloaded.group(1)))));
                 await().atMost(LIMIT)
                         .untilAsserted(() -> assertThat(loading.assertStatus().digest())
@@ -95,26 +100,9 @@ class FailoverDuringReloadTest {
         }
     }
 
-    /** Writes without a pause, and returns the longest wait for a write that completed once {@code counts} was set. */
-    private static long longestGapMs(ZooKeeper client, AtomicBoolean counts, AtomicBoolean stop) throws Exception {
-        long longestNs = 0;
-        while (!stop.get()) {
-            long startNs = System.nanoTime();
-            client.setData("/n0", null, -1);
-            longestNs = counts.get() ? Math.max(longestNs, System.nanoTime() - startNs) : 0;
-        }
-        return TimeUnit.NANOSECONDS.toMillis(longestNs);
-    }
-
     /** Logs more than the members keep, with writes that fail, and then creates the znodes. */
     private static void fill(ZooKeeper client) throws InterruptedException {
-        var large = new byte[100_000];
-        assertThat(sendAll(
-                        3_000,
-                        IN_FLIGHT,
-                        (i, done) -> client.setData(
-                                "/missing", large, -1, (code, path, context, stat) -> done.accept(code), null)))
-                .containsOnlyKeys(Code.NONODE);
+        BulkRequests.logFailedWrites(client, IN_FLIGHT);
         var data = new byte[100];
         assertThat(sendAll(
                         ZNODES,

@@ -132,13 +132,7 @@ class FullHeapTest {
 
     /** Logs more than the members keep, in enough transactions for a snapshot. Failed writes are logged too. */
     private static void overflowTheLog(ZooKeeper client, int znodes) throws InterruptedException {
-        var large = new byte[100_000];
-        assertThat(sendAll(
-                        3_000,
-                        IN_FLIGHT,
-                        (i, done) -> client.setData(
-                                "/missing", large, -1, (code, path, context, stat) -> done.accept(code), null)))
-                .containsOnlyKeys(Code.NONODE);
+        BulkRequests.logFailedWrites(client, IN_FLIGHT);
         assertThat(sendAll(
                         znodes + 200,
                         IN_FLIGHT,

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quorate.admin.MemberStatus;
 import dev.quorate.e2e.Release;
-import dev.quorate.e2e.load.HistoryClient;
+import dev.quorate.e2e.load.HistoryClients;
 import dev.quorate.e2e.process.EnsembleProcesses;
 import dev.quorate.e2e.process.MemberProcess;
 import dev.quorate.e2e.process.ServerKind;
@@ -47,7 +47,7 @@ class MixedVersionsTest {
     Path folder;
 
     private final Release release;
-    private final List<HistoryClient> clients = new ArrayList<>();
+    private final HistoryClients clients = new HistoryClients();
     /** The dump of each sample subtree, taken when it was written. */
     private final Map<String, List<String>> samples = new LinkedHashMap<>();
 
@@ -73,17 +73,12 @@ class MixedVersionsTest {
         List<InetSocketAddress> addresses = ensemble.members().stream()
                 .map(member -> new InetSocketAddress(InetAddress.getLoopbackAddress(), member.clientPort()))
                 .toList();
-        for (int i = 0; i < CLIENTS; i++) {
-            clients.add(new HistoryClient(i, () -> addresses, 1));
-            clients.getLast().start();
-        }
+        clients.start(CLIENTS, () -> addresses, 1);
     }
 
     @AfterEach
     void stop() throws InterruptedException {
-        for (HistoryClient client : clients) {
-            client.close();
-        }
+        clients.close();
         sampleOwner.close();
         ensemble.close();
     }
@@ -96,13 +91,9 @@ class MixedVersionsTest {
         assertThat(statuses()).extracting(MemberStatus::level).containsOnly(level);
         switchVersion(EnsembleProcesses.ownClassPath(), release.serverClassPath());
 
-        List<Op> ops = new ArrayList<>();
-        List<FiredWatch> events = new ArrayList<>();
-        for (HistoryClient client : clients) {
-            ops.addAll(client.finish());
-            events.addAll(client.fired());
-            assertThat(client.expired()).as("expired sessions").isZero();
-        }
+        List<Op> ops = clients.finish();
+        List<FiredWatch> events = clients.fired();
+        assertThat(clients.expired()).as("expired sessions").isZero();
         HistoryChecker.check(ops, events);
         await("equal digests")
                 .atMost(LIMIT)
@@ -168,10 +159,7 @@ class MixedVersionsTest {
             }
         }
         long sinceNs = System.nanoTime();
-        await("every client writes").atMost(LIMIT).until(() -> {
-            clients.forEach(HistoryClient::check);
-            return clients.stream().allMatch(client -> client.lastWriteNs() - sinceNs > 0);
-        });
+        await("every client writes").atMost(LIMIT).until(() -> clients.wroteSince(sinceNs));
     }
 
     private void awaitAllVoting() {

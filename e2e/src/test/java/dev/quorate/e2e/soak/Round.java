@@ -2,6 +2,7 @@ package dev.quorate.e2e.soak;
 
 import dev.quorate.admin.TenantSpec;
 import dev.quorate.e2e.load.HistoryClient;
+import dev.quorate.e2e.load.HistoryClients;
 import dev.quorate.e2e.load.Porcupine;
 import dev.quorate.e2e.process.MemberProcess;
 import dev.quorate.sim.history.FiredWatch;
@@ -34,7 +35,7 @@ final class Round implements AutoCloseable {
     private final SoakEnsemble ensemble;
     private final long seed;
     private final Path folder;
-    private final Map<String, List<HistoryClient>> clientsByTenant = new LinkedHashMap<>();
+    private final Map<String, HistoryClients> clientsByTenant = new LinkedHashMap<>();
     private final ShortSessions shortSessions;
 
     /** @param linearized the operations that Porcupine has checked too */
@@ -74,21 +75,16 @@ final class Round implements AutoCloseable {
         for (String suffix : TENANTS) {
             String name = "round-" + number + suffix;
             ensemble.createTenant(new TenantSpec(name, "/" + name, List.of("x509:CN=" + name), List.of(), LIMITS));
-            List<HistoryClient> clients = new ArrayList<>();
+            HistoryClients clients = new HistoryClients();
             clientsByTenant.put(name, clients);
             for (int i = 0; i < CLIENTS_PER_TENANT; i++) {
                 var client = new HistoryClient(i, () -> addresses, seed + name.hashCode(), "/" + name, THINK);
                 client.useTls(ensemble.tls().clientContext("CN=" + name));
-                clients.add(client);
-                client.start();
+                clients.start(client);
             }
         }
         shortSessions.start();
         awaitProgress();
-    }
-
-    private List<HistoryClient> clients() {
-        return clientsByTenant.values().stream().flatMap(List::stream).toList();
     }
 
     /** Waits until every client has written again. */
@@ -97,9 +93,8 @@ final class Round implements AutoCloseable {
         long sessions = shortSessions.completed();
         SoakEnsemble.waitFor("all clients write").until(() -> {
             ensemble.members().forEach(MemberProcess::checkAlive);
-            clients().forEach(HistoryClient::check);
-            return shortSessions.completed() > sessions
-                    && clients().stream().allMatch(client -> client.lastWriteNs() - sinceNs > 0);
+            boolean written = clientsByTenant.values().stream().allMatch(clients -> clients.wroteSince(sinceNs));
+            return shortSessions.completed() > sessions && written;
         });
     }
 
@@ -114,13 +109,9 @@ final class Round implements AutoCloseable {
         return counts;
     }
 
-    private Counts check(List<HistoryClient> clients, Porcupine porcupine) throws IOException, InterruptedException {
-        List<Op> ops = new ArrayList<>();
-        List<FiredWatch> fired = new ArrayList<>();
-        for (HistoryClient client : clients) {
-            ops.addAll(client.finish());
-            fired.addAll(client.fired());
-        }
+    private Counts check(HistoryClients clients, Porcupine porcupine) throws IOException, InterruptedException {
+        List<Op> ops = clients.finish();
+        List<FiredWatch> fired = clients.fired();
         int linearized = porcupine.check(ops, folder);
         HistoryChecker.check(ops, fired);
         return new Counts(
@@ -128,13 +119,13 @@ final class Round implements AutoCloseable {
                 linearized,
                 ops.stream().filter(op -> op.done() == null).count(),
                 fired.size(),
-                clients.stream().mapToInt(HistoryClient::expired).sum(),
+                clients.expired(),
                 0);
     }
 
     private void stop() throws InterruptedException {
-        for (HistoryClient client : clients()) {
-            client.close();
+        for (HistoryClients clients : clientsByTenant.values()) {
+            clients.close();
         }
         shortSessions.close();
     }
@@ -145,11 +136,11 @@ final class Round implements AutoCloseable {
         List<String> lines = new ArrayList<>();
         clientsByTenant.forEach((tenant, clients) -> {
             lines.add("Below /" + tenant);
-            clients.stream()
+            clients.all().stream()
                     .flatMap(client -> client.recorded().stream())
                     .sorted(Comparator.comparingLong(Op::invokedNs))
                     .forEach(op -> lines.add(op.toString()));
-            clients.forEach(client -> client.fired().forEach(event -> lines.add(event.toString())));
+            clients.fired().forEach(event -> lines.add(event.toString()));
         });
         Files.write(folder.resolve("history.txt"), lines);
     }

@@ -4,6 +4,7 @@ import static org.apache.zookeeper.ZooDefs.Ids.OPEN_ACL_UNSAFE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.admin.TenantSpec;
+import dev.quorate.testkit.BackgroundLoad;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -25,7 +26,6 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Id;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Opens one session after another with ZooKeeper's own client, over TLS, as a tenant with a password. A session leaves
@@ -48,10 +48,8 @@ final class ShortSessions implements AutoCloseable {
 
     private final SoakEnsemble ensemble;
     private final Random random;
-    private final Thread thread = Thread.ofPlatform().name("short-sessions").unstarted(this::run);
+    private final BackgroundLoad load = new BackgroundLoad("short sessions");
     private final AtomicLong completed = new AtomicLong();
-    private volatile boolean stopped;
-    private volatile @Nullable Throwable failure;
 
     private static final class Client extends ZooKeeper {
         Client(SoakEnsemble ensemble) throws IOException {
@@ -110,36 +108,28 @@ final class ShortSessions implements AutoCloseable {
     }
 
     void start() {
-        thread.start();
+        load.repeat(this::runSession);
     }
 
     /** The sessions that no fault has interrupted. Throws if a session has seen a wrong result. */
     long completed() {
-        if (failure != null) {
-            throw new IllegalStateException("A short session failed", failure);
-        }
+        load.check();
         return completed.get();
     }
 
-    private void run() {
-        try {
-            while (!stopped) {
-                try (var client = new Client(ensemble)) {
-                    work(client);
-                    if (random.nextInt(4) == 0) {
-                        client.abandon();
-                    }
-                    completed.incrementAndGet();
-                } catch (KeeperException refused) {
-                    if (!INTERRUPTED.contains(refused.code())) {
-                        throw refused;
-                    }
-                }
-                Thread.sleep(PAUSE);
+    private void runSession() throws IOException, KeeperException, InterruptedException {
+        try (var client = new Client(ensemble)) {
+            work(client);
+            if (random.nextInt(4) == 0) {
+                client.abandon();
             }
-        } catch (Exception | AssertionError wrong) {
-            failure = wrong;
+            completed.incrementAndGet();
+        } catch (KeeperException refused) {
+            if (!INTERRUPTED.contains(refused.code())) {
+                throw refused;
+            }
         }
+        Thread.sleep(PAUSE);
     }
 
     private void work(ZooKeeper client) throws KeeperException, InterruptedException {
@@ -175,7 +165,6 @@ final class ShortSessions implements AutoCloseable {
 
     @Override
     public void close() throws InterruptedException {
-        stopped = true;
-        thread.join();
+        load.stop();
     }
 }
