@@ -9,6 +9,8 @@ import dev.quorate.cli.terminal.Terminal;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -117,6 +119,11 @@ public final class Cli {
 
     public Cli asPlugin() {
         return new Cli(environment, devices, input, true);
+    }
+
+    /** Returns a terminal without input, for tests of single classes. Both its output streams go to this one. */
+    public static Terminal pipedTo(OutputStream output) {
+        return new Terminal(InputStream.nullInputStream(), output, output, PIPES, Map.of());
     }
 
     /** Starts a command in the background. */

@@ -5,19 +5,17 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.quorate.testkit.HttpEndpoint;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.function.Consumer;
 
 /** The web console in a thread of this JVM, and a client that has signed in to it. */
 public final class RunningConsole implements AutoCloseable {
-    private final HttpClient http = HttpClient.newHttpClient();
+    private static final Duration LIMIT = Duration.ofMinutes(6);
+
     private final Thread thread;
     private final String origin;
     private final String key;
@@ -26,7 +24,7 @@ public final class RunningConsole implements AutoCloseable {
     public RunningConsole(Consumer<OutputStream> command) throws IOException, InterruptedException {
         var out = new ByteArrayOutputStream();
         thread = Thread.ofPlatform().daemon().start(() -> command.accept(out));
-        await().atMost(Duration.ofMinutes(6)).until(() -> out.toString(UTF_8).endsWith("\n"));
+        await().atMost(LIMIT).until(() -> out.toString(UTF_8).endsWith("\n"));
         String[] address = out.toString(UTF_8).strip().split("/#token=", 2);
         origin = address[0];
         key = post("sign-in", address[1], "");
@@ -38,18 +36,14 @@ public final class RunningConsole implements AutoCloseable {
     }
 
     private String post(String call, String secret, String body) throws IOException, InterruptedException {
-        var request = HttpRequest.newBuilder(URI.create(origin + "/api/" + call))
-                .header("Authorization", "Bearer " + secret)
-                .header("Origin", origin)
-                .POST(HttpRequest.BodyPublishers.ofString(body));
-        return http.send(request.build(), HttpResponse.BodyHandlers.ofString()).body();
+        return new HttpEndpoint(origin, LIMIT)
+                .send("POST", "/api/" + call, body, "Authorization", "Bearer " + secret, "Origin", origin)
+                .body();
     }
 
     @Override
     public void close() throws InterruptedException {
-        try (http) {
-            thread.interrupt();
-            thread.join();
-        }
+        thread.interrupt();
+        thread.join();
     }
 }

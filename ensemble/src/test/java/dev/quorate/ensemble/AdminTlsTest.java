@@ -10,6 +10,7 @@ import static dev.quorate.ensemble.TlsTests.stallHandshake;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
 import dev.quorate.admin.AdminClient;
 import dev.quorate.admin.MemberStatus;
 import dev.quorate.admin.Routes;
@@ -41,7 +42,7 @@ class AdminTlsTest {
     private static final String FORCE = "admin.forceHttps=true";
 
     private final TestCa ca = new TestCa("ca");
-    private final TlsTests log = new TlsTests();
+    private final CapturedLog log = new CapturedLog("dev.quorate.ensemble", Level.WARN);
     private final Path folder;
     private final TestEnsemble servers;
     private int port;
@@ -100,7 +101,7 @@ class AdminTlsTest {
     @Test
     void clientRefusesAnExpiredMember() throws Exception {
         start(ca.request("CN=member").hosts(HOST).expired().issue(), FORCE);
-        log.awaitWarning("TLS handshakes for admin.forceHttps will fail: the certificate expired at");
+        log.awaitMessage("TLS handshakes for admin.forceHttps will fail: the certificate expired at");
         assertThatThrownBy(() -> status(client(ca, null, null)))
                 .hasRootCauseInstanceOf(CertificateExpiredException.class);
     }
@@ -122,7 +123,7 @@ class AdminTlsTest {
     void stalledHandshakeIsClosed() throws Exception {
         start(ca.issue("CN=member", HOST), FORCE + "\nquorate.handshakeTimeoutMs=500");
         stallHandshake(port);
-        log.awaitWarning("Refused admin client", "did not complete within 500 ms");
+        log.awaitMessage("Refused admin client", "did not complete within 500 ms");
     }
 
     private RunningMember start(Credential credential, String settings) throws Exception {

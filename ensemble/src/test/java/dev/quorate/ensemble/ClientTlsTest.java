@@ -10,6 +10,7 @@ import static dev.quorate.ensemble.TlsTests.stallHandshake;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Level;
 import com.sun.net.httpserver.HttpServer;
 import dev.quorate.admin.AdminJson;
 import dev.quorate.admin.MemberStatus;
@@ -53,7 +54,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("integration")
 class ClientTlsTest {
     private final TestCa ca = new TestCa("ca");
-    private final TlsTests log = new TlsTests();
+    private final CapturedLog log = new CapturedLog("dev.quorate.ensemble", Level.WARN);
     private final Path folder;
     private final TestEnsemble servers;
     private final Credential alice = ca.issue("CN=alice");
@@ -157,7 +158,7 @@ class ClientTlsTest {
             assertThat(ruok(context, port)).isEmpty();
             assertThat(ruok(ca.issue("CN=good", "localhost").context(), port)).isEqualTo("imok");
         }
-        log.awaitWarning("Refused a connection from client 127.0.0.1", warning);
+        log.awaitMessage("Refused a connection from client 127.0.0.1", warning);
         assertThat(member.get("/metrics")).contains("quorate_tls_handshake_failures_total{use=\"client\",} 2.0");
     }
 
@@ -167,7 +168,7 @@ class ClientTlsTest {
         start("clientPort=" + unifiedPort, "client.portUnification=true");
         assertThat(exchange(plain(unifiedPort), "ruok")).isEqualTo("imok");
         assertThat(exchange(plain(securePort), "ruok")).isEmpty();
-        log.awaitWarning("it sent plain text, but this port accepts only TLS");
+        log.awaitMessage("it sent plain text, but this port accepts only TLS");
     }
 
     @Test
@@ -193,8 +194,8 @@ class ClientTlsTest {
     void stalledHandshakeIsClosed() throws Exception {
         start("quorate.handshakeTimeoutMs=500");
         stallHandshake(securePort);
-        log.awaitWarning("the TLS handshake did not complete within 500 ms");
-        log.assertNoWarning("no connect request");
+        log.awaitMessage("the TLS handshake did not complete within 500 ms");
+        assertThat(log.messages()).noneMatch(line -> line.contains("no connect request"));
     }
 
     @Test
@@ -202,7 +203,7 @@ class ClientTlsTest {
         start();
         try (var socket = secure(alice.context(), securePort)) {
             socket.startHandshake();
-            log.awaitWarning("it sent no connect request within 5000 ms");
+            log.awaitMessage("it sent no connect request within 5000 ms");
             assertThat(socket.getInputStream()).isEmpty();
         }
     }
@@ -261,7 +262,7 @@ class ClientTlsTest {
             assertThat(ruok(ca.request("CN=good").crlAt(address).issue().context(), securePort))
                     .isEqualTo("imok");
             assertThat(ruok(revoked.context(), securePort)).isEmpty();
-            log.awaitWarning("has been revoked");
+            log.awaitMessage("has been revoked");
         } finally {
             http.stop(0);
         }
@@ -286,13 +287,13 @@ class ClientTlsTest {
             var second = nextCa.issue("CN=second", HOST);
             var nextClient = nextCa.issue("CN=bob");
             volume.replace(files -> Files.writeString(second.writePem(files).resolve("tls.key"), first.keyPem()));
-            log.awaitWarning(
+            log.awaitMessage(
                     "Keeping the previous client TLS certificates", "does not belong to the first certificate");
             await().atMost(LIMIT).until(() -> loaded(member).reloadError() != null);
             assertThat(member.get("/metrics")).contains("quorate_tls_reload_failed{use=\"client\",} 1.0");
 
             volume.replace(nextCa.request("CN=old").hosts(HOST).expired().issue()::writePem);
-            log.awaitWarning("Keeping the previous client TLS certificates", "the certificate expired at");
+            log.awaitMessage("Keeping the previous client TLS certificates", "the certificate expired at");
             assertThat(ruok(alice.context(), securePort)).isEqualTo("imok");
 
             volume.replace(second::writePem);
@@ -324,7 +325,7 @@ class ClientTlsTest {
             socket.getOutputStream().write(new byte[] {0x16, 0x03, 0x01, 0x00, 0x04, 0x01, -1, -1, -1});
             socket.getInputStream().readAllBytes();
         }
-        log.awaitWarning("exceeds the maximum allowed size");
+        log.awaitMessage("exceeds the maximum allowed size");
     }
 
     /** A fragmented ClientHello made Netty's SNI handler skip client authentication. See also CVE-2026-75596. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.testkit.FreePorts;
+import dev.quorate.testkit.HttpEndpoint;
 import dev.quorate.testkit.Jvm;
 import dev.quorate.testkit.RawClient;
 import java.io.IOException;
@@ -12,7 +13,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -97,15 +97,8 @@ class HostFaultsTest {
         return client;
     }
 
-    private double metric(String name) throws IOException {
-        try (var page =
-                URI.create("http://127.0.0.1:" + adminPort + "/metrics").toURL().openStream()) {
-            return new String(page.readAllBytes(), UTF_8)
-                    .lines()
-                    .filter(line -> line.startsWith(name + " "))
-                    .mapToDouble(line -> Double.parseDouble(line.substring(name.length())))
-                    .sum();
-        }
+    private double metric(String name) throws IOException, InterruptedException {
+        return HttpEndpoint.onLoopback(adminPort, LIMIT).metric(name);
     }
 
     @Test

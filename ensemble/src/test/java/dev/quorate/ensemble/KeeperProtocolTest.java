@@ -3,9 +3,9 @@ package dev.quorate.ensemble;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.DataInputStream;
+import dev.quorate.testkit.RawClient;
+import dev.quorate.testkit.RawClient.Reply;
 import java.io.IOException;
-import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -31,29 +31,19 @@ class KeeperProtocolTest {
 
     private final List<String> eventPaths = new ArrayList<>();
     private TestEnsemble ensemble;
-    private Socket socket;
-
-    private record Reply(int error, ByteBuffer body) {
-        byte[] bytes() {
-            byte[] bytes = new byte[body.remaining()];
-            body.get(body.position(), bytes);
-            return bytes;
-        }
-    }
+    private RawClient client;
 
     @BeforeEach
     void connect(@TempDir Path folder) throws Exception {
         ensemble = new TestEnsemble(folder, 1, "quorate.zone=eu-west-1a");
-        socket = new Socket();
-        socket.connect(ensemble.socketAddress(1));
-        socket.setSoTimeout(30_000);
-        send(jute(0, 0L, 30_000, 0L, 16, new byte[16]));
-        receive();
+        client = new RawClient(ensemble.socketAddress(1));
+        client.send(jute(0, 0L, 30_000, 0L, 16, new byte[16]));
+        client.receive();
     }
 
     @AfterEach
     void close() throws IOException {
-        socket.close();
+        client.close();
         ensemble.close();
     }
 
@@ -76,23 +66,14 @@ class KeeperProtocolTest {
         return jute(opcode, false, -1, jute(fields));
     }
 
-    private void send(byte[] packet) throws IOException {
-        socket.getOutputStream().write(jute(packet.length, packet));
-    }
-
-    private ByteBuffer receive() throws IOException {
-        var in = new DataInputStream(socket.getInputStream());
-        return ByteBuffer.wrap(in.readNBytes(in.readInt()));
-    }
-
     private Reply call(int opcode, Object... fields) throws IOException {
-        send(jute(1, opcode, jute(fields)));
-        ByteBuffer packet = receive();
-        while (packet.getInt(0) == -1) {
-            eventPaths.add(UTF_8.decode(packet.slice(28, packet.getInt(24))).toString());
-            packet = receive();
+        client.send(jute(1, opcode, jute(fields)));
+        Reply reply = client.requireReply();
+        for (; reply.xid() == -1; reply = client.requireReply()) {
+            var event = ByteBuffer.wrap(reply.body());
+            eventPaths.add(UTF_8.decode(event.slice(12, event.getInt(8))).toString());
         }
-        return new Reply(packet.getInt(12), packet.position(16));
+        return reply;
     }
 
     private void create(String path, int mode) throws IOException {
@@ -100,22 +81,22 @@ class KeeperProtocolTest {
     }
 
     private byte[] stat(String path) throws IOException {
-        return call(3, path, false).bytes();
+        return call(3, path, false).body();
     }
 
     @Test
     void featureFlagsAreReadableButNotInTheTree() throws IOException {
-        assertThat(call(4, FLAGS, false).bytes())
+        assertThat(call(4, FLAGS, false).body())
                 .startsWith(jute(1, (byte) 0xfc))
                 .hasSize(5 + STAT_BYTES);
-        assertThat(call(8, "/", false).bytes()).isEqualTo(jute(1, "zookeeper"));
+        assertThat(call(8, "/", false).body()).isEqualTo(jute(1, "zookeeper"));
         assertThat(call(3, FLAGS, false).error()).isEqualTo(NO_NODE);
     }
 
     @Test
     void zoneIsReadableUnlessAnOwnKeeperZnodeHidesIt() throws IOException {
-        assertThat(call(4, ZONE, false).bytes()).startsWith(jute("eu-west-1a")).hasSize(14 + STAT_BYTES);
-        assertThat(call(22, part(4, "/b", false), END).bytes())
+        assertThat(call(4, ZONE, false).body()).startsWith(jute("eu-west-1a")).hasSize(14 + STAT_BYTES);
+        assertThat(call(22, part(4, "/b", false), END).body())
                 .as("the dialect is still ZooKeeper's")
                 .isEqualTo(jute(-1, false, NO_NODE, NO_NODE, END));
         create("/keeper", 0);
@@ -127,8 +108,8 @@ class KeeperProtocolTest {
         create("/keeper", 0);
         assertThat(call(4, FLAGS, false).error()).isEqualTo(NO_NODE);
         create(FLAGS, 0);
-        assertThat(call(4, FLAGS, false).bytes()).isEqualTo(jute("", stat(FLAGS)));
-        assertThat(call(22, part(4, "/b", false), END).bytes()).isEqualTo(jute(-1, false, NO_NODE, NO_NODE, END));
+        assertThat(call(4, FLAGS, false).body()).isEqualTo(jute("", stat(FLAGS)));
+        assertThat(call(22, part(4, "/b", false), END).body()).isEqualTo(jute(-1, false, NO_NODE, NO_NODE, END));
     }
 
     @Test
@@ -136,9 +117,9 @@ class KeeperProtocolTest {
         create("/a", 0);
         create("/a/p", 0);
         create("/a/e", 1);
-        assertThat(call(500, "/a", false, (byte) 0).bytes()).startsWith(jute(2)).endsWith(stat("/a"));
-        assertThat(call(500, "/a", false, (byte) 1).bytes()).isEqualTo(jute(1, "p", stat("/a")));
-        assertThat(call(500, "/a", true, (byte) 2).bytes()).isEqualTo(jute(1, "e", stat("/a")));
+        assertThat(call(500, "/a", false, (byte) 0).body()).startsWith(jute(2)).endsWith(stat("/a"));
+        assertThat(call(500, "/a", false, (byte) 1).body()).isEqualTo(jute(1, "p", stat("/a")));
+        assertThat(call(500, "/a", true, (byte) 2).body()).isEqualTo(jute(1, "e", stat("/a")));
         assertThat(call(500, "/a", false, (byte) 3).error()).isEqualTo(-5);
         create("/a/q", 0);
         assertThat(eventPaths).containsExactly("/a");
@@ -148,13 +129,13 @@ class KeeperProtocolTest {
     void multiReadChangesItsDialectOnceTheFlagsAreRead() throws IOException {
         create("/a", 0);
         byte[] request = jute(part(4, "/a", true), part(4, "/b", false), END);
-        assertThat(call(22, request).bytes())
+        assertThat(call(22, request).body())
                 .isEqualTo(jute(4, false, 0, "", stat("/a"), -1, false, NO_NODE, NO_NODE, END));
         call(5, "/a", "", -1);
         assertThat(eventPaths).isEmpty();
 
         call(4, FLAGS, false);
-        assertThat(call(22, request).bytes()).isEqualTo(jute(4, false, 0, "", stat("/a"), 4, false, NO_NODE, END));
+        assertThat(call(22, request).body()).isEqualTo(jute(4, false, 0, "", stat("/a"), 4, false, NO_NODE, END));
         call(5, "/a", "", -1);
         assertThat(eventPaths).containsExactly("/a");
     }
@@ -163,7 +144,7 @@ class KeeperProtocolTest {
     void multiReadHasExistsAndFilteredList() throws IOException {
         create("/a", 0);
         assertThat(call(22, part(3, "/a", false), part(3, "/a/b", true), part(500, "/a", true, (byte) 0), END)
-                        .bytes())
+                        .body())
                 .isEqualTo(jute(3, false, 0, stat("/a"), 3, false, NO_NODE, 500, false, 0, 0, stat("/a"), END));
         create("/a/b", 0);
         assertThat(eventPaths).containsExactly("/a/b", "/a");
@@ -172,8 +153,8 @@ class KeeperProtocolTest {
     @Test
     void writesWorkAlone() throws IOException {
         assertThat(call(501, "/a", -1).error()).isZero();
-        assertThat(call(502, "/a", "", OPEN_ACL, 0).bytes()).isEqualTo(jute("/a"));
-        assertThat(call(502, "/a", "", OPEN_ACL, 0).bytes()).isEqualTo(jute("/a"));
+        assertThat(call(502, "/a", "", OPEN_ACL, 0).body()).isEqualTo(jute("/a"));
+        assertThat(call(502, "/a", "", OPEN_ACL, 0).body()).isEqualTo(jute("/a"));
         assertThat(call(501, "/a", -1).error()).isEqualTo(NODE_EXISTS);
         create("/a/b", 0);
         assertThat(call(503, "/a", 1).error()).isEqualTo(NOT_EMPTY);
@@ -185,9 +166,9 @@ class KeeperProtocolTest {
     void writesWorkInAMulti() throws IOException {
         byte[] create = part(502, "/a", "", OPEN_ACL, 0);
         assertThat(call(14, part(501, "/a", -1), create, part(503, "/a", 1), END)
-                        .bytes())
+                        .body())
                 .isEqualTo(jute(501, false, 0, 502, false, 0, "/a", 503, false, 0, END));
-        assertThat(call(14, create, part(501, "/a", -1), END).bytes())
+        assertThat(call(14, create, part(501, "/a", -1), END).body())
                 .isEqualTo(jute(-1, false, 0, 0, -1, false, NODE_EXISTS, NODE_EXISTS, END));
     }
 }

@@ -12,7 +12,6 @@ import dev.quorate.testkit.SaslClients;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.stream.Stream;
 import org.apache.kerby.kerberos.kerb.server.SimpleKdcServer;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooKeeper;
@@ -129,11 +128,7 @@ class KerberosTest {
                   keyTab="%s" principal="%s";
                 };
                 """.formatted(folder.resolve("server.keytab"), principal));
-        var lines = Stream.concat(
-                Stream.of("clientPort=" + FreePorts.next(), "java.security.auth.login.config=" + jaas),
-                Stream.of(settings));
-        return servers.start("member", lines.toArray(String[]::new))
-                .awaitServing()
+        return servers.startStandalone("java.security.auth.login.config=" + jaas, String.join("\n", settings))
                 .config()
                 .clientAddress();
     }

@@ -7,12 +7,10 @@ import dev.quorate.ensemble.member.port.Storage;
 import dev.quorate.ensemble.zab.PeerView;
 import dev.quorate.testkit.Durations;
 import dev.quorate.testkit.Durations.Limit;
+import dev.quorate.testkit.Jute;
 import dev.quorate.testkit.RawClient;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,6 +19,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooDefs;
+import org.apache.zookeeper.proto.GetDataRequest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -233,19 +232,6 @@ class LoopNeverBlocksTest {
 
     /** Encodes {@code count} consecutive getData requests, each with a watch. */
     private static byte[] reads(String path, int count) throws IOException {
-        var bytes = new ByteArrayOutputStream();
-        byte[] name = path.getBytes(StandardCharsets.UTF_8);
-        for (int xid = 1; xid <= count; xid++) {
-            int length = 8 + 4 + name.length + 1;
-            bytes.write(ByteBuffer.allocate(4 + length)
-                    .putInt(length)
-                    .putInt(xid)
-                    .putInt(GET_DATA)
-                    .putInt(name.length)
-                    .put(name)
-                    .put((byte) 1)
-                    .array());
-        }
-        return bytes.toByteArray();
+        return Jute.frames(count, GET_DATA, i -> new GetDataRequest(path, true));
     }
 }

@@ -1,5 +1,6 @@
 package dev.quorate.ensemble;
 
+import static dev.quorate.testkit.RawClient.framed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.testkit.RawClient;
@@ -296,13 +297,6 @@ class MalformedBytesTest {
 
     private byte[] truncated(byte[] bytes) {
         return Arrays.copyOf(bytes, random.nextInt(bytes.length));
-    }
-
-    private static byte[] framed(byte[] packet) {
-        return ByteBuffer.allocate(4 + packet.length)
-                .putInt(packet.length)
-                .put(packet)
-                .array();
     }
 
     /** Asserts that the bystander's session still works and that a new session can be created. */

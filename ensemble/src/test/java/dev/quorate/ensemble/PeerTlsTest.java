@@ -9,6 +9,7 @@ import static dev.quorate.ensemble.TlsTests.stallHandshake;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Level;
 import dev.quorate.testkit.Credential;
 import dev.quorate.testkit.FreePorts;
 import dev.quorate.testkit.TestCa;
@@ -39,7 +40,7 @@ class PeerTlsTest {
     private static final String DIALS_TLS = TLS_ONLY + "\n" + DIALS_PLAIN;
 
     private final TestCa ca = new TestCa("ca");
-    private final TlsTests log = new TlsTests();
+    private final CapturedLog log = new CapturedLog("dev.quorate.ensemble", Level.WARN);
     private final Path folder;
     private final TestEnsemble servers;
     private final List<Integer> peerPorts = new ArrayList<>();
@@ -120,7 +121,7 @@ class PeerTlsTest {
         };
         var good = start(1, ca.issue("CN=member", HOST), TLS_ONLY);
         var bad = start(2, credential, fault.equals("plain text") ? "" : TLS_ONLY);
-        log.awaitWarning("Closed the peer connection", warning);
+        log.awaitMessage("Closed the peer connection", warning);
         assertThat(good.observe().isServing()).isFalse();
 
         servers.stop(bad);
@@ -179,7 +180,7 @@ class PeerTlsTest {
                         .isEmpty());
         assertThat(exchange(secure(ca.issue("CN=other", "127.0.0.9").context(), port), "hello"))
                 .isEmpty();
-        log.awaitWarning("none of these has the address");
+        log.awaitMessage("none of these has the address");
         assertThat(exchange(secure(ca.anonymousContext(), port), "hello")).isEmpty();
     }
 
@@ -188,9 +189,9 @@ class PeerTlsTest {
         addServerLines(HOST, HOST);
         try (var silentPeer = new ServerSocket(peerPorts.getLast(), 50, InetAddress.getLoopbackAddress())) {
             start(1, ca.issue("CN=member", HOST), TLS_ONLY + "\nquorate.handshakeTimeoutMs=500");
-            log.awaitWarning("member 2 at", ":" + silentPeer.getLocalPort(), "did not complete within 500 ms");
+            log.awaitMessage("member 2 at", ":" + silentPeer.getLocalPort(), "did not complete within 500 ms");
             stallHandshake(peerPorts.getFirst());
-            log.awaitWarning("connection with /" + HOST, "did not complete within 500 ms");
+            log.awaitMessage("connection with /" + HOST, "did not complete within 500 ms");
         }
     }
 
@@ -231,9 +232,9 @@ class PeerTlsTest {
         addServerLines(HOST, HOST);
         var good = start(1, ca.issue("CN=member", HOST), settings);
         start(2, wrong, settings);
-        log.awaitWarning(
+        log.awaitMessage(
                 "Closed the peer connection with member 2", ":" + peerPorts.getLast() + ":", "no subject alternative");
-        log.awaitWarning("Member 1 refused the connection", "has no subject alternative name for");
+        log.awaitMessage("Member 1 refused the connection", "has no subject alternative name for");
         assertThat(good.observe().isServing()).isFalse();
     }
 

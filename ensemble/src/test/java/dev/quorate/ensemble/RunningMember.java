@@ -7,9 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quorate.ensemble.admin.MemberView;
 import dev.quorate.ensemble.config.Config;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
+import dev.quorate.testkit.HttpEndpoint;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
@@ -38,13 +36,11 @@ public record RunningMember(Server server, Config config) {
     }
 
     String get(String path) throws Exception {
-        return send(request(path)).body();
+        return admin().send("GET", path, "").body();
     }
 
     HttpResponse<String> post(String path, String body) throws Exception {
-        return send(request(path)
-                .header("Authorization", "Bearer " + TOKEN)
-                .POST(HttpRequest.BodyPublishers.ofString(body)));
+        return admin().send("POST", path, body, "Authorization", "Bearer " + TOKEN);
     }
 
     /** Sends a reconfig until it is accepted, because a joining member needs a moment to synchronize. */
@@ -55,16 +51,8 @@ public record RunningMember(Server server, Config config) {
         });
     }
 
-    private HttpRequest.Builder request(String path) {
-        int adminPort = Objects.requireNonNull(config.ports().admin()).getPort();
-        return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + adminPort + path))
-                .timeout(LIMIT);
-    }
-
-    private static HttpResponse<String> send(HttpRequest.Builder request) throws Exception {
-        try (var http =
-                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
-            return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
-        }
+    HttpEndpoint admin() {
+        return HttpEndpoint.onLoopback(
+                Objects.requireNonNull(config.ports().admin()).getPort(), LIMIT);
     }
 }

@@ -8,14 +8,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.testkit.FreePorts;
 import dev.quorate.testkit.SaslClients;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
-import java.util.stream.Stream;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.KeeperException.NoAuthException;
 import org.apache.zookeeper.ZooDefs.Perms;
@@ -155,11 +153,7 @@ class SaslTest {
                   user_bob="sécret";
                 };
                 """);
-        var lines = Stream.concat(
-                Stream.of("clientPort=" + FreePorts.next(), "java.security.auth.login.config=" + jaas),
-                Stream.of(settings));
-        return servers.start("member", lines.toArray(String[]::new))
-                .awaitServing()
+        return servers.startStandalone("java.security.auth.login.config=" + jaas, String.join("\n", settings))
                 .config()
                 .clientAddress();
     }

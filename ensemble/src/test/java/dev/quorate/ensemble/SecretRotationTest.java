@@ -3,6 +3,7 @@ package dev.quorate.ensemble;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Level;
 import dev.quorate.admin.AdminJson;
 import dev.quorate.admin.MemberStatus;
 import dev.quorate.testkit.FreePorts;
@@ -33,7 +34,7 @@ class SecretRotationTest {
     @Test
     void membersOneStepApartAuthenticateEachOther() throws Exception {
         try (var servers = new TestEnsemble(folder);
-                var log = new CapturedLog()) {
+                var log = new CapturedLog("dev.quorate", Level.TRACE)) {
             String lines = servers.serverLine(1) + "\n" + servers.serverLine(2);
             write("1.key", OLD_KEY);
             write("2.key", OLD_KEY);
@@ -70,7 +71,7 @@ class SecretRotationTest {
     @Test
     void tokenWorksAsLongAsAFileHoldsItAndABrokenFileChangesNothing() throws Exception {
         try (var servers = new TestEnsemble(folder);
-                var log = new CapturedLog()) {
+                var log = new CapturedLog("dev.quorate", Level.TRACE)) {
             var member =
                     servers.start("member", "clientPort=" + FreePorts.next()).awaitServing();
             write("token", "another");

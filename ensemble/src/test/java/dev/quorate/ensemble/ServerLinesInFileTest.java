@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Level;
 import dev.quorate.testkit.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -57,7 +58,7 @@ class ServerLinesInFileTest {
     void standaloneServerWarnsThatFurtherLinesAddNoMembers() throws Exception {
         servers.writeMyId("one", 1);
         servers.stop(servers.start("one", servers.serverLine(1)).awaitServing());
-        try (var log = new CapturedLog()) {
+        try (var log = new CapturedLog("dev.quorate", Level.TRACE)) {
             servers.start("one", servers.serverLine(1), servers.serverLine(2), servers.serverLine(3))
                     .awaitServing();
             await().atMost(Duration.ofSeconds(60))

@@ -10,7 +10,6 @@ import dev.quorate.admin.SetTenantRequest;
 import dev.quorate.admin.TenantSpec;
 import dev.quorate.admin.TenantsResponse;
 import dev.quorate.ensemble.settings.Settings;
-import dev.quorate.testkit.FreePorts;
 import dev.quorate.testkit.InProcessMembers;
 import dev.quorate.testkit.RawClient;
 import dev.quorate.testkit.SaslClients;
@@ -56,7 +55,7 @@ class TenantAccessTest {
 
     @Test
     void passwordWorksBySaslAndByDigestWithoutAnySaslSettingAndRotates() throws Exception {
-        RunningMember member = start();
+        RunningMember member = servers.startStandalone();
         String chroot = member.config().clientAddress() + "/apps/kafka";
         set(member, "old");
         ZooKeeper old = clients.withPassword(chroot, "kafka", "old");
@@ -82,7 +81,8 @@ class TenantAccessTest {
     void passwordMeetsRequiredSaslBesideTheUsersOfTheMember() throws Exception {
         Path users = Files.createDirectory(folder.resolve("users"));
         Files.writeString(users.resolve("kafka"), "of the file");
-        RunningMember member = start("quorate.saslUsersDir=" + users, "sessionRequireClientSASLAuth=true");
+        RunningMember member =
+                servers.startStandalone("quorate.saslUsersDir=" + users, "sessionRequireClientSASLAuth=true");
         String address = member.config().clientAddress();
         set(member, "password");
 
@@ -97,7 +97,7 @@ class TenantAccessTest {
 
     @Test
     void numberOfWatchedPathsConfirmsNoGuessedName() throws Exception {
-        RunningMember member = start();
+        RunningMember member = servers.startStandalone();
         String address = member.config().clientAddress();
         set(member, "password");
         for (int i = 0; i < 2; i++) {
@@ -110,7 +110,7 @@ class TenantAccessTest {
     @Test
     void diagnosticsShowTheTenantButNoneOfItsPaths() throws Exception {
         Path audit = folder.resolve("audit.log");
-        RunningMember member = start(
+        RunningMember member = servers.startStandalone(
                 "4lw.commands.whitelist=*",
                 Settings.ADMIN_DETAILS.key() + "=true",
                 "audit.enable=true",
@@ -143,7 +143,7 @@ class TenantAccessTest {
 
     @Test
     void invalidRequestsNameTheirCause() throws Exception {
-        RunningMember member = start();
+        RunningMember member = servers.startStandalone();
         String tenant = "{\"tenant\": {\"name\": \"a\", \"path\": \"/a\", %s}}";
 
         Map.of(
@@ -169,16 +169,11 @@ class TenantAccessTest {
 
     @Test
     void memberThatSkipsAclsRefusesATenant() throws Exception {
-        var response =
-                start("skipACL=yes").post(Routes.SET_TENANT, "{\"tenant\": {\"name\": \"a\", \"path\": \"/a\"}}");
+        var response = servers.startStandalone("skipACL=yes")
+                .post(Routes.SET_TENANT, "{\"tenant\": {\"name\": \"a\", \"path\": \"/a\"}}");
 
         assertThat(response.statusCode()).isEqualTo(409);
         assertThat(response.body()).contains("SkipAcl");
-    }
-
-    private RunningMember start(String... settings) throws Exception {
-        var lines = Stream.concat(Stream.of("clientPort=" + FreePorts.next()), Stream.of(settings));
-        return servers.start("member", lines.toArray(String[]::new)).awaitServing();
     }
 
     private static void set(RunningMember member, String... passwords) throws Exception {

@@ -6,6 +6,7 @@ import dev.quorate.ensemble.storage.io.Disk;
 import dev.quorate.ensemble.storage.io.NioDisk;
 import dev.quorate.ensemble.zab.PeerView;
 import dev.quorate.ensemble.zab.Zxid;
+import dev.quorate.testkit.FreePorts;
 import dev.quorate.testkit.InProcessMembers;
 import java.nio.file.Path;
 import java.util.Map;
@@ -47,6 +48,12 @@ public final class TestEnsemble extends InProcessMembers<RunningMember> {
 
     Config load(String name, String... lines) throws Exception {
         return Config.load(writeConfig(name, lines), Map.of(), "127.0.0.1");
+    }
+
+    /** Starts a standalone member, and waits until it serves. */
+    RunningMember startStandalone(String... settings) throws Exception {
+        return start("member", "clientPort=" + FreePorts.next(), String.join("\n", settings))
+                .awaitServing();
     }
 
     @Override

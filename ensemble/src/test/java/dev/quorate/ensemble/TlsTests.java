@@ -1,11 +1,5 @@
 package dev.quorate.ensemble;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
-
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.AppenderBase;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -13,38 +7,16 @@ import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
-/**
- * Helpers for the TLS tests. They build PEM settings, open plain and TLS sockets, and capture the warnings that the
- * members in this process log.
- */
-final class TlsTests implements AutoCloseable {
+/** Helpers for the TLS tests. They build PEM settings, and open plain and TLS sockets. */
+final class TlsTests {
     static final Duration LIMIT = Duration.ofSeconds(60);
     static final String HOST = "127.0.0.1";
 
-    private final List<String> warnings = new CopyOnWriteArrayList<>();
-    private final ch.qos.logback.classic.Logger logger =
-            (ch.qos.logback.classic.Logger) LoggerFactory.getLogger("dev.quorate.ensemble");
-    private final @Nullable Level previousLevel = logger.getLevel();
-    private final AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {
-        @Override
-        protected void append(ILoggingEvent event) {
-            warnings.add(event.getFormattedMessage());
-        }
-    };
-
-    TlsTests() {
-        appender.start();
-        logger.setLevel(Level.WARN);
-        logger.addAppender(appender);
-    }
+    private TlsTests() {}
 
     /** @param prefix {@code ssl.} or {@code ssl.quorum.} */
     static String pemLines(String prefix, Path directory) {
@@ -78,21 +50,5 @@ final class TlsTests implements AutoCloseable {
             socket.getOutputStream().write(new byte[] {0x16, 0x03, 0x01, 0x02, 0x00, 0x01});
             socket.getInputStream().readAllBytes();
         }
-    }
-
-    void assertNoWarning(String part) {
-        assertThat(warnings).noneMatch(line -> line.contains(part));
-    }
-
-    void awaitWarning(String... parts) {
-        await().atMost(LIMIT)
-                .untilAsserted(() ->
-                        assertThat(warnings).anySatisfy(line -> assertThat(line).contains(parts)));
-    }
-
-    @Override
-    public void close() {
-        logger.detachAppender(appender);
-        logger.setLevel(previousLevel);
     }
 }

@@ -8,17 +8,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Level;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.quorate.admin.Routes;
 import dev.quorate.ensemble.tree.ZnodePaths;
-import dev.quorate.testkit.FreePorts;
+import dev.quorate.testkit.Jute;
 import dev.quorate.testkit.RawClient;
 import dev.quorate.testkit.SaslClients;
-import java.io.ByteArrayOutputStream;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -28,12 +24,10 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.apache.jute.BinaryOutputArchive;
 import org.apache.jute.Record;
 import org.apache.zookeeper.AddWatchMode;
 import org.apache.zookeeper.CreateMode;
@@ -48,7 +42,6 @@ import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Id;
 import org.apache.zookeeper.proto.AuthPacket;
 import org.apache.zookeeper.proto.DeleteRequest;
-import org.apache.zookeeper.proto.RequestHeader;
 import org.apache.zookeeper.proto.SetWatches;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -67,7 +60,7 @@ class ZooKeeperCveTest {
     private final Path folder;
     private final TestEnsemble servers;
     private final SaslClients clients = new SaslClients();
-    private final CapturedLog log = new CapturedLog();
+    private final CapturedLog log = new CapturedLog("dev.quorate", Level.TRACE);
 
     ZooKeeperCveTest(@TempDir Path folder) {
         this.folder = folder;
@@ -83,7 +76,7 @@ class ZooKeeperCveTest {
 
     @Test
     void cve_2017_5637_expensiveFourLetterWordsAreOffByDefault() throws Exception {
-        var member = start();
+        var member = servers.startStandalone();
         for (String word : List.of("wchp", "wchc", "dump")) {
             assertThat(word(member, word)).contains("is not in the whitelist");
         }
@@ -101,7 +94,7 @@ class ZooKeeperCveTest {
 
     @Test
     void cve_2019_0201_getAclRevealsNoDigestHash() throws Exception {
-        var member = start();
+        var member = servers.startStandalone();
         var readable = new ArrayList<>(CREATOR_ALL_ACL);
         readable.addAll(ZooDefs.Ids.READ_ACL_UNSAFE);
         owner(member).create("/readable", DATA, readable, PERSISTENT);
@@ -114,7 +107,7 @@ class ZooKeeperCveTest {
 
     @Test
     void cve_2024_23944_persistentWatchRevealsNoUnreadableZnode() throws Exception {
-        var member = start();
+        var member = servers.startStandalone();
         var seen = new CopyOnWriteArrayList<String>();
         connect(member).addWatch("/", event -> seen.add(event.getPath()), AddWatchMode.PERSISTENT_RECURSIVE);
         var owner = owner(member);
@@ -129,7 +122,7 @@ class ZooKeeperCveTest {
 
     @Test
     void cve_2026_59739_restoredWatchRevealsNoUnreadableZnode() throws Exception {
-        var member = start();
+        var member = servers.startStandalone();
         owner(member).create("/private", DATA, CREATOR_ALL_ACL, PERSISTENT);
         var paths = List.of("/private");
 
@@ -141,25 +134,25 @@ class ZooKeeperCveTest {
 
     @Test
     void cve_2024_51504_forwardedAddressGrantsNoAdminCommand() throws Exception {
-        var member = start("IPAuthenticationProvider.usexforwardedfor=true");
-        var request = admin(member, Routes.SETTINGS)
-                .header("X-Forwarded-For", "127.0.0.1")
-                .header("Authorization", "ip 127.0.0.1")
-                .POST(HttpRequest.BodyPublishers.ofString("{}"));
+        var member = servers.startStandalone("IPAuthenticationProvider.usexforwardedfor=true");
+        String[] forged = {"X-Forwarded-For", "127.0.0.1", "Authorization", "ip 127.0.0.1"};
+        var response = member.admin().send("POST", Routes.SETTINGS, "{}", forged);
 
-        assertThat(status(request)).isEqualTo(401);
+        assertThat(response.statusCode()).isEqualTo(401);
     }
 
     @Test
     void cve_2025_58457_clientCredentialsGrantNoSnapshotOrRestore() throws Exception {
-        var member = start(
+        var member = servers.startStandalone(
                 "admin.snapshot.enabled=true",
                 "admin.restore.enabled=true",
                 "quorate.superPasswordFile=" + file("super", "password"));
         for (String path : List.of("/commands/snapshot", "/commands/restore", Routes.HISTORY, Routes.RECOVER)) {
-            var request = admin(member, path).header("Authorization", "digest super:password");
-            assertThat(status(request.GET())).as(path).isGreaterThanOrEqualTo(400);
-            assertThat(status(request.POST(HttpRequest.BodyPublishers.ofString("{}"))))
+            String[] login = {"Authorization", "digest super:password"};
+            assertThat(member.admin().send("GET", path, "", login).statusCode())
+                    .as(path)
+                    .isGreaterThanOrEqualTo(400);
+            assertThat(member.admin().send("POST", path, "{}", login).statusCode())
                     .as(path)
                     .isIn(401, 404);
         }
@@ -168,7 +161,7 @@ class ZooKeeperCveTest {
     @Test
     void cve_2026_24308_noSecretReachesALogOrAPage() throws Exception {
         String jaas = "Server { org.apache.zookeeper.server.auth.DigestLoginModule required user_a=\"canary1\"; };";
-        var member = start(
+        var member = servers.startStandalone(
                 "java.security.auth.login.config=" + file("jaas.conf", jaas),
                 "SASLAuthenticationProvider.superPassword=canary2",
                 "DigestAuthenticationProvider.superDigest=super:canary3",
@@ -189,9 +182,7 @@ class ZooKeeperCveTest {
         client.create("/a", "canary11".getBytes(UTF_8), unhashed, PERSISTENT);
         clients.withPassword(address, "a", "canary12");
         await().atMost(LIMIT).until(() -> log.contains("wrong password (user a)"));
-        status(admin(member, Routes.HAND_OVER)
-                .header("Authorization", "Bearer canary13")
-                .POST(HttpRequest.BodyPublishers.noBody()));
+        member.admin().send("POST", Routes.HAND_OVER, "", "Authorization", "Bearer canary13");
 
         var output =
                 new ArrayList<>(List.of(member.config().toString(), member.get("/v1/status"), member.get("/metrics")));
@@ -213,7 +204,7 @@ class ZooKeeperCveTest {
 
     @Test
     void cve_2026_79993_clientCannotSendInternalOperations() throws Exception {
-        var member = start();
+        var member = servers.startStandalone();
         var owner = owner(member);
         owner.create("/container", DATA, CREATOR_ALL_ACL, CreateMode.CONTAINER);
         for (int opcode : List.of(OpCode.deleteContainer, OpCode.createSession, OpCode.error)) {
@@ -226,7 +217,7 @@ class ZooKeeperCveTest {
     @Test
     void cve_2026_84439_clientTextCannotForgeAnAuditLine() throws Exception {
         Path file = folder.resolve("audit.log");
-        var member = start("audit.enable=true", "quorate.auditFile=" + file);
+        var member = servers.startStandalone("audit.enable=true", "quorate.auditFile=" + file);
         var client = connect(member);
         String user = FORGED.replace(':', ' ');
         client.addAuthInfo("digest", (user + ":password").getBytes(UTF_8));
@@ -245,7 +236,8 @@ class ZooKeeperCveTest {
 
     @Test
     void cve_2026_84501_clientTextCannotForgeALogLine() throws Exception {
-        var member = start("ensembleAuthName=east", "quorate.superPasswordFile=" + file("super", "password"));
+        var member = servers.startStandalone(
+                "ensembleAuthName=east", "quorate.superPasswordFile=" + file("super", "password"));
         send(member, OpCode.auth, new AuthPacket(0, FORGED, DATA));
         connect(member).addAuthInfo("ensemble", FORGED.getBytes(UTF_8));
         clients.withPassword(member.config().clientAddress(), "x\tuser=admin forged", "password");
@@ -259,7 +251,7 @@ class ZooKeeperCveTest {
 
     @Test
     void cve_2026_100235_writeBehindASetAclIsCheckedAgainstTheNewAcl() throws Exception {
-        var client = connect(start());
+        var client = connect(servers.startStandalone());
         client.create("/a", DATA, OPEN_ACL_UNSAFE, PERSISTENT);
         var result = new CompletableFuture<Integer>();
         client.setACL("/a", ZooDefs.Ids.READ_ACL_UNSAFE, -1, (code, path, context, stat) -> {}, null);
@@ -270,7 +262,7 @@ class ZooKeeperCveTest {
 
     @Test
     void cve_2026_100300_malformedQuotaStopsNeitherWritesNorARestart() throws Exception {
-        var member = start("enforceQuota=true", "snapCount=4");
+        var member = servers.startStandalone("enforceQuota=true", "snapCount=4");
         var client = connect(member);
         List<byte[]> malformed = Arrays.asList(null, new byte[0], new byte[] {-1}, "count=x,=,bytes".getBytes(UTF_8));
         for (int i = 0; i < malformed.size(); i++) {
@@ -284,7 +276,7 @@ class ZooKeeperCveTest {
         client.close();
         servers.stop(member);
 
-        var restarted = connect(start("enforceQuota=true"));
+        var restarted = connect(servers.startStandalone("enforceQuota=true"));
         for (int i = 0; i < malformed.size(); i++) {
             restarted.create("/q" + i + "/after", DATA, OPEN_ACL_UNSAFE, PERSISTENT);
             assertThat(restarted.getChildren("/q" + i, false)).containsExactlyInAnyOrder("before", "after");
@@ -293,7 +285,7 @@ class ZooKeeperCveTest {
 
     @Test
     void cve_2026_100302_smallMultiReadCannotAskForAHugeReply() throws Exception {
-        var client = connect(start());
+        var client = connect(servers.startStandalone());
         client.create("/large", new byte[1_000_000], OPEN_ACL_UNSAFE, PERSISTENT);
 
         assertThatThrownBy(() -> client.multi(Collections.nCopies(20_000, Op.getData("/large"))))
@@ -303,7 +295,7 @@ class ZooKeeperCveTest {
 
     @Test
     void cve_2026_115448_depthIsLimitedAndTheDeepestTreeSurvivesASnapshot() throws Exception {
-        var member = start("snapCount=2");
+        var member = servers.startStandalone("snapCount=2");
         var client = connect(member);
         var creates = Stream.iterate("/d", path -> path + "/d")
                 .limit(ZnodePaths.MAX_DEPTH)
@@ -315,12 +307,13 @@ class ZooKeeperCveTest {
                 .isInstanceOf(KeeperException.BadArgumentsException.class);
         await().atMost(LIMIT).pollInterval(Duration.ofMillis(1)).until(() -> {
             client.setData("/d", DATA, -1);
-            return log.messages().stream().anyMatch(line -> line.matches("Snapshot taken .*: 5\\d\\d znodes.*"));
+            return log.messages().stream().anyMatch(line -> line.matches("INFO Snapshot taken .*: 5\\d\\d znodes.*"));
         });
         client.close();
         servers.stop(member);
 
-        assertThat(connect(start()).getAllChildrenNumber("/d")).isEqualTo(ZnodePaths.MAX_DEPTH - 1);
+        assertThat(connect(servers.startStandalone()).getAllChildrenNumber("/d"))
+                .isEqualTo(ZnodePaths.MAX_DEPTH - 1);
     }
 
     /** Two members have a quorum only if the first admits the second. */
@@ -334,11 +327,6 @@ class ZooKeeperCveTest {
         await().atMost(LIMIT).until(() -> log.contains(warning));
         assertThat(first.observe().isServing()).isFalse();
         assertThat(second.observe().isServing()).isFalse();
-    }
-
-    private RunningMember start(String... settings) throws Exception {
-        return servers.start("member", "clientPort=" + FreePorts.next(), String.join("\n", settings))
-                .awaitServing();
     }
 
     private ZooKeeper connect(RunningMember member) throws Exception {
@@ -357,32 +345,14 @@ class ZooKeeperCveTest {
 
     /** Sends one request with xid 1 in a new session, and returns the first packet that comes back. */
     private static RawClient.Reply send(RunningMember member, int opcode, Record body) throws Exception {
-        var packet = new ByteArrayOutputStream();
-        var archive = BinaryOutputArchive.getArchive(packet);
-        new RequestHeader(1, opcode).serialize(archive, "header");
-        body.serialize(archive, "body");
         try (var client = new RawClient(member.config().ports().client())) {
             client.handshake();
-            client.send(packet.toByteArray());
+            client.send(Jute.request(1, opcode, body));
             return client.requireReply();
         }
     }
 
     private static String word(RunningMember member, String word) throws Exception {
         return RawClient.ask(member.config().ports().client(), word);
-    }
-
-    private static HttpRequest.Builder admin(RunningMember member, String path) {
-        int port = Objects.requireNonNull(member.config().ports().admin()).getPort();
-        return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
-                .timeout(LIMIT);
-    }
-
-    private static int status(HttpRequest.Builder request) throws Exception {
-        try (var http =
-                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
-            return http.send(request.build(), HttpResponse.BodyHandlers.discarding())
-                    .statusCode();
-        }
     }
 }

@@ -12,6 +12,7 @@ import dev.quorate.ensemble.InProcessEnsemble;
 import dev.quorate.testkit.RawClient;
 import dev.quorate.testkit.Relay;
 import dev.quorate.testkit.TcpServer;
+import dev.quorate.testkit.ZooKeeperClients;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.URI;
@@ -117,7 +118,7 @@ class BackupRestoreTest {
 
             try (var client = connect(ensemble.clientAddress(1))) {
                 var restored = new TreeMap<String, @Nullable String>();
-                Clients.read(client, "/load").forEach((path, seen) -> restored.put(path, seen.data()));
+                ZooKeeperClients.read(client, "/load").forEach((path, seen) -> restored.put(path, seen.data()));
                 assertThat(restored).isEqualTo(model);
             }
         }
@@ -136,7 +137,7 @@ class BackupRestoreTest {
             createZnode(old, "/app/queue", "");
             old.delete(createZnode(old, "/app/queue/item-", "", CreateMode.PERSISTENT_SEQUENTIAL), -1);
             createZnode(old, "/lock", "", CreateMode.EPHEMERAL);
-            var before = Clients.read(old, "/app");
+            var before = ZooKeeperClients.read(old, "/app");
             String original = ensemble.status(1).clusterId();
             assertThat(ensemble.cli()
                             .ok(line("backup", backup(), "-o", "json"))
@@ -165,7 +166,7 @@ class BackupRestoreTest {
             assertThat(ensemble.status(1).clusterId()).isEqualTo("restored").isNotEqualTo(original);
             try (var client = connect(ensemble.clientAddress(3))) {
                 client.addAuthInfo("digest", Clients.bytes("app:secret"));
-                assertThat(Clients.read(client, "/app")).isEqualTo(before);
+                assertThat(ZooKeeperClients.read(client, "/app")).isEqualTo(before);
                 assertThat(client.getChildren("/", false)).containsExactlyInAnyOrder("app", "zookeeper");
                 assertThat(createZnode(client, "/app/queue/item-", "", CreateMode.PERSISTENT_SEQUENTIAL))
                         .isEqualTo("/app/queue/item-0000000001");

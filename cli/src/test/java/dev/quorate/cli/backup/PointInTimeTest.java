@@ -11,6 +11,7 @@ import dev.quorate.cli.Cli;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Units;
 import dev.quorate.ensemble.InProcessEnsemble;
+import dev.quorate.testkit.ZooKeeperClients;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,7 +63,7 @@ class PointInTimeTest {
     private Map<String, String> content(String path) throws Exception {
         client.sync(path);
         var content = new TreeMap<String, String>();
-        Clients.read(client, path)
+        ZooKeeperClients.read(client, path)
                 .forEach((each, seen) -> content.put(each.substring(path.length()), seen.data() + seen.acl()));
         return content;
     }

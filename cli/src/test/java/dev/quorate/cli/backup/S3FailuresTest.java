@@ -4,15 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
 import dev.quorate.cli.Cli;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.testkit.BadServer;
 import dev.quorate.testkit.FreePorts;
+import dev.quorate.testkit.StubHttpServer;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -45,7 +43,7 @@ class S3FailuresTest {
     private final List<String> properties = new ArrayList<>();
     private final Cli cli = new Cli();
     private volatile boolean listsForever;
-    private HttpServer server;
+    private StubHttpServer server;
     private String endpoint;
     private byte[] backup;
 
@@ -54,10 +52,9 @@ class S3FailuresTest {
 
     @BeforeEach
     void start() throws IOException {
-        server = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
-        server.createContext("/", this::serve);
-        server.start();
-        endpoint = "http://127.0.0.1:" + server.getAddress().getPort();
+        server = new StubHttpServer();
+        server.on("/", this::serve);
+        endpoint = server.url();
         set("aws.disableEc2Metadata", "true");
         set("aws.endpointUrl", endpoint);
         set("aws.region", "test");
@@ -73,7 +70,7 @@ class S3FailuresTest {
 
     @AfterEach
     void stop() {
-        server.stop(0);
+        server.close();
         properties.forEach(System::clearProperty);
     }
 
@@ -236,12 +233,7 @@ class S3FailuresTest {
     }
 
     private static void respond(HttpExchange exchange, int status, byte[] body) throws IOException {
-        try (exchange) {
-            exchange.getResponseHeaders().add("Connection", "close"); // a reused connection waits for delayed ACKs
-            exchange.sendResponseHeaders(status, body.length == 0 ? -1 : body.length);
-            if (body.length > 0) {
-                exchange.getResponseBody().write(body);
-            }
-        }
+        exchange.getResponseHeaders().add("Connection", "close"); // a reused connection waits for delayed ACKs
+        StubHttpServer.respond(exchange, status, body);
     }
 }

@@ -7,11 +7,10 @@ import dev.quorate.ensemble.InProcessEnsemble;
 import dev.quorate.testkit.ChildProcess;
 import dev.quorate.testkit.Durations;
 import dev.quorate.testkit.Durations.Limit;
+import dev.quorate.testkit.EmbeddedZooKeeper;
 import dev.quorate.testkit.Jvm;
 import dev.quorate.testkit.Tether;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,8 +19,6 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.apache.zookeeper.server.ServerCnxnFactory;
-import org.apache.zookeeper.server.ZooKeeperServer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,14 +35,11 @@ class ConsoleBrowserTest {
 
     @Test
     void pagesWorkAndAreSafe(@TempDir Path folder) throws Exception {
-        var zooKeeper =
-                ServerCnxnFactory.createFactory(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 100);
-        zooKeeper.startup(new ZooKeeperServer(folder.toFile(), folder.toFile(), 3000));
-        String zooKeeperAddress = "127.0.0.1:" + zooKeeper.getLocalPort();
-        try (var ensemble = new InProcessEnsemble(
+        try (var zooKeeper = new EmbeddedZooKeeper(folder, 3000);
+                var ensemble = new InProcessEnsemble(
                         folder.resolve("members"), 3, "quorate.zone=eu-west-1a", InProcessEnsemble.PEER_TIMEOUT);
                 var application = new ExampleApplication(join(ensemble, ensemble::clientAddress));
-                var beforeMigration = new ExampleApplication(zooKeeperAddress)) {
+                var beforeMigration = new ExampleApplication(zooKeeper.connectString())) {
             beforeMigration.writeData();
             application.writeData();
             application.writeMarkup();
@@ -55,11 +49,9 @@ class ConsoleBrowserTest {
             runInBrowser(
                     folder,
                     ensemble,
-                    Map.of("TEST_ZOOKEEPER", zooKeeperAddress),
+                    Map.of("TEST_ZOOKEEPER", zooKeeper.connectString()),
                     FULL ? "(pages|safety).spec" : "--grep=@smoke",
                     "pages");
-        } finally {
-            zooKeeper.shutdown();
         }
     }
 

@@ -9,9 +9,9 @@ import static org.apache.zookeeper.ZooDefs.Ids.OPEN_ACL_UNSAFE;
 import dev.quorate.cli.Cli;
 import dev.quorate.cli.connect.Login;
 import dev.quorate.cli.connect.Session;
+import dev.quorate.testkit.BackgroundLoad;
+import dev.quorate.testkit.Jute;
 import dev.quorate.testkit.RawClient;
-import java.io.ByteArrayOutputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -28,6 +28,8 @@ import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZKUtil;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.proto.AuthPacket;
+import org.apache.zookeeper.proto.GetDataRequest;
 
 /** Gives the console something to show: a shop's data and its past, locks, a busy client and a slow one. */
 final class ExampleApplication implements AutoCloseable {
@@ -42,10 +44,6 @@ final class ExampleApplication implements AutoCloseable {
     private final String servers;
     private final List<Session> sessions = new ArrayList<>();
     private final ExecutorService workers = Executors.newVirtualThreadPerTaskExecutor();
-
-    private interface Step {
-        void run() throws KeeperException, InterruptedException, IOException;
-    }
 
     ExampleApplication(String servers) {
         this.servers = servers;
@@ -159,37 +157,22 @@ final class ExampleApplication implements AutoCloseable {
     /** Starts the user {@code report-export}, who requests much data and is late to read the replies. */
     void startSlowClient(InetSocketAddress member) {
         int reads = 80;
+        var login = new AuthPacket(0, "digest", "report-export:secret-password".getBytes(UTF_8));
         repeat(Duration.ofSeconds(5), () -> {
             try (var client = new RawClient(member, 64 << 10)) {
                 client.handshake();
-                client.send(packet(-4, ZooDefs.OpCode.auth, 0, "digest", "report-export:secret-password"));
+                client.send(Jute.request(-4, ZooDefs.OpCode.auth, login));
                 for (int xid = 1; xid <= reads; xid++) {
-                    client.send(packet(xid, ZooDefs.OpCode.getData, REPORT, false));
+                    client.send(Jute.request(xid, ZooDefs.OpCode.getData, new GetDataRequest(REPORT, false)));
                 }
                 Thread.sleep(Duration.ofMillis(1200));
-                client.send(packet(reads + 1, ZooDefs.OpCode.closeSession));
+                client.send(RawClient.request(reads + 1, ZooDefs.OpCode.closeSession));
                 client.awaitClose();
             }
         });
     }
 
-    private static byte[] packet(Object... fields) throws IOException {
-        var bytes = new ByteArrayOutputStream();
-        var out = new DataOutputStream(bytes);
-        for (Object field : fields) {
-            switch (field) {
-                case Integer number -> out.writeInt(number);
-                case Boolean flag -> out.writeBoolean(flag);
-                default -> {
-                    out.writeInt(field.toString().length());
-                    out.writeBytes(field.toString());
-                }
-            }
-        }
-        return bytes.toByteArray();
-    }
-
-    private void repeat(Duration pause, Step step) {
+    private void repeat(Duration pause, BackgroundLoad.Work step) {
         var unused = workers.submit(() -> {
             while (true) {
                 try {

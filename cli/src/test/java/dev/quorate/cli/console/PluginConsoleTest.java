@@ -3,12 +3,10 @@ package dev.quorate.cli.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.sun.net.httpserver.HttpServer;
 import dev.quorate.cli.Cli;
+import dev.quorate.testkit.StubHttpServer;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -74,8 +72,8 @@ class PluginConsoleTest {
     }
 
     private JsonNode overview(Path folder) throws IOException, InterruptedException {
-        var api = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
-        api.createContext("/", exchange -> {
+        var api = new StubHttpServer();
+        api.on("/", exchange -> {
             try (exchange) {
                 String yaml = responses.get(exchange.getRequestURI().getPath());
                 exchange.sendResponseHeaders(yaml == null ? 403 : 200, 0);
@@ -85,18 +83,16 @@ class PluginConsoleTest {
                 }
             }
         });
-        Path kubeconfig = Files.writeString(
-                folder.resolve("kubeconfig"), """
+        Path kubeconfig = Files.writeString(folder.resolve("kubeconfig"), """
                 current-context: test
-                clusters: [{name: test, cluster: {server: "http://127.0.0.1:%d"}}]
+                clusters: [{name: test, cluster: {server: "%s"}}]
                 contexts: [{name: test, context: {cluster: test, user: test, namespace: shop}}]
                 users: [{name: test, user: {}}]
-                """.formatted(api.getAddress().getPort()));
-        api.start();
-        try (var console = new RunningConsole(new Cli().asPlugin().start("ui", "zk", "--kubeconfig=" + kubeconfig))) {
+                """.formatted(api.url()));
+        try (api;
+                var console =
+                        new RunningConsole(new Cli().asPlugin().start("ui", "zk", "--kubeconfig=" + kubeconfig))) {
             return console.call("overview", Map.of("timeMs", 0));
-        } finally {
-            api.stop(0);
         }
     }
 }

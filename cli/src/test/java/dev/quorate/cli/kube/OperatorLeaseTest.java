@@ -3,14 +3,12 @@ package dev.quorate.cli.kube;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.sun.net.httpserver.HttpServer;
 import dev.quorate.crds.Ensemble;
+import dev.quorate.testkit.StubHttpServer;
 import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -50,27 +48,22 @@ class OperatorLeaseTest {
     }
 
     private static @Nullable String absence(int code, Instant renewed) throws IOException {
-        var server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        server.createContext("/apis/coordination.k8s.io/v1/namespaces/ops/leases/operator", exchange -> {
-            try (exchange) {
-                byte[] body = """
+        var server = new StubHttpServer();
+        server.on("/apis/coordination.k8s.io/v1/namespaces/ops/leases/operator", exchange -> {
+            byte[] body =
+                    """
                         {"apiVersion": "coordination.k8s.io/v1", "kind": "Lease",
-                         "spec": {"leaseDurationSeconds": 600, "renewTime": "%s"}}""".formatted(renewed.toString().replace("Z", ".000000Z"))
-                        .getBytes(UTF_8);
-                exchange.sendResponseHeaders(code, body.length);
-                exchange.getResponseBody().write(body);
-            }
+                         "spec": {"leaseDurationSeconds": 600, "renewTime": "%s"}}""".formatted(renewed.toString().replace("Z", ".000000Z")).getBytes(UTF_8);
+            StubHttpServer.respond(exchange, code, body);
         });
-        server.start();
-        try (var client = new KubernetesClientBuilder()
-                .withConfig(new ConfigBuilder()
-                        .withAutoConfigure(false)
-                        .withMasterUrl("http://127.0.0.1:" + server.getAddress().getPort())
-                        .build())
-                .build()) {
+        try (server;
+                var client = new KubernetesClientBuilder()
+                        .withConfig(new ConfigBuilder()
+                                .withAutoConfigure(false)
+                                .withMasterUrl(server.url())
+                                .build())
+                        .build()) {
             return OperatorLease.absence(client, READY);
-        } finally {
-            server.stop(0);
         }
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.management.ThreadMXBean;
 import dev.quorate.cli.CliProcess;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.testkit.Jute;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -16,7 +17,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.zip.GZIPOutputStream;
-import org.apache.jute.BinaryOutputArchive;
 import org.apache.jute.OutputArchive;
 import org.apache.jute.Record;
 import org.apache.zookeeper.ZooDefs.Ids;
@@ -51,14 +51,8 @@ class MalformedFilesTest {
     }
 
     private static void assertTransactionRefused(int type, byte[] body, String text) throws IOException {
-        byte[] transaction = join(bytes(new TxnHeader(1, 1, 0x1_0000_0001L, 1, type)), body);
+        byte[] transaction = join(Jute.encode(new TxnHeader(1, 1, 0x1_0000_0001L, 1, type)), body);
         assertRefusedCheaply(ZooKeeperLogFuzzer.NAME, ZooKeeperLogFuzzer.log(List.of(transaction)), text);
-    }
-
-    private static byte[] bytes(Record record) throws IOException {
-        var out = new ByteArrayOutputStream();
-        record.serialize(BinaryOutputArchive.getArchive(out), "record");
-        return out.toByteArray();
     }
 
     private static byte[] ints(int... values) {
@@ -102,7 +96,7 @@ class MalformedFilesTest {
     @ValueSource(ints = {OpCode.create, OpCode.check})
     void fieldLongerThanItsOperationOfAMultiIsRefused(int type) throws IOException {
         var multi = new MultiTxn(List.of(new Txn(type, ints(HUGE_BYTES))));
-        assertTransactionRefused(OpCode.multi, bytes(multi), "cannot be decoded");
+        assertTransactionRefused(OpCode.multi, Jute.encode(multi), "cannot be decoded");
     }
 
     @ParameterizedTest
@@ -110,13 +104,14 @@ class MalformedFilesTest {
     @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void createWithAnEmptyPathSegmentIsRefused(String path) throws IOException {
         var create = new CreateTxn(path, new byte[0], Ids.OPEN_ACL_UNSAFE, false, 1);
-        assertTransactionRefused(OpCode.create, bytes(create), "tree is invalid");
+        assertTransactionRefused(OpCode.create, Jute.encode(create), "tree is invalid");
     }
 
     @Test
     void nameThatNoZnodeCanHoldIsRefused(@TempDir Path folder) throws Exception {
         var create = new CreateTxn("/" + "a".repeat(1 << 21), new byte[0], Ids.OPEN_ACL_UNSAFE, false, 1);
-        byte[] transaction = join(bytes(new TxnHeader(1, 1, 0x1_0000_0001L, 1, OpCode.create)), bytes(create));
+        byte[] transaction =
+                join(Jute.encode(new TxnHeader(1, 1, 0x1_0000_0001L, 1, OpCode.create)), Jute.encode(create));
         Files.write(folder.resolve(ZooKeeperLogFuzzer.NAME), ZooKeeperLogFuzzer.log(List.of(transaction)));
 
         // The name is only seen if the decoder accepts more than 2 MB, whatever jute.maxbuffer says.
@@ -136,7 +131,7 @@ class MalformedFilesTest {
         var log = new ArrayList<byte[]>();
         for (Record record : records) {
             int type = record instanceof CreateTxn ? OpCode.create : OpCode.setData;
-            log.add(join(bytes(new TxnHeader(1, 1, 0x1_0000_0001L + log.size(), 1, type)), bytes(record)));
+            log.add(join(Jute.encode(new TxnHeader(1, 1, 0x1_0000_0001L + log.size(), 1, type)), Jute.encode(record)));
         }
         assertRefusedCheaply(ZooKeeperLogFuzzer.NAME, ZooKeeperLogFuzzer.log(log), "is invalid");
     }
@@ -145,8 +140,10 @@ class MalformedFilesTest {
     void replacedRootIsNotTakenForAnEmptyTree() throws IOException {
         var create = new CreateTxn("/", new byte[0], Ids.OPEN_ACL_UNSAFE, false, 1);
         var log = List.of(
-                join(bytes(new TxnHeader(1, 1, 0x1_0000_0001L, 1, OpCode.delete)), bytes(new DeleteTxn("/"))),
-                join(bytes(new TxnHeader(1, 1, 0x1_0000_0002L, 1, OpCode.create)), bytes(create)));
+                join(
+                        Jute.encode(new TxnHeader(1, 1, 0x1_0000_0001L, 1, OpCode.delete)),
+                        Jute.encode(new DeleteTxn("/"))),
+                join(Jute.encode(new TxnHeader(1, 1, 0x1_0000_0002L, 1, OpCode.create)), Jute.encode(create)));
         assertRefusedCheaply(ZooKeeperLogFuzzer.NAME, ZooKeeperLogFuzzer.log(log), "invalid at its root");
     }
 
@@ -168,7 +165,7 @@ class MalformedFilesTest {
 
     @Test
     void deleteOfTheRootIsRefused() throws IOException {
-        assertTransactionRefused(OpCode.delete, bytes(new DeleteTxn("/")), "tree is invalid");
+        assertTransactionRefused(OpCode.delete, Jute.encode(new DeleteTxn("/")), "tree is invalid");
     }
 
     @Test

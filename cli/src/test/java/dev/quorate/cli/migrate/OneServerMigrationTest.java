@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.cli.Cli;
 import dev.quorate.cli.connect.Admin;
 import dev.quorate.cli.connect.Endpoint;
 import dev.quorate.cli.migrate.live.LiveMigration;
@@ -15,13 +16,10 @@ import dev.quorate.cli.migrate.live.Source;
 import dev.quorate.cli.migrate.live.SourceControl;
 import dev.quorate.cli.migrate.live.SourceFiles;
 import dev.quorate.cli.migrate.live.SourceServer;
-import dev.quorate.cli.terminal.Terminal;
-import dev.quorate.cli.terminal.Terminal.Device;
 import dev.quorate.ensemble.InProcessEnsemble;
 import dev.quorate.testkit.FreePorts;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -180,12 +178,7 @@ class OneServerMigrationTest {
     private void migrate(InProcessEnsemble ensemble, Server server, Point point, String... options) throws Exception {
         server.diesAt = point;
         var only = new SourceServer(1, "127.0.0.1", 0, 0, port, true);
-        var terminal = new Terminal(
-                InputStream.nullInputStream(),
-                output,
-                output,
-                new Terminal.Devices(Device.PIPE, Device.PIPE, Device.PIPE),
-                Map.of());
+        var terminal = Cli.pipedTo(output);
         var endpoint = new Endpoint("member", URI.create("http://" + ensemble.adminAddress(1)));
         String[] all = Stream.concat(Stream.of("--yes", "--max-pause=2m"), Stream.of(options))
                 .toArray(String[]::new);

@@ -3,13 +3,11 @@ package dev.quorate.cli.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
 import dev.quorate.cli.Cli;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.testkit.StubHttpServer;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -79,26 +77,21 @@ class PluginReportTest {
 
     @Test
     void reportHasTheObjectsEventsAndLogsWithoutTheirSecrets(@TempDir Path folder) throws IOException {
-        var api = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
-        api.createContext("/", PluginReportTest::respond);
-        String kubeconfig = "--kubeconfig="
-                + Files.writeString(folder.resolve("kubeconfig"), """
+        var api = new StubHttpServer();
+        api.on("/", PluginReportTest::respond);
+        String kubeconfig = "--kubeconfig=" + Files.writeString(folder.resolve("kubeconfig"), """
                 current-context: test
-                clusters: [{name: test, cluster: {server: "http://127.0.0.1:%d"}}]
+                clusters: [{name: test, cluster: {server: "%s"}}]
                 contexts: [{name: test, context: {cluster: test, user: test, namespace: shop}}]
                 users: [{name: test, user: {token: PLANTED}}]
-                """.formatted(
-                                api.getAddress().getPort()));
+                """.formatted(api.url()));
         Path archive = folder.resolve("report.zip");
-        api.start();
-        try {
+        try (api) {
             Cli plugin = new Cli().asPlugin().env("QUORATE_TIMEOUT", "60s");
             plugin.fails(ExitCode.DENIED, "report", "forbidden", archive.toString(), kubeconfig);
             assertThat(archive).doesNotExist();
             assertThat(plugin.ok("report", "zk", archive.toString(), kubeconfig).err())
                     .doesNotContain(Reports.PLANTED);
-        } finally {
-            api.stop(0);
         }
 
         Map<String, String> files = Reports.read(archive);

@@ -5,14 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quorate.e2e.process.ForeignJars;
 import dev.quorate.testkit.ChildProcess;
+import dev.quorate.testkit.HttpEndpoint;
 import dev.quorate.testkit.Jvm;
 import dev.quorate.testkit.Tether;
 import java.io.File;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,9 +32,6 @@ import org.awaitility.core.ConditionFactory;
 public final class Application implements AutoCloseable {
     /** The limit of each step. */
     static final Duration LIMIT = Duration.ofMinutes(Long.getLong("quorate.test.stepMinutes", 10));
-
-    private static final HttpClient HTTP =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     private final Path source;
     private final Path installed;
@@ -123,13 +117,9 @@ public final class Application implements AutoCloseable {
 
     /** Returns the body of a successful response from a port on the loopback address. */
     static String http(String method, int port, String path) throws IOException, InterruptedException {
-        var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
-                .method(method, HttpRequest.BodyPublishers.noBody())
-                .timeout(Duration.ofMinutes(1))
-                .build();
-        var response = HTTP.send(request, HttpResponse.BodyHandlers.ofString());
+        var response = HttpEndpoint.onLoopback(port, Duration.ofMinutes(1)).send(method, path, "");
         if (response.statusCode() / 100 != 2) {
-            throw new IOException(request + " returned " + response.statusCode() + ": " + response.body());
+            throw new IOException(response.request() + " returned " + response.statusCode() + ": " + response.body());
         }
         return response.body();
     }

@@ -7,21 +7,16 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quorate.e2e.Clusters;
 import dev.quorate.localcluster.Cluster;
+import dev.quorate.testkit.SaslClients;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import javax.security.auth.login.AppConfigurationEntry;
-import javax.security.auth.login.Configuration;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooDefs;
-import org.apache.zookeeper.ZooKeeper;
-import org.apache.zookeeper.client.ZKClientConfig;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -35,13 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("full")
 @EnabledIfSystemProperty(named = "quorate.cluster", matches = "kubernetes")
 class AuthUnderLoadTest {
-    private static final String LOGIN_PREFIX = "login:";
-
-    @AfterEach
-    void restoreLoginConfiguration() {
-        Configuration.setConfiguration(null);
-    }
-
     @Test
     void credentialsRotateAndSaslBecomesRequired(@TempDir Path folder) throws Exception {
         try (var cluster = Clusters.open(folder);
@@ -84,11 +72,11 @@ class AuthUnderLoadTest {
     }
 
     private static void checkLogins(String address) throws Exception {
-        Configuration.setConfiguration(new Logins());
-        try (var alice = logIn(address, "alice");
-                var bob = logIn(address, "bob");
-                var superuser = logIn(address, "super");
-                var anonymous = new ZooKeeper(address, 30_000, event -> {})) {
+        try (var clients = new SaslClients()) {
+            var alice = clients.withPassword(address, "alice", "secret-of-alice");
+            var bob = clients.withPassword(address, "bob", "secret-of-bob");
+            var superuser = clients.withPassword(address, "super", "secret-of-super");
+            var anonymous = clients.anonymous(address);
             alice.create("/private", "data".getBytes(UTF_8), ZooDefs.Ids.CREATOR_ALL_ACL, CreateMode.PERSISTENT);
             assertThatThrownBy(() -> bob.getData("/private", false, null))
                     .isInstanceOf(KeeperException.NoAuthException.class);
@@ -97,30 +85,6 @@ class AuthUnderLoadTest {
                     .isEqualTo("data");
             assertThatThrownBy(() -> anonymous.exists("/", false))
                     .isInstanceOf(KeeperException.SessionClosedRequireAuthException.class);
-        }
-    }
-
-    private static ZooKeeper logIn(String address, String user) throws Exception {
-        var config = new ZKClientConfig();
-        config.setProperty(ZKClientConfig.LOGIN_CONTEXT_NAME_KEY, LOGIN_PREFIX + user);
-        config.setProperty("zookeeper.fips-mode", "false");
-        return new ZooKeeper(address, 30_000, event -> {}, config);
-    }
-
-    /** Has a section for every user, and none for the clients of other tests. */
-    private static final class Logins extends Configuration {
-        @Override
-        public AppConfigurationEntry @Nullable [] getAppConfigurationEntry(String section) {
-            if (!section.startsWith(LOGIN_PREFIX)) {
-                return null;
-            }
-            String user = section.substring(LOGIN_PREFIX.length());
-            return new AppConfigurationEntry[] {
-                new AppConfigurationEntry(
-                        "org.apache.zookeeper.server.auth.DigestLoginModule",
-                        AppConfigurationEntry.LoginModuleControlFlag.REQUIRED,
-                        Map.of("username", user, "password", "secret-of-" + user))
-            };
         }
     }
 

@@ -14,16 +14,15 @@ import dev.quorate.e2e.Clusters;
 import dev.quorate.e2e.MemberMemory;
 import dev.quorate.e2e.load.GreedyClients;
 import dev.quorate.localcluster.Cluster;
+import dev.quorate.testkit.HttpEndpoint;
 import dev.quorate.testkit.Jute;
 import dev.quorate.testkit.RawClient;
+import dev.quorate.testkit.ZooKeeperClients;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.InetSocketAddress;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -374,18 +373,10 @@ class FullPodTest {
                 .require()
                 .getData()
                 .get(EnsembleNames.ADMIN_TOKEN_KEY);
-        try (var forward = ensemble.pod(leader).portForward(ADMIN_PORT);
-                var http = HttpClient.newHttpClient()) {
-            var request = HttpRequest.newBuilder(
-                            URI.create("http://127.0.0.1:" + forward.getLocalPort() + Routes.HAND_OVER))
-                    .version(HttpClient.Version.HTTP_1_1)
-                    .header(
-                            "Authorization",
-                            "Bearer " + new String(Base64.getDecoder().decode(token), UTF_8))
-                    .timeout(LIMIT)
-                    .POST(HttpRequest.BodyPublishers.noBody())
-                    .build();
-            var response = http.send(request, HttpResponse.BodyHandlers.ofString());
+        try (var forward = ensemble.pod(leader).portForward(ADMIN_PORT)) {
+            String bearer = "Bearer " + new String(Base64.getDecoder().decode(token), UTF_8);
+            var response = HttpEndpoint.onLoopback(forward.getLocalPort(), LIMIT)
+                    .send("POST", Routes.HAND_OVER, "", "Authorization", bearer);
             assertThat(response.statusCode()).as(response.body()).isEqualTo(202);
         }
         awaitWhileAllRun("another member leads", () -> !ensemble.leader().equals(leader));
@@ -447,9 +438,7 @@ class FullPodTest {
     }
 
     private ZooKeeper connect(String pod) throws IOException {
-        var client = new ZooKeeper(cluster.connectString(List.of(pod)), GreedyClients.SESSION_TIMEOUT_MS, event -> {});
-        await().atMost(LIMIT).until(() -> client.getState().isConnected());
-        return client;
+        return ZooKeeperClients.connect(cluster.connectString(List.of(pod)), GreedyClients.SESSION_TIMEOUT_MS, LIMIT);
     }
 
     private InetSocketAddress address(String pod) {

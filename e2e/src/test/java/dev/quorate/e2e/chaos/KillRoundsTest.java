@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quorate.e2e.process.EnsembleProcesses;
 import dev.quorate.e2e.process.MemberProcess;
+import dev.quorate.testkit.ZooKeeperClients;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -121,11 +122,7 @@ class KillRoundsTest {
     }
 
     private void check(MemberProcess member) throws Exception {
-        CountDownLatch connected = new CountDownLatch(1);
-        try (ZooKeeper client = new ZooKeeper(member.clientAddress(), 10_000, event -> connected.countDown())) {
-            assertThat(connected.await(LIMIT_SECONDS, TimeUnit.SECONDS))
-                    .as("connected")
-                    .isTrue();
+        try (var client = ZooKeeperClients.connect(member.clientAddress(), 10_000, EnsembleWithWriters.LIMIT)) {
             CountDownLatch synced = new CountDownLatch(1);
             client.sync("/", (rc, path, context) -> synced.countDown(), null);
             assertThat(synced.await(LIMIT_SECONDS, TimeUnit.SECONDS))

@@ -11,6 +11,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quorate.e2e.process.EnsembleProcesses;
 import dev.quorate.e2e.process.ServerKind;
+import dev.quorate.testkit.ZooKeeperClients;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -111,9 +112,7 @@ class TtlAndQuotaTest {
     }
 
     private static ZooKeeper connect(EnsembleProcesses ensemble) throws Exception {
-        var client = new ZooKeeper(ensemble.connectString(), 30_000, event -> {});
-        await().atMost(LIMIT).until(() -> client.getState().isConnected());
-        return client;
+        return ZooKeeperClients.connect(ensemble.connectString(), 30_000, LIMIT);
     }
 
     /** Runs one of zkCli's commands and returns its output. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.e2e.process.EnsembleProcesses;
+import dev.quorate.testkit.ZooKeeperClients;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -17,7 +18,6 @@ import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.WatchedEvent;
 import org.apache.zookeeper.Watcher.Event.EventType;
-import org.apache.zookeeper.Watcher.Event.KeeperState;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
@@ -185,16 +185,8 @@ class ZooKeeperClientTest {
     }
 
     private ZooKeeper connect(int member) throws Exception {
-        var connected = new CountDownLatch(1);
-        var client = new ZooKeeper(ensemble.member(member).clientAddress(), SESSION_TIMEOUT_MS, event -> {
-            if (event.getState() == KeeperState.SyncConnected) {
-                connected.countDown();
-            }
-        });
-        assertThat(connected.await(60, TimeUnit.SECONDS))
-                .as("connected to member %s", member)
-                .isTrue();
-        return client;
+        return ZooKeeperClients.connect(
+                ensemble.member(member).clientAddress(), SESSION_TIMEOUT_MS, Duration.ofMinutes(1));
     }
 
     private static String sequential(ZooKeeper client) throws Exception {

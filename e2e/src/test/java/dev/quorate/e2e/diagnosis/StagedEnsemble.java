@@ -14,6 +14,7 @@ import dev.quorate.localcluster.kubelet.Kubelet;
 import dev.quorate.operator.Operator;
 import dev.quorate.operator.Settings;
 import dev.quorate.testkit.Folders;
+import dev.quorate.testkit.ZooKeeperClients;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.client.dsl.PodResource;
@@ -115,9 +116,7 @@ final class StagedEnsemble implements AutoCloseable {
 
     /** Returns a connected client of member 1. */
     ZooKeeper connect() throws IOException {
-        var client = new ZooKeeper(cluster.connectString(List.of("zk-1")), 40_000, event -> {});
-        await().atMost(LIMIT).until(() -> client.getState().isConnected());
-        return client;
+        return ZooKeeperClients.connect(cluster.connectString(List.of("zk-1")), 40_000, LIMIT);
     }
 
     void migrate(MigrationRequest request) {

@@ -5,14 +5,14 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quorate.operator.Operator;
 import dev.quorate.operator.Settings;
+import dev.quorate.testkit.HttpEndpoint;
 import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import io.fabric8.kubernetes.api.model.coordination.v1.LeaseSpec;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * its other calls still work, so it must stop by its own clock.
  */
 class HangingLeaseTest {
-    private static final String ERRORS = "quorate_operator_reconcile_errors_total ";
+    private static final String ERRORS = "quorate_operator_reconcile_errors_total";
 
     /** The first operator keeps running after it has asked to be restarted, so only its {@code LeaseFence} stops it. */
     @Test
@@ -75,14 +75,8 @@ class HangingLeaseTest {
                 ModelCluster.SETTINGS.settledPoll());
     }
 
-    private static double errors(Operator operator) throws IOException {
-        URI metrics = URI.create("http://127.0.0.1:" + operator.httpPort().orElseThrow() + "/metrics");
-        try (var page = metrics.toURL().openStream()) {
-            return new String(page.readAllBytes(), StandardCharsets.UTF_8)
-                    .lines()
-                    .filter(line -> line.startsWith(ERRORS))
-                    .mapToDouble(line -> Double.parseDouble(line.substring(ERRORS.length())))
-                    .sum();
-        }
+    private static double errors(Operator operator) throws IOException, InterruptedException {
+        return HttpEndpoint.onLoopback(operator.httpPort().orElseThrow(), Duration.ofMinutes(1))
+                .metric(ERRORS);
     }
 }

@@ -10,6 +10,7 @@ import dev.quorate.e2e.Clusters;
 import dev.quorate.localcluster.apiserver.ApiServer;
 import dev.quorate.operator.Operator;
 import dev.quorate.operator.Settings;
+import dev.quorate.testkit.HttpEndpoint;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceDefinition;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -17,10 +18,6 @@ import io.fabric8.kubernetes.client.utils.Serialization;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -43,8 +40,6 @@ class ManyEnsemblesTest {
 
     /** Allows for the extra calls that a lagging cache causes. */
     private static final double TOLERANCE = 2;
-
-    private final HttpClient http = HttpClient.newHttpClient();
 
     @Test
     void apiCallsPerEnsembleStayConstant(@TempDir Path folder) throws Exception {
@@ -132,16 +127,6 @@ class ManyEnsemblesTest {
     }
 
     private double metric(Operator operator, String name) throws IOException, InterruptedException {
-        var page = http.send(
-                        HttpRequest.newBuilder(URI.create("http://localhost:"
-                                        + operator.httpPort().orElseThrow() + "/metrics"))
-                                .build(),
-                        BodyHandlers.ofString())
-                .body();
-        return page.lines()
-                .filter(line -> line.startsWith(name + " "))
-                .mapToDouble(line -> Double.parseDouble(line.substring(name.length())))
-                .findFirst()
-                .orElse(0);
+        return HttpEndpoint.onLoopback(operator.httpPort().orElseThrow(), LIMIT).metric(name);
     }
 }

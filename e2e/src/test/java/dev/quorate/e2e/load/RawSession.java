@@ -1,17 +1,16 @@
 package dev.quorate.e2e.load;
 
+import dev.quorate.testkit.Jute;
 import dev.quorate.testkit.RawClient;
 import dev.quorate.testkit.RawClient.Reply;
 import dev.quorate.testkit.RawClient.Session;
 import dev.quorate.testkit.RawClient.SessionExpiredException;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import javax.net.ssl.SSLContext;
 import org.apache.jute.BinaryInputArchive;
-import org.apache.jute.BinaryOutputArchive;
 import org.apache.jute.Record;
 import org.apache.zookeeper.proto.WatcherEvent;
 import org.jspecify.annotations.Nullable;
@@ -91,12 +90,7 @@ final class RawSession implements AutoCloseable {
         }
         try {
             int xid = ++lastXid;
-            var packet = new ByteArrayOutputStream();
-            packet.write(RawClient.request(xid, type));
-            if (request != null) {
-                request.serialize(BinaryOutputArchive.getArchive(packet), "request");
-            }
-            connection.send(packet.toByteArray());
+            connection.send(Jute.request(xid, type, request));
             var reply = connection.requireReply();
             for (; reply.xid() == EVENT_XID; reply = connection.requireReply()) {
                 events.fired(read(reply, new WatcherEvent()), reply.zxid());

@@ -1,8 +1,8 @@
 package dev.quorate.e2e.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
+import dev.quorate.testkit.ZooKeeperClients;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
@@ -25,9 +25,7 @@ final class BulkRequests {
 
     /** Opens a session whose timeout outlasts the member's pauses. */
     static ZooKeeper connect(MemberProcess member) throws IOException {
-        var client = new ZooKeeper(member.clientAddress(), 40_000, event -> {});
-        await().atMost(LIMIT).until(() -> client.getState().isConnected());
-        return client;
+        return ZooKeeperClients.connect(member.clientAddress(), 40_000, LIMIT);
     }
 
     /** Sends requests without waiting for each reply, and counts their results. */

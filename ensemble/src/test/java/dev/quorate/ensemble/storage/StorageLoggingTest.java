@@ -4,44 +4,25 @@ import static dev.quorate.ensemble.storage.StorageRig.entries;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
+import dev.quorate.ensemble.CapturedLog;
 import dev.quorate.ensemble.zab.Zxid;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
-import org.slf4j.LoggerFactory;
 
 /** Tests the lines that storage logs for purges and for the problems that recovery finds. */
 @Isolated
 class StorageLoggingTest {
-    private final Logger logger = (Logger) LoggerFactory.getLogger(FileStorage.class.getPackageName());
-    private final @Nullable Level configuredLevel = logger.getLevel();
-    private final ListAppender<ILoggingEvent> appender = new ListAppender<>();
+    @AutoClose
+    private final CapturedLog log = new CapturedLog(FileStorage.class.getPackageName(), Level.INFO);
+
     private final FakeDisk disk = new FakeDisk();
-
-    @BeforeEach
-    void captureLog() {
-        appender.start();
-        logger.addAppender(appender);
-        logger.setLevel(Level.INFO);
-    }
-
-    @AfterEach
-    void restoreLog() {
-        logger.setLevel(configuredLevel);
-        logger.detachAppender(appender);
-    }
 
     @Test
     void cleanRestartLogsNothing() {
         StorageRig.open(disk).appendEach(entries(1, 1, 3)).takeSnapshot(Zxid.of(1, 2), "two");
         restart();
-        assertThat(lines()).isEmpty();
+        assertThat(log.messages()).isEmpty();
     }
 
     @Test
@@ -53,7 +34,7 @@ class StorageLoggingTest {
         int purged = segmentsBefore - DamageTest.segments(disk).size();
         assertThat(purged).as("more than one task deletes").isGreaterThan(8);
         String floor = Zxid.text(restart().recovered().floorZxid());
-        assertThat(lines())
+        assertThat(log.messages())
                 .singleElement()
                 .asString()
                 .matches("INFO Purged 1 snapshot\\(s\\) and " + purged
@@ -66,7 +47,7 @@ class StorageLoggingTest {
         DamageTest.flip(disk, StorageRig.entry(1, 3));
         restart();
         restart();
-        assertThat(lines())
+        assertThat(log.messages())
                 .containsExactly(
                         "INFO Discarding a torn write at the end of the log in log/history-1, after zxid 0x100000002");
     }
@@ -76,7 +57,7 @@ class StorageLoggingTest {
         StorageRig.open(disk).appendEach(entries(1, 1, 3)).idle();
         DamageTest.flip(disk, StorageRig.entry(1, 2));
         restart();
-        assertThat(lines())
+        assertThat(log.messages())
                 .singleElement()
                 .asString()
                 .startsWith("WARN The log in log/history-1 is damaged;")
@@ -88,7 +69,7 @@ class StorageLoggingTest {
         StorageRig.open(disk).appendEach(entries(1, 1, 5)).idle().takeSnapshot(Zxid.of(1, 4), "four");
         DamageTest.flip(disk, StorageRig.entry(1, 2));
         restart();
-        assertThat(lines())
+        assertThat(log.messages())
                 .containsExactly("WARN The log in log/history-1 is damaged at or before zxid 0x100000002;"
                         + " a snapshot covers the missing transactions");
     }
@@ -99,7 +80,7 @@ class StorageLoggingTest {
         String path = "data/history-1/snapshot-0000000100000002";
         disk.damage(path, new byte[disk.bytes(path).length]);
         restart();
-        assertThat(lines())
+        assertThat(log.messages())
                 .containsExactly(
                         "WARN Skipping the snapshot at zxid 0x100000002: Snapshot " + path + " is damaged at byte 0");
     }
@@ -109,17 +90,14 @@ class StorageLoggingTest {
         StorageRig.open(disk);
         disk.damage("data/epoch.1", new byte[0]);
         restart();
-        assertThat(lines()).singleElement().asString().startsWith("INFO Restoring data/epoch.1 from the other copy");
+        assertThat(log.messages())
+                .singleElement()
+                .asString()
+                .startsWith("INFO Restoring data/epoch.1 from the other copy");
     }
 
     private StorageRig restart() {
         disk.restart();
         return StorageRig.open(disk).load();
-    }
-
-    private List<String> lines() {
-        return appender.list.stream()
-                .map(event -> event.getLevel() + " " + event.getFormattedMessage())
-                .toList();
     }
 }

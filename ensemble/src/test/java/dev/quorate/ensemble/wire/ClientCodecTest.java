@@ -13,6 +13,7 @@ import dev.quorate.ensemble.tree.model.EventType;
 import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.ensemble.tree.model.Response;
 import dev.quorate.ensemble.tree.model.WatchEvent;
+import dev.quorate.testkit.Jute;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
@@ -38,8 +39,7 @@ class ClientCodecTest {
 
     @Test
     void connectRequestIsReadWithAndWithoutTheByteOfReadOnly() throws Exception {
-        byte[] full =
-                ReferenceServer.jute(new org.apache.zookeeper.proto.ConnectRequest(0, 5, 30_000, 77, PASSWORD, true));
+        byte[] full = Jute.encode(new org.apache.zookeeper.proto.ConnectRequest(0, 5, 30_000, 77, PASSWORD, true));
         assertThat(ClientCodec.decodeConnect(Unpooled.wrappedBuffer(full)))
                 .isEqualTo(new ConnectRequest(0, 5, 30_000, 77, new Bytes(PASSWORD), true, true));
         byte[] old = Arrays.copyOf(full, full.length - 1);
@@ -49,8 +49,7 @@ class ClientCodecTest {
 
     @Test
     void connectResponseMatchesZooKeeperAndOmitsReadOnlyForOldClients() throws IOException {
-        byte[] expected =
-                ReferenceServer.jute(new org.apache.zookeeper.proto.ConnectResponse(0, 4_000, 9, PASSWORD, false));
+        byte[] expected = Jute.encode(new org.apache.zookeeper.proto.ConnectResponse(0, 4_000, 9, PASSWORD, false));
         ByteBuf out = Unpooled.buffer();
         ClientCodec.encodeConnect(new ConnectResponse(4_000, 9, new Bytes(PASSWORD), true, false), out);
         assertThat(unframed(out)).isEqualTo(expected);
@@ -62,8 +61,8 @@ class ClientCodecTest {
     void watchEventMatchesZooKeeper() throws IOException {
         ByteBuf out = Unpooled.buffer();
         ClientCodec.encodeEvent(new WatchEvent(1, EventType.CHILDREN_CHANGED, "/ä", 0x500000002L), out);
-        byte[] header = ReferenceServer.jute(new ReplyHeader(-1, 0x500000002L, 0));
-        byte[] body = ReferenceServer.jute(new WatcherEvent(
+        byte[] header = Jute.encode(new ReplyHeader(-1, 0x500000002L, 0));
+        byte[] body = Jute.encode(new WatcherEvent(
                 Watcher.Event.EventType.NodeChildrenChanged.getIntValue(),
                 Watcher.Event.KeeperState.SyncConnected.getIntValue(),
                 "/ä"));
@@ -76,17 +75,17 @@ class ClientCodecTest {
     void failureIsAHeaderWithoutABody() throws IOException {
         ByteBuf out = Unpooled.buffer();
         ClientCodec.encodeReply(7, 3, new Response.Failed(ErrorCode.NO_NODE), out);
-        assertThat(unframed(out)).isEqualTo(ReferenceServer.jute(new ReplyHeader(7, 3, -101)));
+        assertThat(unframed(out)).isEqualTo(Jute.encode(new ReplyHeader(7, 3, -101)));
     }
 
     @Test
     void containerModeNeedsTheContainerOpcode() throws Exception {
         CreateRequest container = new CreateRequest("/a", null, List.of(), CreateMode.CONTAINER.flag());
-        assertThat(decode(ReferenceServer.request(1, OpCode.createContainer, container)))
+        assertThat(decode(Jute.request(1, OpCode.createContainer, container)))
                 .extracting("command.mode")
                 .isEqualTo(CreateMode.CONTAINER);
         for (int opcode : List.of(OpCode.create, OpCode.create2)) {
-            assertThat(decode(ReferenceServer.request(1, opcode, container)))
+            assertThat(decode(Jute.request(1, opcode, container)))
                     .extracting("command.mode")
                     .isEqualTo(CreateMode.PERSISTENT);
         }
@@ -94,26 +93,24 @@ class ClientCodecTest {
 
     @Test
     void theOlderSetWatchesHasNoPersistentOnes() throws Exception {
-        byte[] packet = ReferenceServer.request(
-                -8, OpCode.setWatches, new SetWatches(5, List.of("/a"), List.of(), List.of("/c")));
+        byte[] packet = Jute.request(-8, OpCode.setWatches, new SetWatches(5, List.of("/a"), List.of(), List.of("/c")));
         assertThat(decode(packet))
                 .isEqualTo(new Request.SetWatches(5, List.of("/a"), List.of(), List.of("/c"), List.of(), List.of()));
     }
 
     @Test
     void reconfigIsDecodedInIncrementalAndBulkForm() throws Exception {
-        assertThat(decode(ReferenceServer.request(
-                        1, OpCode.reconfig, new ReconfigRequest("server.4=a:1:2;3", null, null, -1))))
+        assertThat(decode(Jute.request(1, OpCode.reconfig, new ReconfigRequest("server.4=a:1:2;3", null, null, -1))))
                 .isEqualTo(new Request.Write(
                         new Command.Reconfig("server.4=a:1:2;3", "", null, -1), Request.ReplyShape.PLAIN));
-        assertThat(decode(ReferenceServer.request(1, OpCode.reconfig, new ReconfigRequest(null, "4", "", 7))))
+        assertThat(decode(Jute.request(1, OpCode.reconfig, new ReconfigRequest(null, "4", "", 7))))
                 .isEqualTo(new Request.Write(new Command.Reconfig("", "4", "", 7), Request.ReplyShape.PLAIN));
     }
 
     @Test
     void authSchemeAcceptsANullId() throws Exception {
         var auth = new org.apache.zookeeper.data.ACL(31, new org.apache.zookeeper.data.Id("auth", null));
-        assertThat(decode(ReferenceServer.request(1, OpCode.setACL, new SetACLRequest("/a", List.of(auth), -1))))
+        assertThat(decode(Jute.request(1, OpCode.setACL, new SetACLRequest("/a", List.of(auth), -1))))
                 .isEqualTo(new Request.Write(
                         new Command.SetAcl("/a", List.of(new Acl(31, new AuthIdentity("auth", ""))), -1),
                         Request.ReplyShape.PLAIN));
@@ -122,13 +119,13 @@ class ClientCodecTest {
     @Test
     void unsupportedOpcodeIsDecodedAsUnknown() throws Exception {
         for (int opcode : List.of(OpCode.check, OpCode.deleteContainer, 4711)) {
-            assertThat(decode(ReferenceServer.request(1, opcode, null))).isEqualTo(new Request.Unknown(opcode));
+            assertThat(decode(Jute.request(1, opcode, null))).isEqualTo(new Request.Unknown(opcode));
         }
     }
 
     @Test
     void truncatedBodyIsMalformedAndTruncatedHeaderThrows() throws Exception {
-        byte[] packet = ReferenceServer.request(1, OpCode.getData, new GetDataRequest("/a", true));
+        byte[] packet = Jute.request(1, OpCode.getData, new GetDataRequest("/a", true));
         for (int length = 8; length < packet.length; length++) {
             assertThat(decode(Arrays.copyOf(packet, length)))
                     .isInstanceOfSatisfying(
@@ -161,14 +158,14 @@ class ClientCodecTest {
     void randomAndDamagedPacketsFailCleanly() throws Exception {
         Random random = new Random(1);
         RandomRequests requests = new RandomRequests(1);
-        byte[] multi = ReferenceServer.request(
-                3, OpCode.multi, new MultiOperationRecord(List.of(Op.delete("/a", 1), Op.check("/b", 2))));
+        byte[] multi =
+                Jute.request(3, OpCode.multi, new MultiOperationRecord(List.of(Op.delete("/a", 1), Op.check("/b", 2))));
         int decoded = 0;
         for (int i = 0; i < 100_000; i++) {
             byte[] packet = multi;
             if (i % 4 != 0) {
                 RandomRequests.Sample sample = requests.next(i);
-                packet = ReferenceServer.request(i, sample.opcode(), sample.body());
+                packet = Jute.request(i, sample.opcode(), sample.body());
             }
             decoded += survives(damage(random, packet)) ? 1 : 0;
         }
@@ -203,7 +200,7 @@ class ClientCodecTest {
 
     @Test
     void multiKeepsAReplyShapeForEachOperation() throws Exception {
-        byte[] packet = ReferenceServer.request(
+        byte[] packet = Jute.request(
                 1,
                 OpCode.multi,
                 new MultiOperationRecord(List.of(

@@ -3,6 +3,7 @@ package dev.quorate.ensemble.wire;
 import static org.assertj.core.api.Assertions.fail;
 
 import dev.quorate.ensemble.TestEnsemble;
+import dev.quorate.testkit.EmbeddedZooKeeper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +14,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.apache.zookeeper.metrics.impl.NullMetricsProvider;
+import org.apache.zookeeper.server.ServerMetrics;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.AnnotatedElementContext;
@@ -73,7 +76,7 @@ class DifferentialTest {
     @Test
     void randomProgramsBehaveAsOnZooKeeper(@TempDir(factory = InMemory.class) Path dir) throws Exception {
         String[] range = SEEDS.split("\\.\\.", 2);
-        try (ReferenceServer zooKeeper = new ReferenceServer(dir.resolve("zookeeper"), TICK_MS, SETTINGS);
+        try (var zooKeeper = startZooKeeper(dir.resolve("zookeeper"));
                 TestEnsemble quorate = new TestEnsemble(dir.resolve("quorate"), 1, quorateSettings());
                 ProgramRunner onZooKeeper = new ProgramRunner(zooKeeper.address());
                 ProgramRunner onQuorate = new ProgramRunner(quorate.socketAddress(1));
@@ -111,5 +114,18 @@ class DifferentialTest {
 
     private static String line(List<String> lines, int index) {
         return index < lines.size() ? lines.get(index) : "nothing more";
+    }
+
+    /** ZooKeeper reads some settings only once in a JVM, so all tests use the same. */
+    private static EmbeddedZooKeeper startZooKeeper(Path dataDir) throws IOException, InterruptedException {
+        // These settings save work that no client can observe.
+        System.setProperty("zookeeper.forceSync", "no");
+        System.setProperty("zookeeper.digest.enabled", "false");
+        System.setProperty("zookeeper.nio.numWorkerThreads", "0");
+        System.setProperty("zookeeper.nio.numSelectorThreads", "1");
+        System.setProperty("zookeeper.preAllocSize", "1024");
+        ServerMetrics.metricsProviderInitialized(NullMetricsProvider.INSTANCE);
+        SETTINGS.forEach((key, value) -> System.setProperty("zookeeper." + key, value));
+        return new EmbeddedZooKeeper(dataDir, TICK_MS);
     }
 }

@@ -2,6 +2,7 @@ package dev.quorate.ensemble.wire;
 
 import dev.quorate.ensemble.wire.Program.Step;
 import dev.quorate.ensemble.wire.RandomRequests.Sample;
+import dev.quorate.testkit.Jute;
 import dev.quorate.testkit.RawClient;
 import dev.quorate.testkit.RawClient.Reply;
 import java.io.ByteArrayOutputStream;
@@ -134,7 +135,7 @@ final class ProgramRunner implements AutoCloseable {
         DataOutputStream frames = new DataOutputStream(bytes);
         for (int i = 0; i < steps.size(); i++) {
             Step step = steps.get(i);
-            byte[] packet = ReferenceServer.request(xid(step, nextStep + i), step.opcode(), withZxids(step.body()));
+            byte[] packet = Jute.request(xid(step, nextStep + i), step.opcode(), withZxids(step.body()));
             frames.writeInt(packet.length);
             frames.write(packet);
         }
@@ -171,8 +172,8 @@ final class ProgramRunner implements AutoCloseable {
     private RawClient connect(Client client) throws IOException {
         RawClient connection = new RawClient(server);
         client.connection = connection;
-        connection.send(ReferenceServer.jute(
-                new ConnectRequest(0, 0, SESSION_TIMEOUT_MS, client.sessionId, client.password, false)));
+        connection.send(
+                Jute.encode(new ConnectRequest(0, 0, SESSION_TIMEOUT_MS, client.sessionId, client.password, false)));
         ConnectResponse response =
                 Transcript.decode(Objects.requireNonNull(connection.receive()), new ConnectResponse());
         connection.ping();

@@ -150,12 +150,17 @@ public final class RawClient implements AutoCloseable {
         return ByteBuffer.allocate(8).putInt(xid).putInt(opcode).array();
     }
 
-    /** Sends a packet with its length prefix. */
-    public void send(byte[] packet) throws IOException {
-        sendBytes(ByteBuffer.allocate(4 + packet.length)
+    /** Returns a packet with its length prefix. */
+    public static byte[] framed(byte[] packet) {
+        return ByteBuffer.allocate(4 + packet.length)
                 .putInt(packet.length)
                 .put(packet)
-                .array());
+                .array();
+    }
+
+    /** Sends a packet with its length prefix. */
+    public void send(byte[] packet) throws IOException {
+        sendBytes(framed(packet));
     }
 
     /** Sends bytes without a length prefix. */

@@ -5,11 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
+import dev.quorate.testkit.StubHttpServer;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.FileAlreadyExistsException;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
@@ -43,16 +41,15 @@ class S3StoreTest {
     private volatile boolean objectLock;
     private volatile boolean loseNextResponse;
     private volatile String uploadToken = "";
-    private HttpServer server;
+    private StubHttpServer server;
     private S3Store store;
 
     @BeforeEach
     void start() throws IOException {
         PROPERTIES.forEach(System::setProperty);
-        server = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
-        server.createContext("/", this::serve);
-        server.start();
-        String endpoint = "http://127.0.0.1:" + server.getAddress().getPort();
+        server = new StubHttpServer();
+        server.on("/", this::serve);
+        String endpoint = server.url();
         S3Options options = CommandLine.populateCommand(
                 new S3Options(), "--s3-endpoint=" + endpoint, "--s3-path-style", "--s3-region=test");
         store = new S3Store(options, "backups", "");
@@ -61,7 +58,7 @@ class S3StoreTest {
     @AfterEach
     void stop() {
         store.close();
-        server.stop(0);
+        server.close();
         PROPERTIES.keySet().forEach(System::clearProperty);
     }
 
@@ -168,12 +165,6 @@ class S3StoreTest {
     }
 
     private static void respond(HttpExchange exchange, int status, String body) throws IOException {
-        byte[] bytes = body.getBytes(UTF_8);
-        exchange.sendResponseHeaders(status, bytes.length == 0 ? -1 : bytes.length);
-        try (exchange) {
-            if (bytes.length > 0) {
-                exchange.getResponseBody().write(bytes);
-            }
-        }
+        StubHttpServer.respond(exchange, status, body.getBytes(UTF_8));
     }
 }

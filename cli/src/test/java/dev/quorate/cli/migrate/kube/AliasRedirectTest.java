@@ -5,12 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.sun.net.httpserver.HttpServer;
+import dev.quorate.cli.Cli;
 import dev.quorate.cli.migrate.live.SourceServer;
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
-import dev.quorate.cli.terminal.Terminal;
-import dev.quorate.cli.terminal.Terminal.Device;
+import dev.quorate.testkit.StubHttpServer;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.client.Config;
@@ -18,9 +17,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
@@ -39,13 +36,12 @@ class AliasRedirectTest {
     private final ServerSocket member = new ServerSocket(0, 50, CLUSTER_IP);
     private final SourceServer server =
             new SourceServer(1, "zookeeper-0.zookeeper-headless", 2888, 3888, member.getLocalPort(), true);
-    private final HttpServer api = HttpServer.create(new InetSocketAddress(CLUSTER_IP, 0), 0);
+    private final StubHttpServer api = new StubHttpServer();
     private final KubernetesClient client;
 
     AliasRedirectTest() throws IOException {
-        api.start();
         Config config = Config.empty();
-        config.setMasterUrl("http://localhost:" + api.getAddress().getPort());
+        config.setMasterUrl(api.url());
         config.setNamespace(NAMES.namespace());
         client = new KubernetesClientBuilder().withConfig(config).build();
     }
@@ -53,7 +49,7 @@ class AliasRedirectTest {
     @AfterEach
     void close() throws IOException {
         client.close();
-        api.stop(0);
+        api.close();
         member.close();
     }
 
@@ -106,12 +102,7 @@ class AliasRedirectTest {
         alias.getSpec().setClusterIP(CLUSTER_IP.getHostAddress());
         serve(alias);
         serve(MigrationState.initial(client, NAMES, plan, List.of()));
-        var terminal = new Terminal(
-                InputStream.nullInputStream(),
-                output,
-                output,
-                new Terminal.Devices(Device.PIPE, Device.PIPE, Device.PIPE),
-                Map.of());
+        var terminal = Cli.pipedTo(output);
         MigrationState state = Objects.requireNonNull(MigrationState.read(client, NAMES));
         return new StatefulSetControl(client, NAMES, state, redirectLimit, terminal);
     }
@@ -121,11 +112,6 @@ class AliasRedirectTest {
         byte[] body = client.getKubernetesSerialization().asJson(object).getBytes(UTF_8);
         String path = "/api/v1/namespaces/ns/" + object.getPlural() + "/"
                 + object.getMetadata().getName();
-        api.createContext(path, exchange -> {
-            try (exchange) {
-                exchange.sendResponseHeaders(200, body.length);
-                exchange.getResponseBody().write(body);
-            }
-        });
+        api.on(path, exchange -> StubHttpServer.respond(exchange, 200, body));
     }
 }

@@ -3,10 +3,9 @@ package dev.quorate.cli.migrate.kube;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.sun.net.httpserver.HttpServer;
+import dev.quorate.cli.Cli;
 import dev.quorate.cli.migrate.live.SourceServer;
-import dev.quorate.cli.terminal.Terminal;
-import dev.quorate.cli.terminal.Terminal.Device;
+import dev.quorate.testkit.StubHttpServer;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.client.Config;
@@ -14,9 +13,6 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
@@ -29,14 +25,13 @@ class EvictionGuardTest {
 
     private final ByteArrayOutputStream output = new ByteArrayOutputStream();
     private final Map<String, String> patches = new ConcurrentHashMap<>();
-    private final HttpServer api = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    private final StubHttpServer api = new StubHttpServer();
     private final KubernetesClient client;
     private final EvictionGuard guard;
 
     EvictionGuardTest() throws IOException {
-        api.start();
         Config config = Config.empty();
-        config.setMasterUrl("http://localhost:" + api.getAddress().getPort());
+        config.setMasterUrl(api.url());
         config.setNamespace("ns");
         client = new KubernetesClientBuilder().withConfig(config).build();
         guard = new EvictionGuard(
@@ -45,18 +40,13 @@ class EvictionGuardTest {
                         .mapToObj(id -> new SourceServer(id, "zookeeper-" + id + ".headless", 2888, 3888, 2181, true))
                         .map(ZooKeeperPod::new)
                         .toList(),
-                new Terminal(
-                        InputStream.nullInputStream(),
-                        output,
-                        output,
-                        new Terminal.Devices(Device.PIPE, Device.PIPE, Device.PIPE),
-                        Map.of()));
+                Cli.pipedTo(output));
     }
 
     @AfterEach
     void close() {
         client.close();
-        api.stop(0);
+        api.close();
     }
 
     @Test
@@ -90,15 +80,12 @@ class EvictionGuardTest {
                 .endMetadata()
                 .build();
         byte[] body = client.getKubernetesSerialization().asJson(pod).getBytes(UTF_8);
-        api.createContext("/api/v1/namespaces/ns/pods/" + name, exchange -> {
-            try (exchange) {
-                boolean isPatch = exchange.getRequestMethod().equals("PATCH");
-                if (isPatch) {
-                    patches.put(name, new String(exchange.getRequestBody().readAllBytes(), UTF_8));
-                }
-                exchange.sendResponseHeaders(isPatch ? patchStatus : 200, body.length);
-                exchange.getResponseBody().write(body);
+        api.on("/api/v1/namespaces/ns/pods/" + name, exchange -> {
+            boolean isPatch = exchange.getRequestMethod().equals("PATCH");
+            if (isPatch) {
+                patches.put(name, new String(exchange.getRequestBody().readAllBytes(), UTF_8));
             }
+            StubHttpServer.respond(exchange, isPatch ? patchStatus : 200, body);
         });
     }
 }

@@ -4,14 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.cli.Cli;
 import dev.quorate.cli.connect.Admin;
-import dev.quorate.cli.terminal.Terminal;
-import dev.quorate.cli.terminal.Terminal.Device;
 import dev.quorate.testkit.FreePorts;
 import dev.quorate.testkit.NeedsLinux;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
@@ -58,8 +56,7 @@ class HostCommandsTest {
     }
 
     private HostControl control(String stop, String start, @Nullable String retire, Duration limit) {
-        var devices = new Terminal.Devices(Device.PIPE, Device.PIPE, Device.PIPE);
-        var terminal = new Terminal(InputStream.nullInputStream(), output, output, devices, Map.of());
+        var terminal = Cli.pipedTo(output);
         var source = new Source(servers, QuorumSecurity.NONE);
         String inFolder = "cd '" + folder + "'; ";
         return new HostControl(

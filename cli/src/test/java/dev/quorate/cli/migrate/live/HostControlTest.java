@@ -3,16 +3,14 @@ package dev.quorate.cli.migrate.live;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.cli.Cli;
 import dev.quorate.cli.connect.Admin;
 import dev.quorate.cli.migrate.live.SourceControl.State;
-import dev.quorate.cli.terminal.Terminal;
-import dev.quorate.cli.terminal.Terminal.Device;
 import dev.quorate.ensemble.zab.Zxid;
 import dev.quorate.testkit.FreePorts;
 import dev.quorate.testkit.NeedsLinux;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
@@ -64,8 +62,7 @@ class HostControlTest {
     }
 
     private HostControl control(Long... assumedStopped) {
-        var devices = new Terminal.Devices(Device.PIPE, Device.PIPE, Device.PIPE);
-        var terminal = new Terminal(InputStream.nullInputStream(), output, output, devices, Map.of());
+        var terminal = Cli.pipedTo(output);
         var source = new Source(servers, QuorumSecurity.NONE);
         HostControl.Resolver resolver = host -> movedNames.getOrDefault(host, OLD_HOST);
         return new HostControl(

@@ -8,7 +8,7 @@ import static org.awaitility.Awaitility.await;
 import dev.quorate.cli.migrate.files.Transactions;
 import dev.quorate.cli.migrate.files.ZooKeeperState;
 import dev.quorate.ensemble.zab.Zxid;
-import java.io.ByteArrayOutputStream;
+import dev.quorate.testkit.Jute;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -198,11 +198,8 @@ class SourceFollowerTest {
 
     /** The digest is that of no real tree. */
     private void propose(TxnHeader header, Record txn) throws IOException {
-        var bytes = new ByteArrayOutputStream();
-        for (Record part : List.of(header, txn, new TxnDigest(Transactions.DIGEST_VERSION, 1))) {
-            part.serialize(BinaryOutputArchive.getArchive(bytes), "part");
-        }
-        send(LearnerLink.PROPOSAL, header.getZxid(), bytes.toByteArray());
+        byte[] proposal = Jute.encode(header, txn, new TxnDigest(Transactions.DIGEST_VERSION, 1));
+        send(LearnerLink.PROPOSAL, header.getZxid(), proposal);
     }
 
     private void send(int type, long zxid, byte @Nullable [] data) throws IOException {

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
 import dev.quorate.admin.MemberStatus;
 import dev.quorate.admin.Routes;
 import dev.quorate.e2e.process.EnsembleProcesses;
@@ -14,14 +13,14 @@ import dev.quorate.e2e.process.MemberProcess;
 import dev.quorate.e2e.process.ServerKind;
 import dev.quorate.testkit.ChildProcess;
 import dev.quorate.testkit.FreePorts;
+import dev.quorate.testkit.HttpEndpoint;
 import dev.quorate.testkit.Jvm;
 import dev.quorate.testkit.RawClient;
+import dev.quorate.testkit.StubHttpServer;
 import dev.quorate.testkit.Tether;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,8 +41,7 @@ final class HostStage implements Stage {
 
     private final Build build;
     private final Path folder;
-    private final HttpClient http = HttpClient.newHttpClient();
-    private final HttpServer s3;
+    private final StubHttpServer s3;
     private final EnsembleProcesses ensemble;
     private final MemberProcess first;
     private final Cli cli;
@@ -65,7 +63,7 @@ final class HostStage implements Stage {
                 .runFrom(build.server()));
         first = ensemble.member(1);
         keepsLeader = size > 1;
-        s3 = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0, "/", HostStage::refuse);
+        s3 = new StubHttpServer().on("/", HostStage::refuse);
         String endpoints = ensemble.members().stream()
                 .map(member -> member.adminAddress().getAuthority())
                 .collect(Collectors.joining(","));
@@ -92,7 +90,7 @@ final class HostStage implements Stage {
     }
 
     private String s3Url() {
-        return "http://127.0.0.1:" + s3.getAddress().getPort();
+        return s3.url();
     }
 
     /** The bucket's name selects the error. */
@@ -102,15 +100,11 @@ final class HostStage implements Stage {
                 ? "NoSuchBucket"
                 : path.startsWith("/archived") ? "InvalidObjectState" : "AccessDenied";
         byte[] body = ("<Error><Code>" + code + "</Code><Message>Refused</Message></Error>").getBytes(UTF_8);
-        try (exchange) {
-            exchange.sendResponseHeaders(path.startsWith("/missing") ? 404 : 403, body.length);
-            exchange.getResponseBody().write(body);
-        }
+        StubHttpServer.respond(exchange, path.startsWith("/missing") ? 404 : 403, body);
     }
 
     @Override
     public void start() throws Exception {
-        s3.start();
         for (MemberProcess member : ensemble.members()) {
             member.start();
         }
@@ -192,13 +186,10 @@ final class HostStage implements Stage {
 
     private HttpResponse<String> send(MemberProcess member, String method, String route, String body, String token)
             throws IOException, InterruptedException {
-        var request = HttpRequest.newBuilder(member.adminAddress().resolve(route))
-                .timeout(LIMIT)
-                .method(method, HttpRequest.BodyPublishers.ofString(body));
-        if (!token.isEmpty()) {
-            request.header("Authorization", "Bearer " + token);
-        }
-        return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+        var admin = new HttpEndpoint(member.adminAddress().toString(), LIMIT);
+        return token.isEmpty()
+                ? admin.send(method, route, body)
+                : admin.send(method, route, body, "Authorization", "Bearer " + token);
     }
 
     private Outcome fourLetterWord(String word) throws IOException {
@@ -263,7 +254,6 @@ final class HostStage implements Stage {
     public void close() {
         cli.close();
         ensemble.close();
-        s3.stop(0);
-        http.shutdownNow();
+        s3.close();
     }
 }

@@ -9,12 +9,10 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import com.marcnuri.helm.Helm;
 import dev.quorate.localcluster.apiserver.ApiServer;
 import dev.quorate.testkit.ChildProcess;
+import dev.quorate.testkit.HttpEndpoint;
 import dev.quorate.testkit.Jvm;
 import dev.quorate.testkit.Tether;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,7 +37,6 @@ final class KubernetesStage implements Stage {
     private final Build build;
     private final Path folder;
     private final Path kubeconfig;
-    private final HttpClient http = HttpClient.newHttpClient();
     private final ApiServer api;
     private final Cli cli;
     private @Nullable ChildProcess operator;
@@ -191,11 +188,7 @@ final class KubernetesStage implements Stage {
 
     private HttpResponse<String> send(String method, String path, String body)
             throws IOException, InterruptedException {
-        var request = HttpRequest.newBuilder(URI.create(api.url() + path))
-                .timeout(LIMIT)
-                .header("Content-Type", "application/json")
-                .method(method, HttpRequest.BodyPublishers.ofString(body));
-        return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+        return new HttpEndpoint(api.url(), LIMIT).send(method, path, body, "Content-Type", "application/json");
     }
 
     @Override
@@ -204,7 +197,6 @@ final class KubernetesStage implements Stage {
         if (operator != null) {
             operator.close();
         }
-        http.shutdownNow();
         api.close();
     }
 }

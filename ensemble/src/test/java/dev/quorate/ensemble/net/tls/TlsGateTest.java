@@ -3,9 +3,8 @@ package dev.quorate.ensemble.net.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
+import ch.qos.logback.classic.Level;
+import dev.quorate.ensemble.CapturedLog;
 import dev.quorate.ensemble.settings.ClientAuth;
 import dev.quorate.testkit.TestCa;
 import io.netty.bootstrap.ServerBootstrap;
@@ -32,7 +31,6 @@ import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.slf4j.LoggerFactory;
 
 /** Tests handshakes that wait or are refused. The client, admin and peer ports all use the gate. */
 @Tag("integration")
@@ -81,10 +79,7 @@ class TlsGateTest {
     void handshakeThatFailsAfterTheCloseLogsNoStackTrace(@TempDir Path folder) throws Exception {
         var context = newContext(folder);
         var threads = (ThreadPoolExecutor) context.handshakeThreads();
-        var nettyLog = new ListAppender<ILoggingEvent>();
-        nettyLog.start();
-        var logger = (Logger) LoggerFactory.getLogger(DefaultChannelPipeline.class);
-        logger.addAppender(nettyLog);
+        var nettyLog = new CapturedLog(DefaultChannelPipeline.class.getName(), Level.WARN);
         var group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
         try {
             var address = listen(group, context, (int) LIMIT.toMillis());
@@ -103,9 +98,9 @@ class TlsGateTest {
             await().atMost(LIMIT).until(() -> threads.getCompletedTaskCount() == threads.getTaskCount());
         } finally {
             group.shutdownGracefully(0, LIMIT.toSeconds(), TimeUnit.SECONDS).sync();
-            logger.detachAppender(nettyLog);
+            nettyLog.close();
         }
-        assertThat(nettyLog.list).isEmpty();
+        assertThat(nettyLog.messages()).isEmpty();
         assertThat(context.failedHandshakes()).isEqualTo(ATTEMPTS);
         assertThat(context.outstandingHandshakes()).isZero();
     }

@@ -3,15 +3,13 @@ package dev.quorate.bench.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.bench.client.Load.Mix;
+import dev.quorate.testkit.EmbeddedZooKeeper;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.apache.zookeeper.server.DataNode;
-import org.apache.zookeeper.server.NIOServerCnxnFactory;
 import org.apache.zookeeper.server.ZooKeeperServer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -26,19 +24,16 @@ class LoadTest {
     private static Path folder;
 
     private static ZooKeeperServer server;
-    private static NIOServerCnxnFactory factory;
+    private static EmbeddedZooKeeper zooKeeper;
     private static Target target;
 
     @BeforeAll
     static void start() throws IOException, InterruptedException {
-        server = new ZooKeeperServer(folder.toFile(), folder.toFile(), 200);
+        zooKeeper = new EmbeddedZooKeeper(folder, 200);
+        server = zooKeeper.server();
         server.setMaxSessionTimeout(60_000);
-        factory = new NIOServerCnxnFactory();
-        factory.configure(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        factory.startup(server);
-        var member = new InetSocketAddress(InetAddress.getLoopbackAddress(), factory.getLocalPort());
         target = new Target(
-                List.of(member),
+                List.of(zooKeeper.address()),
                 Target.Protocol.ZOOKEEPER,
                 null,
                 Usage.Meter.NONE,
@@ -49,7 +44,7 @@ class LoadTest {
 
     @AfterAll
     static void stop() {
-        factory.shutdown();
+        zooKeeper.close();
     }
 
     @Test

@@ -3,11 +3,11 @@ package dev.quorate.bench.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.testkit.Jute;
+import dev.quorate.testkit.RawClient;
 import java.io.ByteArrayOutputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import org.apache.jute.BinaryOutputArchive;
 import org.apache.zookeeper.proto.ReplyHeader;
 import org.junit.jupiter.api.Test;
 
@@ -64,12 +64,8 @@ class ReplyReaderTest {
 
     private static byte[] reply(int xid, long zxid, int error) throws IOException {
         var body = new ByteArrayOutputStream();
-        new ReplyHeader(xid, zxid, error).serialize(BinaryOutputArchive.getArchive(body), "");
+        body.write(Jute.encode(new ReplyHeader(xid, zxid, error)));
         body.write(BODY);
-        var frame = new ByteArrayOutputStream();
-        var out = new DataOutputStream(frame);
-        out.writeInt(body.size());
-        body.writeTo(out);
-        return frame.toByteArray();
+        return RawClient.framed(body.toByteArray());
     }
 }

@@ -2,12 +2,10 @@ package dev.quorate.bench.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.ByteArrayOutputStream;
-import java.io.DataOutputStream;
+import dev.quorate.testkit.Jute;
+import dev.quorate.testkit.RawClient;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.List;
-import org.apache.jute.BinaryOutputArchive;
 import org.apache.jute.Record;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooDefs.OpCode;
@@ -68,15 +66,6 @@ class RequestBytesTest {
     }
 
     private static byte[] frame(Record... records) throws IOException {
-        var body = new ByteArrayOutputStream();
-        BinaryOutputArchive archive = BinaryOutputArchive.getArchive(body);
-        for (Record one : List.of(records)) {
-            one.serialize(archive, "");
-        }
-        var frame = new ByteArrayOutputStream();
-        var out = new DataOutputStream(frame);
-        out.writeInt(body.size());
-        body.writeTo(out);
-        return frame.toByteArray();
+        return RawClient.framed(Jute.encode(records));
     }
 }
