@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.crds.Ensemble;
-import dev.quorate.localcluster.Cluster;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.api.model.DeleteOptionsBuilder;
@@ -19,7 +18,6 @@ import io.fabric8.kubernetes.api.model.ServiceBuilder;
 import io.fabric8.kubernetes.api.model.coordination.v1.LeaseBuilder;
 import io.fabric8.kubernetes.api.model.policy.v1.Eviction;
 import io.fabric8.kubernetes.api.model.policy.v1.EvictionBuilder;
-import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.Watcher;
 import io.fabric8.kubernetes.client.WatcherException;
@@ -31,11 +29,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -43,17 +39,10 @@ import org.junit.jupiter.api.io.TempDir;
  * of the local cluster must pass the same tests as a real one.
  */
 @Tag("cluster")
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("full")
-class ApiConformanceTest {
-    private final Cluster cluster;
-    private final KubernetesClient client;
-    private final String namespace;
-
+class ApiConformanceTest extends ClusterTestBase {
     ApiConformanceTest(@TempDir Path folder) {
-        cluster = Clusters.open(folder);
-        client = cluster.client();
-        namespace = cluster.namespace();
+        super(folder);
     }
 
     @AfterEach
@@ -61,11 +50,6 @@ class ApiConformanceTest {
         client.configMaps().inNamespace(namespace).withLabel("conformance").delete();
         client.services().inNamespace(namespace).withLabel("conformance").delete();
         client.resources(Ensemble.class).inNamespace(namespace).delete();
-    }
-
-    @AfterAll
-    void close() {
-        cluster.close();
     }
 
     @Test

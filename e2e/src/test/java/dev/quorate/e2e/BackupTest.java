@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleStatus;
 import dev.quorate.e2e.process.DataFolders;
 import dev.quorate.localcluster.LocalCluster;
@@ -12,7 +11,6 @@ import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.testkit.Folders;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
-import io.fabric8.kubernetes.client.dsl.Resource;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.io.IOException;
@@ -124,7 +122,7 @@ class BackupTest {
             throws Exception {
         bootstrap(cluster);
         write(cluster);
-        ensemble(cluster).scale(replicas);
+        cluster.ensemble("zk").scale(replicas);
         QuorumLossTest.awaitStatus(cluster, status -> isSettled(status, replicas));
         stopAll(cluster);
         for (var pvc : cluster.client()
@@ -144,7 +142,7 @@ class BackupTest {
     /** All members serve, and every intended voter votes. */
     private static boolean isSettled(EnsembleStatus status, int replicas) {
         return status.readyMembers() == replicas
-                && QuorumLossTest.condition(status, "Progressing").reason().equals("Settled");
+                && Conditions.get(status, "Progressing").reason().equals("Settled");
     }
 
     /** Applies the patch that the Degraded message suggests. Returns false if it suggests none. */
@@ -152,20 +150,13 @@ class BackupTest {
         var patch = QuorumLossTest.PATCH.matcher(message(status));
         boolean asked = patch.find();
         if (asked) {
-            ensemble(cluster).patch(PatchContext.of(PatchType.JSON_MERGE), patch.group(1));
+            cluster.ensemble("zk").patch(PatchContext.of(PatchType.JSON_MERGE), patch.group(1));
         }
         return asked;
     }
 
-    private static Resource<Ensemble> ensemble(LocalCluster cluster) {
-        return cluster.client()
-                .resources(Ensemble.class)
-                .inNamespace(cluster.namespace())
-                .withName("zk");
-    }
-
     private static String message(EnsembleStatus status) {
-        return QuorumLossTest.condition(status, "Degraded").message();
+        return Conditions.get(status, "Degraded").message();
     }
 
     /** Replaces a PVC as a backup tool does: same name, labels, annotations and content, but a new UID. */
@@ -191,13 +182,7 @@ class BackupTest {
     }
 
     private static Path volume(LocalCluster cluster, Path folder, int id) {
-        return volume(
-                folder,
-                cluster.client()
-                        .persistentVolumeClaims()
-                        .inNamespace(cluster.namespace())
-                        .withName("data-zk-" + id)
-                        .get());
+        return volume(folder, cluster.pvc("data-zk-" + id).get());
     }
 
     private static Path volume(Path folder, PersistentVolumeClaim pvc) {

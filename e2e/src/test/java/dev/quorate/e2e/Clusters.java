@@ -7,7 +7,9 @@ import dev.quorate.crds.EnsembleSpec;
 import dev.quorate.crds.StorageSpec;
 import dev.quorate.localcluster.Cluster;
 import dev.quorate.localcluster.LocalCluster;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
+import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceDefinition;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.Resource;
@@ -17,6 +19,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.function.UnaryOperator;
 
 /**
@@ -42,13 +45,23 @@ public final class Clusters {
 
     /** An Ensemble resource that runs this build's server. The caller creates it. */
     public static Ensemble ensemble(Cluster cluster, String name, int replicas) {
+        return ensemble(cluster.namespace(), name, spec(cluster, replicas, "1Gi"));
+    }
+
+    public static Ensemble ensemble(String namespace, String name, EnsembleSpec spec) {
         var ensemble = new Ensemble();
-        ensemble.setMetadata(new ObjectMetaBuilder()
-                .withName(name)
-                .withNamespace(cluster.namespace())
-                .build());
-        ensemble.setSpec(spec(cluster, replicas, "1Gi"));
+        ensemble.setMetadata(metadata(namespace, name));
+        ensemble.setSpec(spec);
         return ensemble;
+    }
+
+    private static ObjectMeta metadata(String namespace, String name) {
+        return new ObjectMetaBuilder().withNamespace(namespace).withName(name).build();
+    }
+
+    public static void createSecret(Cluster cluster, String namespace, String name, Map<String, String> data) {
+        var secret = new SecretBuilder().withMetadata(metadata(namespace, name)).withStringData(data);
+        cluster.client().resource(secret.build()).create();
     }
 
     /** A spec with volumes of the given size. */

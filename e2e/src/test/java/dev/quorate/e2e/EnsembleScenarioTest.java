@@ -5,9 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.crds.Condition;
 import dev.quorate.crds.Ensemble;
-import dev.quorate.localcluster.Cluster;
 import dev.quorate.operator.desired.pod.PodStartGate;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResourceBuilder;
@@ -18,7 +16,6 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
-import io.fabric8.kubernetes.client.KubernetesClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,15 +25,11 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import org.apache.curator.framework.CuratorFramework;
-import org.apache.curator.framework.CuratorFrameworkFactory;
-import org.apache.curator.retry.ExponentialBackoffRetry;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -45,31 +38,21 @@ import org.junit.jupiter.api.io.TempDir;
  * step.
  */
 @Tag("cluster")
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("smoke")
-class EnsembleScenarioTest {
+class EnsembleScenarioTest extends ClusterTestBase {
     private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final String NAME = "zk";
     private static final List<String> PODS = List.of("zk-1", "zk-2", "zk-3");
     private static final String KEPT = "/kept";
 
-    private final Cluster cluster;
-    private final KubernetesClient client;
-
     EnsembleScenarioTest(@TempDir Path folder) {
-        cluster = Clusters.open(folder);
-        client = cluster.client();
+        super(folder);
     }
 
     @BeforeAll
     void startOperator() {
         cluster.startOperator();
-    }
-
-    @AfterAll
-    void close() {
-        cluster.close();
     }
 
     @Test
@@ -121,12 +104,7 @@ class EnsembleScenarioTest {
     @Test
     @Order(3)
     void membersRunOnDifferentNodesAndMatchTheScaleSelector() {
-        var selector = client.resources(Ensemble.class)
-                .inNamespace(cluster.namespace())
-                .withName(NAME)
-                .scale()
-                .getStatus()
-                .getSelector();
+        var selector = cluster.ensemble(NAME).scale().getStatus().getSelector();
         var pods = client.pods()
                 .inNamespace(cluster.namespace())
                 .withLabelSelector(selector)
@@ -146,9 +124,7 @@ class EnsembleScenarioTest {
     @Order(4)
     void killedProcessRestartsWithItsData() throws Exception {
         cluster.killProcess("zk-2");
-        awaitChange(() -> client.pods()
-                        .inNamespace(cluster.namespace())
-                        .withName("zk-2")
+        awaitChange(() -> cluster.pod("zk-2")
                         .get()
                         .getStatus()
                         .getContainerStatuses()
@@ -162,11 +138,9 @@ class EnsembleScenarioTest {
     @Test
     @Order(5)
     void deletedPodIsRecreatedOnItsPvc() throws Exception {
-        var pod =
-                client.pods().inNamespace(cluster.namespace()).withName("zk-1").get();
+        var pod = cluster.pod("zk-1").get();
         client.resource(pod).delete();
-        awaitChange(() -> isReplacement(
-                client.pods().inNamespace(cluster.namespace()).withName("zk-1").get(), pod));
+        awaitChange(() -> isReplacement(cluster.pod("zk-1").get(), pod));
         awaitReady();
         assertKept();
     }
@@ -195,14 +169,11 @@ class EnsembleScenarioTest {
     @Order(7)
     void restartedOperatorRecreatesAPodDeletedWhileItWasDown() throws Exception {
         cluster.stopOperator();
-        var pod =
-                client.pods().inNamespace(cluster.namespace()).withName("zk-3").get();
+        var pod = cluster.pod("zk-3").get();
         client.resource(pod).delete();
-        awaitChange(() ->
-                client.pods().inNamespace(cluster.namespace()).withName("zk-3").get() == null);
+        awaitChange(() -> cluster.pod("zk-3").get() == null);
         cluster.startOperator();
-        awaitChange(() -> isReplacement(
-                client.pods().inNamespace(cluster.namespace()).withName("zk-3").get(), pod));
+        awaitChange(() -> isReplacement(cluster.pod("zk-3").get(), pod));
         awaitReady();
         assertKept();
     }
@@ -214,10 +185,7 @@ class EnsembleScenarioTest {
         cluster.stopOperator();
         var pods = client.pods().inNamespace(cluster.namespace());
         var waiting = recreatePending(pods.withName("zk-3").get());
-        restorePvc(client.persistentVolumeClaims()
-                .inNamespace(cluster.namespace())
-                .withName("data-zk-3")
-                .get());
+        restorePvc(cluster.pvc("data-zk-3").get());
         pods.withName("zk-3")
                 .edit(pod -> new PodBuilder(pod)
                         .editSpec()
@@ -310,20 +278,13 @@ class EnsembleScenarioTest {
     }
 
     private Ensemble ensemble() {
-        return client.resources(Ensemble.class)
-                .inNamespace(cluster.namespace())
-                .withName(NAME)
-                .get();
+        return cluster.ensemble(NAME).get();
     }
 
     private void awaitReady() {
         awaitChange(() -> {
             var status = ensemble().getStatus();
-            return status != null
-                    && status.readyMembers() == 3
-                    && status.conditions().stream()
-                            .anyMatch(condition ->
-                                    condition.type().equals("Ready") && condition.status() == Condition.Status.True);
+            return Conditions.isReady(status) && status.readyMembers() == 3;
         });
     }
 
@@ -353,9 +314,6 @@ class EnsembleScenarioTest {
     }
 
     private CuratorFramework connect(List<String> pods) {
-        var zookeeper = CuratorFrameworkFactory.newClient(
-                cluster.connectString(pods), 10_000, 15_000, new ExponentialBackoffRetry(200, 8));
-        zookeeper.start();
-        return zookeeper;
+        return CuratorClients.start(cluster.connectString(pods));
     }
 }

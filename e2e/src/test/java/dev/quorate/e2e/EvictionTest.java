@@ -3,19 +3,15 @@ package dev.quorate.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.localcluster.Cluster;
 import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetBuilder;
-import io.fabric8.kubernetes.client.KubernetesClient;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -23,19 +19,12 @@ import org.junit.jupiter.api.io.TempDir;
  * ones as a real API server. No node runs these Pods.
  */
 @Tag("cluster")
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("full")
-class EvictionTest {
+class EvictionTest extends ClusterTestBase {
     private static final Map<String, String> LABELS = Map.of("conformance", "eviction");
 
-    private final Cluster cluster;
-    private final KubernetesClient client;
-    private final String namespace;
-
     EvictionTest(@TempDir Path folder) {
-        cluster = Clusters.open(folder);
-        client = cluster.client();
-        namespace = cluster.namespace();
+        super(folder);
     }
 
     @AfterEach
@@ -51,11 +40,6 @@ class EvictionTest {
                 .withLabels(LABELS)
                 .withGracePeriod(0)
                 .delete();
-    }
-
-    @AfterAll
-    void close() {
-        cluster.close();
     }
 
     @Test

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.SoftAssertions.assertSoftly;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.crds.Condition;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleSpec;
 import dev.quorate.crds.StorageSpec;
@@ -218,9 +217,7 @@ class HabitsTest {
         client.resource(manifest(name, policy)).create();
         await().atMost(LIMIT)
                 .ignoreExceptions()
-                .until(() -> ensemble(name).require().getStatus().conditions().stream()
-                        .anyMatch(condition ->
-                                condition.type().equals("Ready") && condition.status() == Condition.Status.True));
+                .until(() -> Conditions.isReady(ensemble(name).require().getStatus()));
     }
 
     private Ensemble manifest(String name, ClaimPolicy policy) {

@@ -86,14 +86,7 @@ class KubectlPluginTest {
     }
 
     private Map<String, String> podUids() {
-        return cluster
-                .client()
-                .pods()
-                .inNamespace(cluster.namespace())
-                .withLabel("quorate.dev/ensemble", "zk")
-                .list()
-                .getItems()
-                .stream()
+        return cluster.pods("zk").stream()
                 .map(Pod::getMetadata)
                 .collect(Collectors.toMap(pod -> pod.getName(), pod -> pod.getUid()));
     }

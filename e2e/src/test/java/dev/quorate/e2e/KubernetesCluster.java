@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.marcnuri.helm.Helm;
+import com.marcnuri.helm.UpgradeCommand;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleBackup;
 import dev.quorate.crds.EnsembleRollout;
@@ -121,6 +122,22 @@ final class KubernetesCluster implements Cluster {
                 .call();
     }
 
+    private UpgradeCommand upgrade(Path chart) {
+        return new Helm(chart)
+                .upgrade()
+                .withName(RELEASE)
+                .withNamespace(namespace)
+                .withKubeConfig(nodes.kubeconfig())
+                .resetThenReuseValues();
+    }
+
+    private void uninstall(String release) {
+        Helm.uninstall(release)
+                .withNamespace(namespace)
+                .withKubeConfig(nodes.kubeconfig())
+                .call();
+    }
+
     private static String property(String name) {
         return Objects.requireNonNull(
                 System.getProperty(name), () -> "-D" + name + " is missing: run mvn -Pkubernetes");
@@ -195,14 +212,7 @@ final class KubernetesCluster implements Cluster {
             Path values = Files.createTempFile("values", ".yaml");
             Files.writeString(
                     values, "watch:\n  namespaces: [" + namespace + ", " + String.join(", ", namespaces) + "]\n");
-            new Helm(CHART)
-                    .upgrade()
-                    .withName(RELEASE)
-                    .withNamespace(namespace)
-                    .withKubeConfig(nodes.kubeconfig())
-                    .resetThenReuseValues()
-                    .withValuesFile(values)
-                    .call();
+            upgrade(CHART).withValuesFile(values).call();
             Files.delete(values);
         } catch (IOException unwritable) {
             throw new UncheckedIOException(unwritable);
@@ -246,10 +256,7 @@ final class KubernetesCluster implements Cluster {
 
     @Override
     public void reinstallOperator() {
-        Helm.uninstall(RELEASE)
-                .withNamespace(namespace)
-                .withKubeConfig(nodes.kubeconfig())
-                .call();
+        uninstall(RELEASE);
         install(RELEASE, REPLICAS, ownsCrd);
     }
 
@@ -263,12 +270,7 @@ final class KubernetesCluster implements Cluster {
             applyCrd(EnsembleRollout.definitionYaml());
             applyCrd(EnsembleTenant.definitionYaml());
         }
-        new Helm(CHART)
-                .upgrade()
-                .withName(RELEASE)
-                .withNamespace(namespace)
-                .withKubeConfig(nodes.kubeconfig())
-                .resetThenReuseValues()
+        upgrade(CHART)
                 .set("replicaCount", REPLICAS)
                 .set("poll.busyMs", 201)
                 .set("image.repository", image.substring(0, colon))
@@ -291,12 +293,7 @@ final class KubernetesCluster implements Cluster {
         } catch (IOException unreadable) {
             throw new UncheckedIOException(unreadable);
         }
-        new Helm(chart)
-                .upgrade()
-                .withName(RELEASE)
-                .withNamespace(namespace)
-                .withKubeConfig(nodes.kubeconfig())
-                .resetThenReuseValues()
+        upgrade(chart)
                 .set("replicaCount", REPLICAS)
                 .set("image.tag", version) // The charts of 0.1.0 and 0.2.0 default to 0.1.0-SNAPSHOT.
                 .waitReady()
@@ -317,10 +314,7 @@ final class KubernetesCluster implements Cluster {
 
     @Override
     public void stopSecondOperator() {
-        Helm.uninstall(SECOND_RELEASE)
-                .withNamespace(namespace)
-                .withKubeConfig(nodes.kubeconfig())
-                .call();
+        uninstall(SECOND_RELEASE);
     }
 
     @Override
@@ -454,10 +448,7 @@ final class KubernetesCluster implements Cluster {
                     .withNamespace(namespace)
                     .withKubeConfig(nodes.kubeconfig())
                     .call()) {
-                Helm.uninstall(release.getName())
-                        .withNamespace(namespace)
-                        .withKubeConfig(nodes.kubeconfig())
-                        .call();
+                uninstall(release.getName());
             }
             own.delete();
             own.waitUntilCondition(Objects::isNull, LIMIT.toSeconds(), TimeUnit.SECONDS);

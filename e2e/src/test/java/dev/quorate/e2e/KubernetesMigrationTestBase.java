@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.github.dockerjava.api.DockerClient;
 import dev.quorate.cli.terminal.ExitCode;
-import dev.quorate.crds.Condition;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleSpecBuilder;
 import dev.quorate.e2e.migrate.ClientsContainer;
@@ -119,13 +118,7 @@ abstract class KubernetesMigrationTestBase {
         client.resource(ensemble).create();
         awaitZooKeeper();
         client.resource(ensemble)
-                .waitUntilCondition(
-                        seen -> seen.getStatus() != null
-                                && seen.getStatus().conditions().stream()
-                                        .anyMatch(condition -> condition.type().equals("Ready")
-                                                && condition.status() == Condition.Status.True),
-                        LIMIT.toSeconds(),
-                        TimeUnit.SECONDS);
+                .waitUntilCondition(seen -> Conditions.isReady(seen.getStatus()), LIMIT.toSeconds(), TimeUnit.SECONDS);
     }
 
     void awaitZooKeeper() {

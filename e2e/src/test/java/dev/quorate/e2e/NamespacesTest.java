@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.crds.Condition;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.localcluster.LocalCluster;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
@@ -16,8 +15,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import org.apache.curator.framework.CuratorFramework;
-import org.apache.curator.framework.CuratorFrameworkFactory;
-import org.apache.curator.retry.ExponentialBackoffRetry;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -136,10 +133,7 @@ class NamespacesTest {
                             .withName(name)
                             .get()
                             .getStatus();
-                    return status != null
-                            && status.conditions().stream()
-                                    .anyMatch(condition -> condition.type().equals("Ready")
-                                            && condition.status() == Condition.Status.True);
+                    return Conditions.isReady(status);
                 });
     }
 
@@ -150,9 +144,6 @@ class NamespacesTest {
                 .get()
                 .getStatus()
                 .getPodIP();
-        var zookeeper = CuratorFrameworkFactory.newClient(
-                address + ":2181", 10_000, 15_000, new ExponentialBackoffRetry(200, 8));
-        zookeeper.start();
-        return zookeeper;
+        return CuratorClients.start(address + ":2181");
     }
 }

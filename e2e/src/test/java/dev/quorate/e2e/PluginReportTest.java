@@ -3,13 +3,10 @@ package dev.quorate.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.cli.Main;
-import dev.quorate.cli.terminal.Terminal;
+import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.crds.EnsembleNames;
 import dev.quorate.localcluster.LocalCluster;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,11 +65,8 @@ class PluginReportTest {
                     users: [{name: test, user: {}}]
                     """.formatted(client.getMasterUrl()));
 
-            var printed = new ByteArrayOutputStream();
-            var pipes = new Terminal.Devices(Terminal.Device.PIPE, Terminal.Device.PIPE, Terminal.Device.PIPE);
-            var terminal = new Terminal(InputStream.nullInputStream(), printed, printed, pipes, Map.of());
-            int exitCode = Main.run(terminal, true, "report", "zk", archive.toString(), "--kubeconfig=" + kubeconfig);
-            assertThat(exitCode).as(printed.toString(StandardCharsets.UTF_8)).isZero();
+            CliRun.ofPlugin("report", "zk", archive, "--kubeconfig=" + kubeconfig)
+                    .assertExit(ExitCode.OK);
         }
 
         Map<String, String> files = read(archive);

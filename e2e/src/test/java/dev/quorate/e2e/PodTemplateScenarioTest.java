@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import dev.quorate.crds.Ensemble;
 import dev.quorate.localcluster.Cluster;
-import io.fabric8.kubernetes.api.model.Pod;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -48,7 +47,7 @@ class PodTemplateScenarioTest {
 
             apply(cluster, "apiVersion: quorate.dev/v1alpha1\nkind: Ensemble\nmetadata: {name: smallest}\n");
             await().atMost(LIMIT).until(() -> podUids(cluster, "smallest").size() == 3);
-            assertThat(pods(cluster, "smallest"))
+            assertThat(cluster.pods("smallest"))
                     .extracting(pod -> pod.getSpec().getContainers().getFirst().getImage())
                     .containsOnly(cluster.image());
         }
@@ -75,24 +74,11 @@ class PodTemplateScenarioTest {
     }
 
     private static Ensemble ensemble(Cluster cluster, String name) {
-        return cluster.client()
-                .resources(Ensemble.class)
-                .inNamespace(cluster.namespace())
-                .withName(name)
-                .require();
-    }
-
-    private static List<Pod> pods(Cluster cluster, String name) {
-        return cluster.client()
-                .pods()
-                .inNamespace(cluster.namespace())
-                .withLabel("quorate.dev/ensemble", name)
-                .list()
-                .getItems();
+        return cluster.ensemble(name).require();
     }
 
     private static List<String> podUids(Cluster cluster, String name) {
-        return pods(cluster, name).stream()
+        return cluster.pods(name).stream()
                 .map(pod -> pod.getMetadata().getUid())
                 .toList();
     }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.crds.Condition;
-import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleStatus;
 import dev.quorate.localcluster.Cluster;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
@@ -17,8 +16,6 @@ import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.apache.curator.framework.CuratorFramework;
-import org.apache.curator.framework.CuratorFrameworkFactory;
-import org.apache.curator.retry.ExponentialBackoffRetry;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,17 +48,13 @@ class QuorumLossTest {
 
             EnsembleStatus lost = awaitStatus(
                     cluster,
-                    status -> condition(status, "Degraded").reason().equals("QuorumLost")
-                            && PATCH.matcher(condition(status, "Degraded").message())
+                    status -> Conditions.get(status, "Degraded").reason().equals("QuorumLost")
+                            && PATCH.matcher(Conditions.get(status, "Degraded").message())
                                     .find());
-            var patch = PATCH.matcher(condition(lost, "Degraded").message());
+            var patch = PATCH.matcher(Conditions.get(lost, "Degraded").message());
             assertThat(patch.find()).isTrue();
             assertThat(patch.group(1)).isEqualTo("{\"spec\":{\"recovery\":{\"lostMembers\":[1,3]}}}");
-            cluster.client()
-                    .resources(Ensemble.class)
-                    .inNamespace(cluster.namespace())
-                    .withName("zk")
-                    .patch(PatchContext.of(PatchType.JSON_MERGE), patch.group(1));
+            cluster.ensemble("zk").patch(PatchContext.of(PatchType.JSON_MERGE), patch.group(1));
 
             EnsembleStatus recovered = awaitStatus(cluster, QuorumLossTest::isReady);
             assertThat(recovered.clusterId()).isEqualTo(clusterId);
@@ -77,40 +70,20 @@ class QuorumLossTest {
     }
 
     private static void lose(Cluster cluster, int id) {
-        cluster.client()
-                .persistentVolumeClaims()
-                .inNamespace(cluster.namespace())
-                .withName("data-zk-" + id)
-                .delete();
-        cluster.client()
-                .pods()
-                .inNamespace(cluster.namespace())
-                .withName("zk-" + id)
-                .delete();
+        cluster.pvc("data-zk-" + id).delete();
+        cluster.pod("zk-" + id).delete();
     }
 
     static EnsembleStatus awaitStatus(Cluster cluster, Predicate<EnsembleStatus> reached) {
         return await().atMost(LIMIT)
                 .pollInterval(Duration.ofMillis(100))
                 .until(
-                        () -> cluster.client()
-                                .resources(Ensemble.class)
-                                .inNamespace(cluster.namespace())
-                                .withName("zk")
-                                .get()
-                                .getStatus(),
+                        () -> cluster.ensemble("zk").get().getStatus(),
                         status -> status != null && reached.test(status));
     }
 
     static boolean isReady(EnsembleStatus status) {
-        return status.readyMembers() == 3 && condition(status, "Ready").status() == Condition.Status.True;
-    }
-
-    static Condition condition(EnsembleStatus status, String type) {
-        return status.conditions().stream()
-                .filter(condition -> condition.type().equals(type))
-                .findFirst()
-                .orElseThrow();
+        return status.readyMembers() == 3 && Conditions.get(status, "Ready").status() == Condition.Status.True;
     }
 
     static List<Integer> voters(Cluster cluster) throws Exception {
@@ -127,9 +100,6 @@ class QuorumLossTest {
     }
 
     static CuratorFramework connect(Cluster cluster, String pod) {
-        var zookeeper = CuratorFrameworkFactory.newClient(
-                cluster.connectString(List.of(pod)), 10_000, 15_000, new ExponentialBackoffRetry(200, 8));
-        zookeeper.start();
-        return zookeeper;
+        return CuratorClients.start(cluster.connectString(List.of(pod)));
     }
 }

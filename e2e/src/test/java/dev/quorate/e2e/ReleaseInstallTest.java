@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import com.marcnuri.helm.Helm;
-import dev.quorate.crds.Condition;
 import dev.quorate.crds.Ensemble;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.Resource;
@@ -17,9 +16,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import org.apache.curator.framework.CuratorFramework;
-import org.apache.curator.framework.CuratorFrameworkFactory;
-import org.apache.curator.retry.RetryNTimes;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -79,7 +75,7 @@ class ReleaseInstallTest {
                     .call();
             assertThat(isReady(ensemble(namespace).get())).isTrue();
             String uid = ensemble(namespace).get().getMetadata().getUid();
-            try (var zookeeper = connect(ports)) {
+            try (var zookeeper = CuratorClients.startPinned(ports.address("zk-1"))) {
                 zookeeper.create().forPath("/kept", DATA);
             }
 
@@ -97,7 +93,7 @@ class ReleaseInstallTest {
                     .withKubeConfig(nodes.kubeconfig())
                     .call();
             assertThat(ensemble(namespace).get().getMetadata().getUid()).isEqualTo(uid);
-            try (var zookeeper = connect(ports)) {
+            try (var zookeeper = CuratorClients.startPinned(ports.address("zk-1"))) {
                 assertThat(zookeeper.getData().forPath("/kept")).isEqualTo(DATA);
             }
         }
@@ -125,7 +121,7 @@ class ReleaseInstallTest {
                     spec: {replicas: 1}
                     """).resources().forEach(Resource::create);
             await().atMost(LIMIT).until(() -> isReady(ensemble(namespace).get()));
-            try (var zookeeper = connect(ports)) {
+            try (var zookeeper = CuratorClients.startPinned(ports.address("zk-1"))) {
                 zookeeper.create().forPath("/kept", DATA);
                 assertThat(zookeeper.getData().forPath("/kept")).isEqualTo(DATA);
             }
@@ -146,20 +142,7 @@ class ReleaseInstallTest {
     }
 
     private static boolean isReady(Ensemble ensemble) {
-        return ensemble.getStatus() != null
-                && ensemble.getStatus().conditions().stream()
-                        .anyMatch(condition ->
-                                condition.type().equals("Ready") && condition.status() == Condition.Status.True);
-    }
-
-    private static CuratorFramework connect(PodPorts ports) {
-        var zookeeper = CuratorFrameworkFactory.builder()
-                .connectString(ports.address("zk-1"))
-                .ensembleTracker(false)
-                .retryPolicy(new RetryNTimes(20, 500))
-                .build();
-        zookeeper.start();
-        return zookeeper;
+        return Conditions.isReady(ensemble.getStatus());
     }
 
     private void deleteCrds() {

@@ -7,12 +7,9 @@ import static org.awaitility.Awaitility.await;
 import dev.quorate.admin.MemberStatus;
 import dev.quorate.crds.Condition;
 import dev.quorate.crds.Ensemble;
-import dev.quorate.crds.EnsembleSpec;
-import dev.quorate.localcluster.Cluster;
 import dev.quorate.testkit.Durations;
 import dev.quorate.testkit.Durations.Limit;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.Watcher;
 import io.fabric8.kubernetes.client.WatcherException;
 import java.nio.file.Path;
@@ -27,11 +24,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -40,9 +35,8 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("cluster")
 @Tag("timed")
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("full")
-class RolesAndSettingsTest {
+class RolesAndSettingsTest extends ClusterTestBase {
     private static final boolean FULL = Boolean.getBoolean("quorate.full");
     private static final Duration LIMIT = Duration.ofMinutes(3);
 
@@ -55,12 +49,8 @@ class RolesAndSettingsTest {
     private static final String ROLE = "quorate.dev/role";
     private static final String WORDS = "4lw.commands.whitelist";
 
-    private final Cluster cluster;
-    private final KubernetesClient client;
-
     RolesAndSettingsTest(@TempDir Path folder) {
-        cluster = Clusters.open(folder);
-        client = cluster.client();
+        super(folder);
     }
 
     @BeforeAll
@@ -68,11 +58,6 @@ class RolesAndSettingsTest {
         cluster.startOperator();
         client.resource(Clusters.ensemble(cluster, NAME, 3)).create();
         awaitSettled();
-    }
-
-    @AfterAll
-    void close() {
-        cluster.close();
     }
 
     @Test
@@ -131,10 +116,7 @@ class RolesAndSettingsTest {
     @Test
     void bindingSecretHoldsTheConnectionDetailsAndIsRecreated() {
         var binding = Objects.requireNonNull(ensemble().getStatus().binding()).name();
-        var secret = client.secrets()
-                .inNamespace(cluster.namespace())
-                .withName(binding)
-                .get();
+        var secret = cluster.secret(binding).get();
         assertThat(secret.getType()).isEqualTo("servicebinding.io/zookeeper");
         var host = "zk-client." + cluster.namespace() + ".svc";
         var data = new TreeMap<String, String>();
@@ -157,12 +139,7 @@ class RolesAndSettingsTest {
                         host + ":2181"));
         client.resource(secret).delete();
         change(Map.of("snapCount", "7000")); // The operator notices the deletion at the next change or resync.
-        await().atMost(LIMIT)
-                .until(() -> client.secrets()
-                                .inNamespace(cluster.namespace())
-                                .withName(binding)
-                                .get()
-                        != null);
+        await().atMost(LIMIT).until(() -> cluster.secret(binding).get() != null);
         change(Map.of());
     }
 
@@ -175,9 +152,7 @@ class RolesAndSettingsTest {
         assertThat(uids()).as("no member was restarted").isEqualTo(uids);
         cluster.killProcess("zk-1"); // Its Pod still mounts the old zoo.cfg.
         await().atMost(LIMIT)
-                .until(() -> client.pods()
-                                .inNamespace(cluster.namespace())
-                                .withName("zk-1")
+                .until(() -> cluster.pod("zk-1")
                                 .get()
                                 .getStatus()
                                 .getContainerStatuses()
@@ -191,28 +166,10 @@ class RolesAndSettingsTest {
     }
 
     private void change(Map<String, String> config) {
-        Clusters.edit(
-                client.resources(Ensemble.class)
-                        .inNamespace(cluster.namespace())
-                        .withName(NAME),
-                ensemble -> {
-                    var spec = ensemble.getSpec();
-                    ensemble.setSpec(new EnsembleSpec(
-                            spec.replicas(),
-                            spec.maxVoters(),
-                            spec.image(),
-                            spec.storage(),
-                            spec.resources(),
-                            config,
-                            spec.podTemplate(),
-                            spec.paused(),
-                            spec.readyTimeoutSeconds(),
-                            spec.levelSettleSeconds(),
-                            spec.heal(),
-                            spec.maintenance(),
-                            spec.recovery()));
-                    return ensemble;
-                });
+        Clusters.edit(cluster.ensemble(NAME), ensemble -> {
+            ensemble.setSpec(ensemble.getSpec().toBuilder().config(config).build());
+            return ensemble;
+        });
     }
 
     private void awaitSettings(Map<String, String> settings) {
@@ -276,20 +233,16 @@ class RolesAndSettingsTest {
                 .toList();
     }
 
-    private List<Pod> pods() {
-        return client.pods()
-                .inNamespace(cluster.namespace())
-                .withLabel("quorate.dev/ensemble", NAME)
-                .list()
-                .getItems();
-    }
-
     private List<String> names() {
-        return pods().stream().map(pod -> pod.getMetadata().getName()).toList();
+        return cluster.pods(NAME).stream()
+                .map(pod -> pod.getMetadata().getName())
+                .toList();
     }
 
     private List<String> uids() {
-        return pods().stream().map(pod -> pod.getMetadata().getUid()).toList();
+        return cluster.pods(NAME).stream()
+                .map(pod -> pod.getMetadata().getUid())
+                .toList();
     }
 
     /** Returns empty if the member does not answer. */
@@ -302,10 +255,7 @@ class RolesAndSettingsTest {
     }
 
     private Ensemble ensemble() {
-        return client.resources(Ensemble.class)
-                .inNamespace(cluster.namespace())
-                .withName(NAME)
-                .get();
+        return cluster.ensemble(NAME).get();
     }
 
     private void awaitSettled() {
@@ -315,10 +265,7 @@ class RolesAndSettingsTest {
             return status != null
                     && status.observedGeneration() == ensemble.getMetadata().getGeneration()
                     && status.readyMembers() == 3
-                    && status.conditions().stream()
-                            .anyMatch(condition -> condition.type().equals("Progressing")
-                                    && condition.status() == Condition.Status.False
-                                    && condition.reason().equals("Settled"));
+                    && Conditions.is(status, "Progressing", Condition.Status.False, "Settled");
         });
     }
 }

@@ -6,33 +6,22 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleRollout;
 import dev.quorate.crds.EnsembleRolloutSpec;
-import dev.quorate.localcluster.Cluster;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.client.dsl.base.ResourceDefinitionContext;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.nio.file.Path;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that the API server refuses an invalid rollout, with a message that names the rule. */
 @Tag("cluster")
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class RolloutAdmissionTest {
-    private final Cluster cluster;
-
+class RolloutAdmissionTest extends ClusterTestBase {
     RolloutAdmissionTest(@TempDir Path folder) {
-        cluster = Clusters.open(folder);
-    }
-
-    @AfterAll
-    void close() {
-        cluster.close();
+        super(folder);
     }
 
     @ParameterizedTest

@@ -6,14 +6,12 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quorate.crds.Condition;
-import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleBackup;
 import dev.quorate.crds.EnsembleBackupStatus;
 import dev.quorate.crds.EnsembleBackupStatus.Phase;
 import dev.quorate.localcluster.Cluster;
 import dev.quorate.testkit.TestS3;
 import io.fabric8.kubernetes.api.model.HasMetadata;
-import io.fabric8.kubernetes.client.dsl.Resource;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.io.IOException;
@@ -25,8 +23,6 @@ import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.apache.curator.framework.CuratorFramework;
-import org.apache.curator.framework.CuratorFrameworkFactory;
-import org.apache.curator.retry.RetryNTimes;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -142,16 +138,11 @@ class ScheduledBackupTest {
                   bootstrap: {fromBackup: {file: missing.qbk, source: %s}}
                 """.formatted(storage));
         assertThat(awaitReason(cluster, "RestoreFailed").message()).contains("missing.qbk");
-        assertThat(cluster.client()
-                        .pods()
-                        .inNamespace(cluster.namespace())
-                        .withName("zk-1")
-                        .get())
-                .isNull();
+        assertThat(cluster.pod("zk-1").get()).isNull();
 
         patch(cluster, "{\"spec\": {\"bootstrap\": {\"fromBackup\": {\"file\": \"%s\"}}}}".formatted(backup.file()));
         awaitReason(cluster, "AllMembersServe");
-        assertThat(ensemble(cluster).get().getStatus().clusterId()).isNotEqualTo(backup.clusterId());
+        assertThat(cluster.ensemble("zk").get().getStatus().clusterId()).isNotEqualTo(backup.clusterId());
         try (var zookeeper = connect(cluster, "zk-3")) {
             assertThat(zookeeper.getData().forPath("/kept")).isEqualTo(DATA);
             zookeeper.create().forPath("/new");
@@ -186,10 +177,7 @@ class ScheduledBackupTest {
     }
 
     private static Condition ready(Cluster cluster) {
-        return ensemble(cluster).get().getStatus().conditions().stream()
-                .filter(condition -> condition.type().equals("Ready"))
-                .findFirst()
-                .orElseThrow();
+        return Conditions.get(cluster.ensemble("zk").get().getStatus(), "Ready");
     }
 
     /** Fails with the state of the Ensemble and its backups, and at once if a backup has failed. */
@@ -224,14 +212,7 @@ class ScheduledBackupTest {
     }
 
     private static void patch(Cluster cluster, String json) {
-        ensemble(cluster).patch(PatchContext.of(PatchType.JSON_MERGE), json);
-    }
-
-    private static Resource<Ensemble> ensemble(Cluster cluster) {
-        return cluster.client()
-                .resources(Ensemble.class)
-                .inNamespace(cluster.namespace())
-                .withName("zk");
+        cluster.ensemble("zk").patch(PatchContext.of(PatchType.JSON_MERGE), json);
     }
 
     private static List<Path> files(Path directory) throws IOException {
@@ -241,12 +222,6 @@ class ScheduledBackupTest {
     }
 
     private static CuratorFramework connect(Cluster cluster, String pod) {
-        var zookeeper = CuratorFrameworkFactory.builder()
-                .connectString(cluster.connectString(List.of(pod)))
-                .ensembleTracker(false)
-                .retryPolicy(new RetryNTimes(20, 500))
-                .build();
-        zookeeper.start();
-        return zookeeper;
+        return CuratorClients.startPinned(cluster.connectString(List.of(pod)));
     }
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import dev.quorate.crds.EnsembleSpec;
-import dev.quorate.crds.HealSpec;
 import dev.quorate.crds.ServerSetting.Range;
 import dev.quorate.crds.StorageSpec;
 import dev.quorate.ensemble.config.Config;
@@ -122,20 +121,8 @@ class ServerSettingsTest {
     }
 
     private static List<String> problemsOfTheOperator(Map<String, String> settings) {
-        return SpecCheck.problems(new EnsembleSpec(
-                1,
-                7,
-                "i",
-                StorageSpec.defaults(),
-                null,
-                settings,
-                null,
-                false,
-                600,
-                0,
-                HealSpec.defaults(),
-                null,
-                null));
+        var spec = EnsembleSpec.of(1, "i", StorageSpec.defaults()).toBuilder();
+        return SpecCheck.problems(spec.config(settings).levelSettleSeconds(0).build());
     }
 
     private List<String> problemsOfTheServer(Map<String, String> settings) throws IOException {

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleTenant;
 import dev.quorate.crds.EnsembleTenantSpec;
-import dev.quorate.localcluster.Cluster;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
@@ -14,27 +13,17 @@ import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.fabric8.kubernetes.client.dsl.base.ResourceDefinitionContext;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.nio.file.Path;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that the API server refuses an invalid EnsembleTenant or {@code spec.tenants}, and names the rule. */
 @Tag("cluster")
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class TenantAdmissionTest {
-    private final Cluster cluster;
-
+class TenantAdmissionTest extends ClusterTestBase {
     TenantAdmissionTest(@TempDir Path folder) {
-        cluster = Clusters.open(folder);
-    }
-
-    @AfterAll
-    void close() {
-        cluster.close();
+        super(folder);
     }
 
     @ParameterizedTest

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quorate.crds.Condition;
 import dev.quorate.crds.Ensemble;
-import dev.quorate.localcluster.Cluster;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceDefinition;
 import io.fabric8.kubernetes.api.model.rbac.RoleBindingBuilder;
 import io.fabric8.kubernetes.client.ConfigBuilder;
@@ -20,10 +19,8 @@ import io.fabric8.kubernetes.client.utils.Serialization;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,22 +30,12 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("cluster")
 @EnabledIfSystemProperty(named = "quorate.cluster", matches = "kubernetes")
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class TenantsTest {
+class TenantsTest extends ClusterTestBase {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final PatchContext MERGE = PatchContext.of(PatchType.JSON_MERGE);
 
-    private final Cluster cluster;
-    private final KubernetesClient client;
-
     TenantsTest(@TempDir Path folder) {
-        cluster = Clusters.open(folder);
-        client = cluster.client();
-    }
-
-    @AfterAll
-    void close() {
-        cluster.close();
+        super(folder);
     }
 
     @Test
@@ -140,9 +127,6 @@ class TenantsTest {
     }
 
     private Condition ready(String name) {
-        return ensembles(client).withName(name).require().getStatus().conditions().stream()
-                .filter(condition -> condition.type().equals("Ready"))
-                .findFirst()
-                .orElseThrow();
+        return Conditions.get(ensembles(client).withName(name).require().getStatus(), "Ready");
     }
 }

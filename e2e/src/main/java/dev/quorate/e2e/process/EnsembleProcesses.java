@@ -63,7 +63,15 @@ public final class EnsembleProcesses implements AutoCloseable {
 
         /** Returns a copy that adds these lines to every zoo.cfg. */
         public Options with(Map<String, String> lines) {
-            return new Options(kind, folder, size, lines, jvmFlags, classPath);
+            var all = new LinkedHashMap<>(settings);
+            all.putAll(lines);
+            return new Options(kind, folder, size, all, jvmFlags, classPath);
+        }
+
+        /** Returns a copy whose members have this admin token. It writes the token's file. */
+        public Options withAdminToken(String token) throws IOException {
+            Path file = Files.writeString(Files.createDirectories(folder).resolve("admin.token"), token);
+            return with(Map.of("quorate.adminTokenFile", file.toString()));
         }
 
         /** Returns a copy that runs the server on this class path. */

@@ -47,11 +47,9 @@ class KafkaAndSolrTest {
     @Test
     void applicationsWorkWhileAThirdTenantFloodsAndFillsItsQuota(@TempDir Path folder) throws Exception {
         var options = new EnsembleProcesses.Options(ServerKind.QUORATE, folder.resolve("ensemble"), 3)
-                .with(Map.of(
-                        "quorate.adminTokenFile",
-                        Files.writeString(folder.resolve("token"), TOKEN).toString(),
-                        "maxSessionTimeout",
-                        Integer.toString(SESSION_TIMEOUT_MS)));
+                .withAdminToken(TOKEN)
+                .with(Map.of("maxSessionTimeout", Integer.toString(SESSION_TIMEOUT_MS)));
+
         try (var kafka = new Application("kafka");
                 var solr = new Application("solr");
                 var ensemble = EnsembleProcesses.start(options);

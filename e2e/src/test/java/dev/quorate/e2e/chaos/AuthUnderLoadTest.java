@@ -8,7 +8,6 @@ import static org.awaitility.Awaitility.await;
 import dev.quorate.e2e.Clusters;
 import dev.quorate.localcluster.Cluster;
 import dev.quorate.testkit.SaslClients;
-import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.nio.file.Path;
@@ -44,8 +43,9 @@ class AuthUnderLoadTest {
             ensemble.change("{\"auth\":{\"superUserSecret\":\"super\",\"usersSecret\":\"users\",\"required\":true}}");
             awaitReason(ensemble, "AuthSecretUnusable");
             assertThat(ensemble.uids()).isEqualTo(pods);
-            putSecret(cluster, "super", Map.of("password", "secret-of-super\n"));
-            putSecret(cluster, "users", Map.of("alice", "secret-of-alice", "bob", "secret-of-bob"));
+            Clusters.createSecret(cluster, cluster.namespace(), "super", Map.of("password", "secret-of-super\n"));
+            Clusters.createSecret(
+                    cluster, cluster.namespace(), "users", Map.of("alice", "secret-of-alice", "bob", "secret-of-bob"));
             await().atMost(LoadedEnsemble.LIMIT).until(() -> ensemble.isSettled(ensemble.status(), 3));
             assertThat(ensemble.uids()).doesNotContainAnyElementsOf(pods);
 
@@ -94,23 +94,6 @@ class AuthUnderLoadTest {
     }
 
     private static Map<String, String> credentials(Cluster cluster) {
-        return cluster.client()
-                .secrets()
-                .inNamespace(cluster.namespace())
-                .withName("zk-credentials")
-                .require()
-                .getData();
-    }
-
-    private static void putSecret(Cluster cluster, String name, Map<String, String> data) {
-        cluster.client()
-                .resource(new SecretBuilder()
-                        .withNewMetadata()
-                        .withName(name)
-                        .withNamespace(cluster.namespace())
-                        .endMetadata()
-                        .withStringData(data)
-                        .build())
-                .create();
+        return cluster.secret("zk-credentials").require().getData();
     }
 }

@@ -5,15 +5,13 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import dev.quorate.crds.Condition;
-import dev.quorate.e2e.Clusters;
-import dev.quorate.localcluster.Cluster;
+import dev.quorate.e2e.Conditions;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.Service;
-import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.ByteArrayInputStream;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,14 +24,10 @@ import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.framework.imps.EnsembleTracker;
 import org.apache.curator.retry.RetryForever;
 import org.apache.zookeeper.server.quorum.flexible.QuorumMaj;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -46,9 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("full")
 @Tag("timed")
 @EnabledIfSystemProperty(named = "quorate.cluster", matches = "kubernetes")
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-class CustomizedEnsembleTest {
+class CustomizedEnsembleTest extends UnderLoadTestBase {
     private static final String MANIFEST = """
             apiVersion: quorate.dev/v1alpha1
             kind: Ensemble
@@ -74,14 +66,8 @@ class CustomizedEnsembleTest {
                     volumeMounts: [{name: data, mountPath: /data, readOnly: true}]
             """;
 
-    private final Cluster cluster;
-    private final KubernetesClient client;
-    private final LoadedEnsemble ensemble;
-
     CustomizedEnsembleTest(@TempDir Path folder) {
-        cluster = Clusters.open(folder);
-        client = cluster.client();
-        ensemble = new LoadedEnsemble(cluster, "zk");
+        super(folder, "zk");
     }
 
     @BeforeAll
@@ -92,14 +78,6 @@ class CustomizedEnsembleTest {
                 .inNamespace(cluster.namespace())
                 .create();
         ensemble.start(1, 2);
-    }
-
-    @AfterAll
-    void checkHistoryAndClose() throws InterruptedException {
-        try (cluster;
-                ensemble) {
-            ensemble.finish();
-        }
     }
 
     @Test
@@ -129,10 +107,7 @@ class CustomizedEnsembleTest {
         });
         assertThat(ensemble.uids()).doesNotContainAnyElementsOf(before);
         ensemble.scenario("a member replaced because its log PVC is deleted", () -> {
-            client.persistentVolumeClaims()
-                    .inNamespace(cluster.namespace())
-                    .withName("log-zk-3")
-                    .delete();
+            cluster.pvc("log-zk-3").delete();
             ensemble.awaitStatus(status -> status.members().stream().noneMatch(member -> member.id() == 3));
             ensemble.awaitSettled(3);
         });
@@ -186,9 +161,9 @@ class CustomizedEnsembleTest {
     void hibernatesAndWakesUpWithItsData() {
         ensemble.outage("hibernated", () -> {
             ensemble.change("{\"hibernated\":true}");
-            ensemble.awaitStatus(status -> LoadedEnsemble.is(status, "Ready", Condition.Status.False, "Hibernated"));
+            ensemble.awaitStatus(status -> Conditions.is(status, "Ready", Condition.Status.False, "Hibernated"));
             assertThat(ensemble.pods()).isEmpty();
-            assertThat(LoadedEnsemble.is(ensemble.status(), "Degraded", Condition.Status.False, "Sound"))
+            assertThat(Conditions.is(ensemble.status(), "Degraded", Condition.Status.False, "Sound"))
                     .isTrue();
             ensemble.change("{\"hibernated\":false}");
             ensemble.awaitSettled(3);

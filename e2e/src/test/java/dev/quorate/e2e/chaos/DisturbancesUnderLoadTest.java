@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quorate.e2e.Clusters;
-import dev.quorate.localcluster.Cluster;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.nio.file.Path;
@@ -15,14 +14,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.opentest4j.TestAbortedException;
 
@@ -33,9 +28,7 @@ import org.opentest4j.TestAbortedException;
 @Tag("cluster")
 @Tag("timed")
 @Tag("full")
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-class DisturbancesUnderLoadTest {
+class DisturbancesUnderLoadTest extends UnderLoadTestBase {
     private static final Duration API_OUTAGE = Duration.ofMinutes(1);
     private static final Duration LONG_DNS_CACHE = Duration.ofSeconds(30);
     /** Restored for later tests on the same cluster. */
@@ -43,27 +36,14 @@ class DisturbancesUnderLoadTest {
 
     private static final int CLIENTS = 4;
 
-    private final Cluster cluster;
-    private final LoadedEnsemble ensemble;
-
     DisturbancesUnderLoadTest(@TempDir Path folder) {
-        cluster = Clusters.open(folder);
-        ensemble = new LoadedEnsemble(cluster, "zk");
+        super(folder, "zk");
     }
 
     @BeforeAll
     void start() {
         cluster.startOperator();
         ensemble.start(3, CLIENTS);
-    }
-
-    /** Runs after any selection of tests, so that a single scenario has its client history checked too. */
-    @AfterAll
-    void checkHistoryAndClose() throws InterruptedException {
-        try (cluster;
-                ensemble) {
-            ensemble.finish();
-        }
     }
 
     @Test
@@ -226,11 +206,7 @@ class DisturbancesUnderLoadTest {
         ensemble.change("{\"heal\":{\"replaceAfterSeconds\":60}}");
         String lost = ensemble.pods().getLast().getMetadata().getName();
         ensemble.scenario("a volume lost, its member replaced automatically", () -> {
-            cluster.client()
-                    .persistentVolumeClaims()
-                    .inNamespace(cluster.namespace())
-                    .withName("data-" + lost)
-                    .delete();
+            cluster.pvc("data-" + lost).delete();
             ensemble.pod(lost).delete();
             ensemble.awaitStatus(status ->
                     status.members().stream().noneMatch(member -> member.pod().equals(lost)));

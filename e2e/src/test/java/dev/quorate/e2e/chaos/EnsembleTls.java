@@ -8,6 +8,7 @@ import dev.quorate.admin.tls.Pem;
 import dev.quorate.crds.Condition;
 import dev.quorate.crds.EnsembleStatus;
 import dev.quorate.crds.TlsStatus;
+import dev.quorate.e2e.Conditions;
 import dev.quorate.localcluster.Cluster;
 import io.fabric8.kubernetes.api.model.Secret;
 import java.io.IOException;
@@ -44,11 +45,7 @@ final class EnsembleTls {
     }
 
     Secret binding() {
-        return cluster.client()
-                .secrets()
-                .inNamespace(cluster.namespace())
-                .withName("zk-binding")
-                .require();
+        return cluster.secret("zk-binding").require();
     }
 
     List<X509Certificate> publishedCas() throws GeneralSecurityException {
@@ -104,7 +101,7 @@ final class EnsembleTls {
 
     /** Waits until the Ensemble is not Ready for this reason. */
     void awaitProblem(String reason) {
-        awaitStatus(status -> LoadedEnsemble.is(status, "Ready", Condition.Status.False, reason));
+        awaitStatus(status -> Conditions.is(status, "Ready", Condition.Status.False, reason));
     }
 
     void awaitSettled(int replicas) {

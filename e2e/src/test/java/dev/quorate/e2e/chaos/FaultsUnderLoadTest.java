@@ -89,16 +89,10 @@ class FaultsUnderLoadTest {
     }
 
     private void start(@Nullable PeerNetwork links) throws Exception {
-        Path token = Files.writeString(folder.resolve("admin.token"), TOKEN);
         ensemble = EnsembleProcesses.start(
                 new EnsembleProcesses.Options(ServerKind.QUORATE, folder, 3)
-                        .with(Map.of(
-                                "snapCount",
-                                "2000",
-                                "autopurge.snapRetainCount",
-                                "1000",
-                                "quorate.adminTokenFile",
-                                token.toString())),
+                        .withAdminToken(TOKEN)
+                        .with(Map.of("snapCount", "2000", "autopurge.snapRetainCount", "1000")),
                 links);
         members.addAll(ensemble.members());
         clients.start(CLIENTS, this::addresses, seed);

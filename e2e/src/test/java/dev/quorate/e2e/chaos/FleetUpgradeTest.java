@@ -12,6 +12,7 @@ import dev.quorate.crds.EnsembleRolloutStatus.Phase;
 import dev.quorate.crds.JvmSpec;
 import dev.quorate.crds.RolloutWave;
 import dev.quorate.e2e.Clusters;
+import dev.quorate.e2e.Conditions;
 import dev.quorate.e2e.Release;
 import dev.quorate.e2e.Rollout;
 import dev.quorate.localcluster.Cluster;
@@ -85,7 +86,7 @@ class FleetUpgradeTest {
                     }));
             assertThat(last.uids()).isSubsetOf(before);
             assertThat(fleet).allMatch(ensemble -> member(cluster, ensemble).level() == OLD_LEVEL);
-            canary.awaitStatus(status -> LoadedEnsemble.is(status, "Ready", Condition.Status.True, "LevelHeld"));
+            canary.awaitStatus(status -> Conditions.is(status, "Ready", Condition.Status.True, "LevelHeld"));
             last.scenario("the last wave", () -> {
                 rollout.change("{\"approvals\":{\"last\":\"" + cluster.image() + "\"}}");
                 rollout.awaitPhase("last", Phase.Soaking);

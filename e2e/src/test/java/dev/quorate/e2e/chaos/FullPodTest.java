@@ -366,10 +366,7 @@ class FullPodTest {
 
     private void handOver() throws Exception {
         String leader = ensemble.leader();
-        String token = cluster.client()
-                .secrets()
-                .inNamespace(cluster.namespace())
-                .withName(EnsembleNames.credentialsSecret(NAME))
+        String token = cluster.secret(EnsembleNames.credentialsSecret(NAME))
                 .require()
                 .getData()
                 .get(EnsembleNames.ADMIN_TOKEN_KEY);

@@ -89,7 +89,7 @@ class Ipv6ClusterTest {
                     args: [ls, /, --server, 'zk-client:2181']
                     securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
                 """.formatted(System.getProperty("quorate.test.toolsImage")));
-        var reader = cluster.client().pods().inNamespace(cluster.namespace()).withName("reader");
+        var reader = cluster.pod("reader");
         await().atMost(LoadedEnsemble.LIMIT)
                 .until(
                         reader::require,

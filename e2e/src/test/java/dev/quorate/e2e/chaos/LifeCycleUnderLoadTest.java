@@ -5,9 +5,8 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quorate.crds.Condition;
-import dev.quorate.e2e.Clusters;
+import dev.quorate.e2e.Conditions;
 import dev.quorate.e2e.StorageClasses;
-import dev.quorate.localcluster.Cluster;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.autoscaling.v2.HorizontalPodAutoscalerBuilder;
 import io.fabric8.kubernetes.api.model.storage.StorageClass;
@@ -15,14 +14,10 @@ import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -30,33 +25,18 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("cluster")
 @Tag("timed")
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("lifecycle")
-class LifeCycleUnderLoadTest {
+class LifeCycleUnderLoadTest extends UnderLoadTestBase {
     private static final int CLIENTS = 4;
 
-    private final Cluster cluster;
-    private final LoadedEnsemble ensemble;
-
     LifeCycleUnderLoadTest(@TempDir Path folder) {
-        cluster = Clusters.open(folder);
-        ensemble = new LoadedEnsemble(cluster, "zk");
+        super(folder, "zk");
     }
 
     @BeforeAll
     void start() {
         cluster.startOperator();
         ensemble.start(3, CLIENTS);
-    }
-
-    /** Runs after any selection of tests, so that a single scenario has its client history checked too. */
-    @AfterAll
-    void checkHistoryAndClose() throws InterruptedException {
-        try (cluster;
-                ensemble) {
-            ensemble.finish();
-        }
     }
 
     @Test
@@ -127,7 +107,7 @@ class LifeCycleUnderLoadTest {
         List<String> before = ensemble.uids();
         ensemble.scenario("a bad image, then reverted", () -> {
             ensemble.change("{\"image\":\"registry.invalid/none:1\"}");
-            ensemble.awaitStatus(status -> LoadedEnsemble.is(status, "Ready", Condition.Status.False, "RollHalted"));
+            ensemble.awaitStatus(status -> Conditions.is(status, "Ready", Condition.Status.False, "RollHalted"));
             assertThat(ensemble.uids().stream().filter(before::contains).toList())
                     .as("untouched")
                     .hasSize(2);
@@ -183,13 +163,9 @@ class LifeCycleUnderLoadTest {
         String lost = ensemble.pods().getLast().getMetadata().getName();
         String id = lost.substring(lost.lastIndexOf('-') + 1);
         ensemble.scenario("a volume lost, its member replaced", () -> {
-            cluster.client()
-                    .persistentVolumeClaims()
-                    .inNamespace(cluster.namespace())
-                    .withName("data-" + lost)
-                    .delete();
+            cluster.pvc("data-" + lost).delete();
             ensemble.pod(lost).delete();
-            ensemble.awaitStatus(status -> LoadedEnsemble.is(status, "Degraded", Condition.Status.True, "ClaimLost"));
+            ensemble.awaitStatus(status -> Conditions.is(status, "Degraded", Condition.Status.True, "ClaimLost"));
             ensemble.resource()
                     .patch(
                             PatchContext.of(PatchType.JSON_MERGE),
@@ -258,7 +234,7 @@ class LifeCycleUnderLoadTest {
             ensemble.scenario("larger volumes refused, then reverted", () -> {
                 ensemble.change("{\"storage\":{\"size\":\"2Gi\"}}");
                 ensemble.awaitStatus(
-                        status -> LoadedEnsemble.is(status, "Ready", Condition.Status.False, "VolumeCannotGrow"));
+                        status -> Conditions.is(status, "Ready", Condition.Status.False, "VolumeCannotGrow"));
                 ensemble.change("{\"storage\":{\"size\":\"" + present + "\"}}");
                 ensemble.awaitSettled(3);
             });
@@ -274,13 +250,8 @@ class LifeCycleUnderLoadTest {
         });
         assertThat(ensemble.status().members())
                 .hasSize(3)
-                .extracting(member -> cluster.client()
-                        .persistentVolumeClaims()
-                        .inNamespace(cluster.namespace())
-                        .withName("data-" + member.pod())
-                        .get()
-                        .getSpec()
-                        .getStorageClassName())
+                .extracting(member ->
+                        cluster.pvc("data-" + member.pod()).get().getSpec().getStorageClassName())
                 .containsOnly(storageClass);
     }
 }

@@ -8,6 +8,7 @@ import dev.quorate.crds.Condition;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleStatus;
 import dev.quorate.e2e.Clusters;
+import dev.quorate.e2e.Conditions;
 import dev.quorate.e2e.load.HistoryClient;
 import dev.quorate.e2e.load.HistoryClients;
 import dev.quorate.localcluster.Cluster;
@@ -213,7 +214,7 @@ final class LoadedEnsemble implements AutoCloseable {
     }
 
     Resource<Ensemble> resource() {
-        return client.resources(Ensemble.class).inNamespace(cluster.namespace()).withName(name);
+        return cluster.ensemble(name);
     }
 
     /** Scales as {@code kubectl scale} does, and waits until the Ensemble is settled. */
@@ -240,11 +241,7 @@ final class LoadedEnsemble implements AutoCloseable {
     }
 
     List<Pod> pods() {
-        return client.pods()
-                .inNamespace(cluster.namespace())
-                .withLabel("quorate.dev/ensemble", name)
-                .list()
-                .getItems();
+        return cluster.pods(name);
     }
 
     List<String> uids() {
@@ -277,7 +274,7 @@ final class LoadedEnsemble implements AutoCloseable {
     }
 
     PodResource pod(String pod) {
-        return client.pods().inNamespace(cluster.namespace()).withName(pod);
+        return cluster.pod(pod);
     }
 
     /** The number of PVCs, including those of removed members. */
@@ -304,9 +301,9 @@ final class LoadedEnsemble implements AutoCloseable {
         return status.readyMembers() == replicas
                 && status.members().size() == replicas
                 && (treeFull
-                        ? is(status, "Ready", Condition.Status.False, "TreeFull")
-                        : is(status, "Ready", Condition.Status.True, "AllMembersServe"))
-                && is(status, "Progressing", Condition.Status.False, treeFull ? "TreeFull" : "Settled")
+                        ? Conditions.is(status, "Ready", Condition.Status.False, "TreeFull")
+                        : Conditions.is(status, "Ready", Condition.Status.True, "AllMembersServe"))
+                && Conditions.is(status, "Progressing", Condition.Status.False, treeFull ? "TreeFull" : "Settled")
                 && status.observedGeneration()
                         == resource().require().getMetadata().getGeneration()
                 && pods().size() == replicas;
@@ -318,13 +315,6 @@ final class LoadedEnsemble implements AutoCloseable {
             EnsembleStatus status = resource().require().getStatus();
             return status != null && reached.test(status);
         });
-    }
-
-    static boolean is(EnsembleStatus status, String type, Condition.Status value, String reason) {
-        return status.conditions().stream()
-                .anyMatch(condition -> condition.type().equals(type)
-                        && condition.status() == value
-                        && condition.reason().equals(reason));
     }
 
     /** Waits until every client has had another write acknowledged. */

@@ -9,8 +9,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.quorate.crds.Condition;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.e2e.Clusters;
-import dev.quorate.localcluster.Cluster;
-import io.fabric8.kubernetes.client.KubernetesClient;
+import dev.quorate.e2e.Conditions;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -21,14 +20,10 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,19 +34,11 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("cluster")
 @Tag("timed")
 @EnabledIfSystemProperty(named = "quorate.cluster", matches = "kubernetes")
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-class OneMemberPerZoneTest {
+class OneMemberPerZoneTest extends UnderLoadTestBase {
     private static final String NAME = "aa";
 
-    private final Cluster cluster;
-    private final KubernetesClient client;
-    private final LoadedEnsemble ensemble;
-
     OneMemberPerZoneTest(@TempDir Path folder) {
-        cluster = Clusters.open(folder);
-        client = cluster.client();
-        ensemble = new LoadedEnsemble(cluster, NAME);
+        super(folder, NAME);
     }
 
     @BeforeAll
@@ -62,14 +49,6 @@ class OneMemberPerZoneTest {
                 .inNamespace(cluster.namespace())
                 .create();
         ensemble.start(3, 2);
-    }
-
-    @AfterAll
-    void checkHistoryAndClose() throws InterruptedException {
-        try (cluster;
-                ensemble) {
-            ensemble.finish();
-        }
     }
 
     @Test
@@ -125,10 +104,7 @@ class OneMemberPerZoneTest {
     void memberIsReplacedIfItsPodAndThenItsPvcAreDeleted() {
         ensemble.scenario("a Pod and then its PVC deleted", () -> {
             ensemble.pod("aa-1").delete();
-            client.persistentVolumeClaims()
-                    .inNamespace(cluster.namespace())
-                    .withName("data-aa-1")
-                    .delete();
+            cluster.pvc("data-aa-1").delete();
             awaitReplacementOf("aa-1");
         });
     }
@@ -161,8 +137,7 @@ class OneMemberPerZoneTest {
         policy.create();
         try {
             cluster.startOperator();
-            ensemble.awaitStatus(
-                    status -> LoadedEnsemble.is(status, "Available", Condition.Status.Unknown, "NoContact"));
+            ensemble.awaitStatus(status -> Conditions.is(status, "Available", Condition.Status.Unknown, "NoContact"));
             await().during(Duration.ofSeconds(3))
                     .atMost(Duration.ofSeconds(30))
                     .failFast(() -> endpoints().size() < 3)

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.admin.BuildInfo;
 import dev.quorate.crds.Condition;
 import dev.quorate.e2e.Clusters;
+import dev.quorate.e2e.Conditions;
 import dev.quorate.e2e.Release;
 import dev.quorate.ensemble.tree.FeatureLevels;
 import dev.quorate.localcluster.Cluster;
@@ -54,7 +55,7 @@ class OperatorUpgradeTest {
                 ensemble.scenario("a setting that release 0.1.0 lacks", () -> {
                     ensemble.change("{\"config\":{\"quorate.logFormat\":\"json\"}}");
                     ensemble.awaitStatus(
-                            status -> LoadedEnsemble.is(status, "Ready", Condition.Status.False, "UpgradeRequired"));
+                            status -> Conditions.is(status, "Ready", Condition.Status.False, "UpgradeRequired"));
                 });
             }
             assertThat(ensemble.uids()).isEqualTo(before);

@@ -14,7 +14,6 @@ import dev.quorate.crds.TlsSpec;
 import dev.quorate.e2e.Clusters;
 import dev.quorate.localcluster.Cluster;
 import dev.quorate.localcluster.LocalCluster;
-import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.fabric8.kubernetes.client.utils.Serialization;
@@ -300,15 +299,7 @@ class SharedEnsembleTest {
     }
 
     private void createSecret(String namespace, String name, String password) {
-        cluster.client()
-                .resource(new SecretBuilder()
-                        .withNewMetadata()
-                        .withNamespace(namespace)
-                        .withName(name)
-                        .endMetadata()
-                        .withStringData(Map.of("password", password))
-                        .build())
-                .create();
+        Clusters.createSecret(cluster, namespace, name, Map.of("password", password));
     }
 
     private void allow(Team... teams) {

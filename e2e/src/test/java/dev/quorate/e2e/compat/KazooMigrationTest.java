@@ -8,12 +8,10 @@ import dev.quorate.ensemble.tree.ZooKeeperPassword;
 import dev.quorate.ensemble.tree.model.ImportChange;
 import dev.quorate.ensemble.wire.ImportCodec;
 import dev.quorate.testkit.ChildProcess;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,9 +27,7 @@ class KazooMigrationTest {
     @Test
     void sessionOutlastsTheWaitAtTwoDeadAddresses(@TempDir Path folder) throws Exception {
         Path python = Kazoo.python();
-        Path token = Files.writeString(folder.resolve("token"), TOKEN);
-        var options = new EnsembleProcesses.Options(ServerKind.QUORATE, folder, 1)
-                .with(Map.of("quorate.adminTokenFile", token.toString()));
+        var options = new EnsembleProcesses.Options(ServerKind.QUORATE, folder, 1).withAdminToken(TOKEN);
         try (var ensemble = EnsembleProcesses.start(options);
                 var admin = new AdminClient()) {
             List<ImportChange> copy = List.of(new ImportChange.PutSession(SESSION, TIMEOUT_MS));

@@ -4,11 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.admin.MigrationRequest;
-import dev.quorate.crds.Condition;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleNames;
 import dev.quorate.crds.EnsembleStatus;
 import dev.quorate.e2e.Clusters;
+import dev.quorate.e2e.Conditions;
 import dev.quorate.localcluster.LocalCluster;
 import dev.quorate.localcluster.kubelet.Kubelet;
 import dev.quorate.operator.Operator;
@@ -87,9 +87,7 @@ final class StagedEnsemble implements AutoCloseable {
 
     void awaitReady() {
         await().atMost(LIMIT)
-                .until(() -> Stream.ofNullable(resource().require().getStatus())
-                        .flatMap(status -> status.conditions().stream())
-                        .anyMatch(each -> each.type().equals("Ready") && each.status() == Condition.Status.True));
+                .until(() -> Conditions.isReady(resource().require().getStatus()));
     }
 
     URI operatorMetrics() {

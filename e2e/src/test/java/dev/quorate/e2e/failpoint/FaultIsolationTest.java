@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.quorate.crds.Condition;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.e2e.Clusters;
+import dev.quorate.e2e.Conditions;
 import dev.quorate.operator.Operator;
 import dev.quorate.operator.reconcile.ProblemStatuses;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
@@ -177,10 +178,7 @@ class FaultIsolationTest {
     }
 
     private Condition ready(String name) {
-        return ensemble(name).require().getStatus().conditions().stream()
-                .filter(condition -> condition.type().equals("Ready"))
-                .findFirst()
-                .orElseThrow();
+        return Conditions.get(ensemble(name).require().getStatus(), "Ready");
     }
 
     private void awaitFailure(String name, String reason, String... texts) {

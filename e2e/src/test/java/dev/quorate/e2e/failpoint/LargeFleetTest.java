@@ -3,11 +3,11 @@ package dev.quorate.e2e.failpoint;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.crds.Condition;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleRollout;
 import dev.quorate.crds.EnsembleRolloutSpec;
 import dev.quorate.crds.EnsembleTenant;
+import dev.quorate.e2e.Conditions;
 import dev.quorate.e2e.Rollout;
 import dev.quorate.testkit.Durations;
 import dev.quorate.testkit.Durations.Limit;
@@ -139,9 +139,6 @@ class LargeFleetTest {
     }
 
     private static boolean isSettled(Ensemble ensemble) {
-        return ensemble.getStatus() != null
-                && ensemble.getStatus().readyMembers() == StandInFleet.MEMBERS
-                && ensemble.getStatus().conditions().stream()
-                        .anyMatch(each -> each.type().equals("Ready") && each.status() == Condition.Status.True);
+        return Conditions.isReady(ensemble.getStatus()) && ensemble.getStatus().readyMembers() == StandInFleet.MEMBERS;
     }
 }

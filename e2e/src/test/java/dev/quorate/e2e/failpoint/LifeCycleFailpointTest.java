@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleSpec;
-import dev.quorate.crds.HealSpec;
 import dev.quorate.crds.StorageSpec;
 import dev.quorate.operator.Operator;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
@@ -206,20 +205,9 @@ class LifeCycleFailpointTest {
 
     @Test
     void featureLevelIsRaisedStepByStep() {
-        cluster.change(ensemble -> ensemble.setSpec(new EnsembleSpec(
-                3,
-                7,
-                "model:0",
-                StorageSpec.defaults(),
-                null,
-                null,
-                null,
-                false,
-                600,
-                0,
-                HealSpec.defaults(),
-                null,
-                null)));
+        var spec = EnsembleSpec.of(3, "model:0", StorageSpec.defaults()).toBuilder()
+                .levelSettleSeconds(0);
+        cluster.change(ensemble -> ensemble.setSpec(spec.build()));
         cluster.finish(() -> cluster.members().level() == ModelMembers.SUPPORTED_LEVEL);
         assertThat(cluster.members().quorumLosses()).isEmpty();
     }

@@ -11,7 +11,6 @@ import dev.quorate.localcluster.apiserver.ApiServer;
 import dev.quorate.operator.Operator;
 import dev.quorate.operator.Settings;
 import dev.quorate.testkit.HttpEndpoint;
-import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceDefinition;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.utils.Serialization;
@@ -82,12 +81,7 @@ class ManyEnsemblesTest {
 
     private static void create(KubernetesClient client, int from, int to) {
         for (int i = from; i < to; i++) {
-            var ensemble = new Ensemble();
-            ensemble.setMetadata(new ObjectMetaBuilder()
-                    .withName("e" + i)
-                    .withNamespace("default")
-                    .build());
-            ensemble.setSpec(EnsembleSpec.of(1, "model", StorageSpec.defaults()));
+            var ensemble = Clusters.ensemble("default", "e" + i, EnsembleSpec.of(1, "model", StorageSpec.defaults()));
             client.resource(ensemble).create();
         }
         await().atMost(LIMIT)

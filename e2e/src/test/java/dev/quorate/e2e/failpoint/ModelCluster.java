@@ -13,7 +13,6 @@ import dev.quorate.e2e.StorageClasses;
 import dev.quorate.localcluster.apiserver.ApiServer;
 import dev.quorate.operator.Operator;
 import dev.quorate.operator.Settings;
-import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceDefinition;
 import io.fabric8.kubernetes.client.ConfigBuilder;
@@ -64,11 +63,7 @@ final class ModelCluster implements AutoCloseable {
     }
 
     static Ensemble ensemble(int replicas, String image) {
-        var ensemble = new Ensemble();
-        ensemble.setMetadata(
-                new ObjectMetaBuilder().withName("zk").withNamespace("default").build());
-        ensemble.setSpec(EnsembleSpec.of(replicas, image, StorageSpec.defaults()));
-        return ensemble;
+        return Clusters.ensemble("default", "zk", EnsembleSpec.of(replicas, image, StorageSpec.defaults()));
     }
 
     /** A client that does not retry. */

@@ -5,8 +5,6 @@ import dev.quorate.operator.desired.DesiredState;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.PodBuilder;
-import io.fabric8.kubernetes.api.model.PodConditionBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.io.IOException;
@@ -155,17 +153,8 @@ final class ModelKubelet implements AutoCloseable {
         } else if (!isReportedReady(pod) && isAdmitted(pod)) {
             var server = servers.computeIfAbsent(
                     pod.getMetadata().getUid(), uid -> singleMembers ? serveAlone(pod) : serve(pod));
-            client.resource(new PodBuilder(pod)
-                            .withNewStatus()
-                            .withPhase("Running")
-                            .withPodIP(server.getAddress().getAddress().getHostAddress())
-                            .withConditions(new PodConditionBuilder()
-                                    .withType("Ready")
-                                    .withStatus("True")
-                                    .build())
-                            .endStatus()
-                            .build())
-                    .updateStatus();
+            StandInNode.reportReady(
+                    client, pod, server.getAddress().getAddress().getHostAddress());
         }
     }
 

@@ -4,13 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.crds.Ensemble;
-import dev.quorate.crds.EnsembleSpec;
-import dev.quorate.crds.StorageSpec;
 import dev.quorate.localcluster.apiserver.ApiServer;
 import dev.quorate.operator.Operator;
 import dev.quorate.operator.Settings;
 import io.fabric8.kubernetes.api.model.HasMetadata;
-import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceDefinition;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.utils.Serialization;
@@ -75,7 +72,7 @@ class OperatorFailpointTest {
             String staleVersion =
                     client.pods().inNamespace("default").list().getMetadata().getResourceVersion();
             try (var kubelet = new ModelKubelet(client, network())) {
-                client.resource(ensemble()).create();
+                client.resource(ModelCluster.ensemble(3, "model")).create();
                 boolean died = CrashingOperator.work(
                                 api.url(), FaultInjectingProxy.Rules.cutOffAfter(calls, FULL), () -> isSettled(client))
                         != null;
@@ -111,7 +108,10 @@ class OperatorFailpointTest {
     }
 
     private static void verify(KubernetesClient client, ModelKubelet kubelet, int calls) {
-        var uid = client.resource(ensemble()).get().getMetadata().getUid();
+        var uid = client.resource(ModelCluster.ensemble(3, "model"))
+                .get()
+                .getMetadata()
+                .getUid();
         assertThat(kubelet.bootstraps())
                 .as("bootstraps, killed after call " + calls)
                 .containsExactly(uid);
@@ -135,15 +135,7 @@ class OperatorFailpointTest {
     }
 
     private static boolean isSettled(KubernetesClient client) {
-        var status = client.resource(ensemble()).get().getStatus();
+        var status = client.resource(ModelCluster.ensemble(3, "model")).get().getStatus();
         return status != null && ModelCluster.isSettled(status);
-    }
-
-    private static Ensemble ensemble() {
-        var ensemble = new Ensemble();
-        ensemble.setMetadata(
-                new ObjectMetaBuilder().withName("zk").withNamespace("default").build());
-        ensemble.setSpec(EnsembleSpec.of(3, "model", StorageSpec.defaults()));
-        return ensemble;
     }
 }

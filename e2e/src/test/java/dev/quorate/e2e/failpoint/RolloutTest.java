@@ -3,9 +3,7 @@ package dev.quorate.e2e.failpoint;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.cli.Main;
 import dev.quorate.cli.terminal.ExitCode;
-import dev.quorate.cli.terminal.Terminal;
 import dev.quorate.crds.Condition;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleBackup;
@@ -15,16 +13,15 @@ import dev.quorate.crds.EnsembleRolloutStatus.Phase;
 import dev.quorate.crds.EnsembleSpecBuilder;
 import dev.quorate.crds.MaintenanceSpec;
 import dev.quorate.crds.MaintenanceWindow;
+import dev.quorate.e2e.CliRun;
 import dev.quorate.e2e.Clusters;
+import dev.quorate.e2e.Conditions;
 import dev.quorate.e2e.Rollout;
 import dev.quorate.operator.Operator;
 import dev.quorate.operator.desired.meta.Labels;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
-import java.io.ByteArrayOutputStream;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -248,18 +245,11 @@ class RolloutTest {
 
     /** Runs {@code kubectl quorate rollout}, and returns its output. */
     private static String plugin(BareApiServer api, ExitCode expected, String... args) {
-        var out = new ByteArrayOutputStream();
-        var pipes = new Terminal.Devices(Terminal.Device.PIPE, Terminal.Device.PIPE, Terminal.Device.PIPE);
         var all = new ArrayList<>(List.of("rollout", "--kubeconfig=" + api.kubeconfig(), "--timeout=2m"));
         all.addAll(List.of(args));
-        int exitCode = Main.run(
-                new Terminal(InputStream.nullInputStream(), out, out, pipes, Map.of()),
-                true,
-                all.toArray(String[]::new));
-        String text = out.toString(StandardCharsets.UTF_8);
-        System.out.println(text);
-        assertThat(exitCode).as(text).isEqualTo(expected.code());
-        return text;
+        var run = CliRun.ofPlugin(all.toArray());
+        System.out.println(run.output());
+        return run.assertExit(expected);
     }
 
     private static MaintenanceSpec closedWindows() {
@@ -280,10 +270,7 @@ class RolloutTest {
     private static Condition awaitReady(KubernetesClient client, String name, String reason) {
         return await().atMost(LIMIT)
                 .until(
-                        () -> ensemble(client, name).getStatus().conditions().stream()
-                                .filter(each -> each.type().equals("Ready"))
-                                .findFirst()
-                                .orElseThrow(),
+                        () -> Conditions.get(ensemble(client, name).getStatus(), "Ready"),
                         ready -> ready.reason().equals(reason));
     }
 

@@ -5,16 +5,15 @@ import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleNames;
 import dev.quorate.crds.EnsembleSpec;
 import dev.quorate.crds.StorageSpec;
+import dev.quorate.e2e.Clusters;
 import dev.quorate.e2e.Rollout;
 import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.meta.Labels;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ContainerStatusBuilder;
 import io.fabric8.kubernetes.api.model.DeleteOptionsBuilder;
-import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
-import io.fabric8.kubernetes.api.model.PodConditionBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.informers.SharedIndexInformer;
@@ -69,15 +68,11 @@ final class StandInFleet implements AutoCloseable {
 
     /** Returns an Ensemble that follows the rollout, in the wave of this tier. */
     static Ensemble ensemble(String name, String tier) {
-        var ensemble = new Ensemble();
-        ensemble.setMetadata(new ObjectMetaBuilder()
-                .withName(name)
-                .withNamespace("default")
-                .addToLabels("tier", tier)
-                .build());
-        ensemble.setSpec(EnsembleSpec.of(MEMBERS, "", StorageSpec.defaults()).toBuilder()
+        var spec = EnsembleSpec.of(MEMBERS, "", StorageSpec.defaults()).toBuilder()
                 .rolloutName(Rollout.NAME)
-                .build());
+                .build();
+        var ensemble = Clusters.ensemble("default", name, spec);
+        ensemble.getMetadata().getLabels().put("tier", tier);
         return ensemble;
     }
 
@@ -155,17 +150,7 @@ final class StandInFleet implements AutoCloseable {
                 && configMaps.getStore().getByKey("default/" + DesiredState.admission(pod)) != null) {
             Running member = running.computeIfAbsent(pod.getMetadata().getUid(), uid -> start(pod));
             reportRunning(member.ensemble);
-            client.resource(new PodBuilder(pod)
-                            .editStatus()
-                            .withPhase("Running")
-                            .withPodIP(member.member.ip())
-                            .withConditions(new PodConditionBuilder()
-                                    .withType("Ready")
-                                    .withStatus("True")
-                                    .build())
-                            .endStatus()
-                            .build())
-                    .updateStatus();
+            StandInNode.reportReady(client, pod, member.member.ip());
         }
     }
 

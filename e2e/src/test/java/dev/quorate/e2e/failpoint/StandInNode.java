@@ -3,6 +3,9 @@ package dev.quorate.e2e.failpoint;
 import io.fabric8.kubernetes.api.model.BindingBuilder;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.PodConditionBuilder;
+import io.fabric8.kubernetes.api.model.PodStatusBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 
 /** A Ready Node that no kubelet runs. The test binds Pods to it. */
@@ -43,5 +46,12 @@ final class StandInNode {
                         .withName(NAME)
                         .endTarget()
                         .build());
+    }
+
+    /** Reports the Pod as running and ready, as a kubelet does. */
+    static void reportReady(KubernetesClient client, Pod pod, String ip) {
+        var ready = new PodConditionBuilder().withType("Ready").withStatus("True");
+        var status = new PodStatusBuilder().withPhase("Running").withPodIP(ip).withConditions(ready.build());
+        client.resource(new PodBuilder(pod).withStatus(status.build()).build()).updateStatus();
     }
 }

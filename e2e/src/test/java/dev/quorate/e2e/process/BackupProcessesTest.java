@@ -5,16 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.quorate.cli.Main;
-import dev.quorate.cli.terminal.Terminal;
+import dev.quorate.e2e.CliRun;
 import dev.quorate.testkit.Jvm;
 import dev.quorate.testkit.Programs;
 import dev.quorate.testkit.Relay;
 import dev.quorate.testkit.TcpServer;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -149,13 +145,9 @@ class BackupProcessesTest {
     }
 
     private Finished runInProcess(Object... arguments) {
-        var output = new ByteArrayOutputStream();
-        var pipes = new Terminal.Devices(Terminal.Device.PIPE, Terminal.Device.PIPE, Terminal.Device.PIPE);
-        var terminal = new Terminal(InputStream.nullInputStream(), output, output, pipes, environment());
         long startNs = System.nanoTime();
-        int exitCode = Main.run(
-                terminal, false, Stream.of(arguments).map(String::valueOf).toArray(String[]::new));
-        return new Finished(exitCode, output.toString(StandardCharsets.UTF_8), secondsSince(startNs), Double.NaN);
+        var run = CliRun.of(environment(), arguments);
+        return new Finished(run.exitCode(), run.output(), secondsSince(startNs), Double.NaN);
     }
 
     private Finished succeed(Object... arguments) throws IOException, InterruptedException {

@@ -9,14 +9,11 @@ import dev.quorate.admin.AdminClient;
 import dev.quorate.admin.HandOverRequest;
 import dev.quorate.admin.HistoryRequest;
 import dev.quorate.admin.MemberStatus;
-import dev.quorate.cli.Main;
 import dev.quorate.cli.terminal.ExitCode;
-import dev.quorate.cli.terminal.Terminal;
+import dev.quorate.e2e.CliRun;
 import dev.quorate.e2e.Release;
 import dev.quorate.ensemble.offline.HistoryReplay;
 import dev.quorate.ensemble.offline.OfflineDataDir;
-import java.io.ByteArrayOutputStream;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.awaitility.core.ThrowingRunnable;
@@ -54,10 +50,9 @@ class DisputedTreeTest {
 
     @BeforeEach
     void start() throws Exception {
-        Path token = Files.writeString(folder.resolve("token"), TOKEN);
         ensemble = EnsembleProcesses.start(new EnsembleProcesses.Options(ServerKind.QUORATE, folder, 3)
+                .withAdminToken(TOKEN)
                 .with(Map.of(
-                        "quorate.adminTokenFile", token.toString(),
                         "quorate.peerTimeoutMs", "8000",
                         "snapCount", "20")));
         ensemble.awaitServing(LIMIT);
@@ -308,14 +303,7 @@ class DisputedTreeTest {
                 .map(member -> member.adminAddress().toString())
                 .collect(Collectors.joining(","));
         var environment = Map.of("QUORATE_TOKEN", TOKEN, "QUORATE_ENDPOINTS", endpoints, "QUORATE_TIMEOUT", "60s");
-        var output = new ByteArrayOutputStream();
-        var pipes = new Terminal.Devices(Terminal.Device.PIPE, Terminal.Device.PIPE, Terminal.Device.PIPE);
-        int exitCode = Main.run(
-                new Terminal(InputStream.nullInputStream(), output, output, pipes, environment),
-                false,
-                Stream.of(arguments).map(String::valueOf).toArray(String[]::new));
-        assertThat(exitCode).as(output.toString(UTF_8)).isEqualTo(expected.code());
-        return output.toString(UTF_8);
+        return CliRun.of(environment, arguments).assertExit(expected);
     }
 
     private static void eventually(ThrowingRunnable assertion) {

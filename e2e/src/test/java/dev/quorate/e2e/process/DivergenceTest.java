@@ -32,9 +32,9 @@ class DivergenceTest {
 
     @Test
     void memberWithAWrongTreeStopsUntilItIsRepaired(@TempDir Path folder) throws Exception {
-        Path token = Files.writeString(folder.resolve("token"), TOKEN);
         var options = new EnsembleProcesses.Options(ServerKind.QUORATE, folder, 3)
-                .with(Map.of("quorate.adminTokenFile", token.toString(), "quorate.peerTimeoutMs", "5000"));
+                .withAdminToken(TOKEN)
+                .with(Map.of("quorate.peerTimeoutMs", "5000"));
         try (var ensemble = EnsembleProcesses.start(options);
                 var admin = new AdminClient()) {
             ensemble.awaitServing(LIMIT);

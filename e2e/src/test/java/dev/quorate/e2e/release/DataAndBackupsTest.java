@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.quorate.cli.Main;
-import dev.quorate.cli.terminal.Terminal;
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.e2e.CliRun;
 import dev.quorate.e2e.Release;
 import dev.quorate.e2e.process.EnsembleProcesses;
 import dev.quorate.e2e.process.MemberProcess;
@@ -15,10 +15,7 @@ import dev.quorate.e2e.process.ServerKind;
 import dev.quorate.testkit.Folders;
 import dev.quorate.testkit.Jvm;
 import dev.quorate.testkit.Programs;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -66,12 +63,7 @@ class DataAndBackupsTest {
 
     /** Runs the command-line tool, which must succeed. */
     private static void run(Object... arguments) {
-        var output = new ByteArrayOutputStream();
-        var pipes = new Terminal.Devices(Terminal.Device.PIPE, Terminal.Device.PIPE, Terminal.Device.PIPE);
-        var terminal = new Terminal(InputStream.nullInputStream(), output, output, pipes, PATIENT);
-        int exitCode = Main.run(
-                terminal, false, Stream.of(arguments).map(String::valueOf).toArray(String[]::new));
-        assertThat(exitCode).as(output.toString(StandardCharsets.UTF_8)).isZero();
+        CliRun.of(PATIENT, arguments).assertExit(ExitCode.OK);
     }
 
     /** Runs a release's command-line tool, which must succeed. */

@@ -53,15 +53,10 @@ class FeatureLevelTest {
 
     @BeforeEach
     void prepare() throws Exception {
-        Path token = Files.writeString(folder.resolve("admin.token"), TOKEN);
         ensemble = EnsembleProcesses.prepare(new EnsembleProcesses.Options(ServerKind.QUORATE, folder, 3)
-                .with(Map.of(
-                        "quorate.adminTokenFile",
-                        token.toString(),
-                        "extendedTypesEnabled",
-                        "true",
-                        "snapCount",
-                        Integer.toString(SNAP_COUNT))));
+                .withAdminToken(TOKEN)
+                .with(Map.of("extendedTypesEnabled", "true", "snapCount", Integer.toString(SNAP_COUNT))));
+
         first = ensemble.members().getFirst();
         last = ensemble.members().getLast();
     }

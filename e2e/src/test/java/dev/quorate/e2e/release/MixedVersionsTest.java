@@ -15,7 +15,6 @@ import dev.quorate.sim.history.Op;
 import dev.quorate.testkit.Folders;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -63,11 +62,8 @@ class MixedVersionsTest {
     @BeforeEach
     void startRelease() throws Exception {
         ensemble = EnsembleProcesses.start(new EnsembleProcesses.Options(ServerKind.QUORATE, folder, 3)
-                .with(Map.of(
-                        "snapCount", Integer.toString(SNAP_COUNT),
-                        "quorate.adminTokenFile",
-                                Files.writeString(folder.resolve("token"), SampleTenants.TOKEN)
-                                        .toString()))
+                .withAdminToken(SampleTenants.TOKEN)
+                .with(Map.of("snapCount", Integer.toString(SNAP_COUNT)))
                 .runFrom(release.serverClassPath()));
         sampleOwner = SampleData.connect(ensemble.connectString());
         List<InetSocketAddress> addresses = ensemble.members().stream()

@@ -4,22 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.quorate.admin.MemberStatus;
-import dev.quorate.cli.Main;
 import dev.quorate.cli.terminal.ExitCode;
-import dev.quorate.cli.terminal.Terminal;
+import dev.quorate.e2e.CliRun;
 import dev.quorate.e2e.process.DiskDamage;
 import dev.quorate.e2e.process.MemberProcess;
 import dev.quorate.testkit.Folders;
 import dev.quorate.testkit.Programs;
-import java.io.ByteArrayOutputStream;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.stream.Stream;
 
 /** Injects one fault into a healthy ensemble and ends it. No fault restarts the long-lived member. */
 final class Faults {
@@ -196,16 +191,10 @@ final class Faults {
                 "QUORATE_CACERT", ensemble.tls().trustFile().toString(),
                 "QUORATE_TOKEN", ensemble.token(),
                 "QUORATE_TIMEOUT", "60s");
-        var printed = new ByteArrayOutputStream();
-        var pipes = new Terminal.Devices(Terminal.Device.PIPE, Terminal.Device.PIPE, Terminal.Device.PIPE);
-        int exitCode = Main.run(
-                new Terminal(InputStream.nullInputStream(), printed, printed, pipes, environment),
-                false,
-                Stream.of(arguments).map(String::valueOf).toArray(String[]::new));
-        String output = printed.toString(StandardCharsets.UTF_8);
-        if (exitCode == ExitCode.DAMAGED.code()) {
-            throw new IllegalStateException(output);
+        var run = CliRun.of(environment, arguments);
+        if (run.exitCode() == ExitCode.DAMAGED.code()) {
+            throw new IllegalStateException(run.output());
         }
-        assertThat(exitCode).as(output).isZero();
+        run.assertExit(ExitCode.OK);
     }
 }

@@ -3,7 +3,13 @@ package dev.quorate.localcluster;
 import dev.quorate.admin.AdminJson;
 import dev.quorate.admin.MemberStatus;
 import dev.quorate.admin.Routes;
+import dev.quorate.crds.Ensemble;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.dsl.PodResource;
+import io.fabric8.kubernetes.client.dsl.Resource;
 import java.time.Duration;
 import java.util.List;
 
@@ -18,6 +24,31 @@ public interface Cluster extends AutoCloseable {
 
     /** The namespace that the operator watches. */
     String namespace();
+
+    default Resource<Ensemble> ensemble(String name) {
+        return client().resources(Ensemble.class).inNamespace(namespace()).withName(name);
+    }
+
+    /** The Pods that have the label of this Ensemble. */
+    default List<Pod> pods(String ensemble) {
+        return client().pods()
+                .inNamespace(namespace())
+                .withLabel("quorate.dev/ensemble", ensemble)
+                .list()
+                .getItems();
+    }
+
+    default PodResource pod(String name) {
+        return client().pods().inNamespace(namespace()).withName(name);
+    }
+
+    default Resource<PersistentVolumeClaim> pvc(String name) {
+        return client().persistentVolumeClaims().inNamespace(namespace()).withName(name);
+    }
+
+    default Resource<Secret> secret(String name) {
+        return client().secrets().inNamespace(namespace()).withName(name);
+    }
 
     /** The image that an Ensemble names to get the server of this build. */
     String image();
