@@ -52,7 +52,6 @@ public final class Admin implements AutoCloseable {
     private final List<Endpoint> endpoints;
     private final boolean discover;
     private final Supplier<String> token;
-    private final @Nullable SSLContext sslContext;
     private final Duration timeout;
     private final AdminClient client;
 
@@ -73,7 +72,7 @@ public final class Admin implements AutoCloseable {
         this.endpoints = endpoints;
         this.discover = discover;
         this.token = token;
-        this.sslContext = tls == null ? null : tls.adminContext();
+        SSLContext sslContext = tls == null ? null : tls.adminContext();
         this.timeout = timeout;
         this.statusTimeout = timeout;
         this.client = sslContext == null
@@ -87,11 +86,6 @@ public final class Admin implements AutoCloseable {
 
     public String token() {
         return token.get();
-    }
-
-    /** Returns the context for HTTPS, or null for the JDK's default. */
-    public @Nullable SSLContext sslContext() {
-        return sslContext;
     }
 
     public Duration timeout() {

@@ -32,7 +32,7 @@ final class TrainingMember implements AutoCloseable {
                 "dataDir=" + data,
                 "maxClientCnxns=0",
                 "admin.serverPort=" + ports.admin(),
-                "quorate.adminTokenFile=" + Files.writeString(tokenFile(), TOKEN),
+                "quorate.adminTokenFile=" + Files.writeString(folder.resolve("admin.token"), TOKEN),
                 "quorate.peerKeyFile=" + Files.writeString(folder.resolve("peer.key"), TOKEN.repeat(8)),
                 "quorate.drainMs=0"));
         for (int other = 1; other <= all.size(); other++) {
@@ -87,14 +87,6 @@ final class TrainingMember implements AutoCloseable {
 
     String clientAddress() {
         return HOST + ":" + ports.client();
-    }
-
-    String adminAddress() {
-        return HOST + ":" + ports.admin();
-    }
-
-    Path tokenFile() {
-        return folder.resolve("admin.token");
     }
 
     /** Sends a request to the admin port, and discards the response. */

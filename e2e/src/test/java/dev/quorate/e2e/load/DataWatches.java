@@ -15,10 +15,6 @@ final class DataWatches {
     private final Set<String> paths = new TreeSet<>();
     private final List<FiredWatch> fired = new ArrayList<>();
 
-    boolean has(String path) {
-        return paths.contains(path);
-    }
-
     /** All events, in the order of delivery. */
     List<FiredWatch> fired() {
         return fired;

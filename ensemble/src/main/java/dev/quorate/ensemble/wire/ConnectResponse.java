@@ -9,9 +9,4 @@ import dev.quorate.ensemble.tree.model.Bytes;
  * @param withReadOnly true to append the read-only byte, which only clients that sent it expect
  * @param readOnly the value of that byte: true if the server is in read-only mode
  */
-public record ConnectResponse(int timeoutMs, long sessionId, Bytes password, boolean withReadOnly, boolean readOnly) {
-    /** Returns the reply for an unknown or expired session, or a wrong password. */
-    public static ConnectResponse expired(boolean withReadOnly) {
-        return new ConnectResponse(0, 0, new Bytes(new byte[16]), withReadOnly, false);
-    }
-}
+public record ConnectResponse(int timeoutMs, long sessionId, Bytes password, boolean withReadOnly, boolean readOnly) {}

@@ -32,7 +32,6 @@ final class LearnerLink implements Closeable {
     static final int PING = 5;
     static final int NEWLEADER = 10;
     static final int FOLLOWERINFO = 11;
-    static final int UPTODATE = 12;
     static final int SNAP = 15;
     static final int OBSERVERINFO = 16;
 

@@ -138,9 +138,7 @@ final class PeerAdmission {
 
     /** Counts and logs a connection that this member refused. */
     void onRefused(Refusal cause, int dialedId, String peer, String reason) {
-        if (cause == Refusal.BAD_FRAME) {
-            counters.badFrames.increment();
-        } else if (cause == Refusal.WRONG_KEY) {
+        if (cause == Refusal.WRONG_KEY) {
             counters.authFailures.increment();
         }
         counters.refused.increment();

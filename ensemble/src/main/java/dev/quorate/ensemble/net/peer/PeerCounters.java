@@ -4,16 +4,9 @@ import java.util.concurrent.atomic.LongAdder;
 
 /** The counters of the peer port, for metrics. Any thread may read them. */
 public final class PeerCounters {
-    final LongAdder badFrames = new LongAdder();
     final LongAdder authFailures = new LongAdder();
     final LongAdder refused = new LongAdder();
-    final LongAdder linksUp = new LongAdder();
     final LongAdder unwritable = new LongAdder();
-
-    /** Frames with an invalid checksum, length or content. Each one closed its connection. */
-    public long badFrames() {
-        return badFrames.sum();
-    }
 
     /** Connections whose peer had the wrong key. */
     public long authFailures() {
@@ -28,10 +21,5 @@ public final class PeerCounters {
     /** Messages that could not be encoded. Each one closed its link. */
     public long unwritable() {
         return unwritable.sum();
-    }
-
-    /** Links that came up. */
-    public long linksUp() {
-        return linksUp.sum();
     }
 }

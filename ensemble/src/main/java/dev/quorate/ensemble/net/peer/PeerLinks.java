@@ -243,7 +243,6 @@ final class PeerLinks implements PeerConnection.Listener {
         connection.sendDurableZxid(rollbackDetector.announcedZxid());
         broadcastDirectory();
         dialers.onLinkUp(link.peerId());
-        counters.linksUp.increment();
         log.info("Link {} to member {} is up", link.number(), MemberIds.number(link.peerId()));
         listener()
                 .onLinkUp(
