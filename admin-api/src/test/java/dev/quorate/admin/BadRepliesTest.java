@@ -14,7 +14,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -29,14 +29,11 @@ class BadRepliesTest {
     private static final Duration LONG = Duration.ofMinutes(5);
     private static final HistoryRequest HISTORY = new HistoryRequest(null, null, null);
 
+    @AutoClose
     private final AdminClient hasty = AdminClient.forIpAddresses(SHORT, SHORT, null);
-    private final AdminClient patient = new AdminClient(LONG, LONG);
 
-    @AfterEach
-    void close() {
-        hasty.close();
-        patient.close();
-    }
+    @AutoClose
+    private final AdminClient patient = new AdminClient(LONG, LONG);
 
     @ParameterizedTest
     @ValueSource(ints = {200, 500})

@@ -29,7 +29,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -42,14 +42,11 @@ class HabitsTest {
     private static final Duration LIMIT = Duration.ofMinutes(5);
     private static final PatchContext MERGE = PatchContext.of(PatchType.JSON_MERGE);
 
+    @AutoClose
     private final KubernetesCluster cluster = KubernetesCluster.open();
+
     private final KubernetesClient client =
             cluster.client().adapt(NamespacedKubernetesClient.class).inNamespace(cluster.namespace());
-
-    @AfterEach
-    void close() {
-        cluster.close();
-    }
 
     @Test
     void lateRetainKeepsTheDataAndDeleteNeedsNoOperator() {

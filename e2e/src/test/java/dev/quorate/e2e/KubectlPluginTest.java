@@ -15,7 +15,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -30,17 +30,14 @@ import org.junit.jupiter.api.io.TempDir;
 class KubectlPluginTest {
     private static final Duration LIMIT = Duration.ofMinutes(4);
 
+    @AutoClose
     private final Cluster cluster;
+
     private final KubectlQuorate plugin;
 
     KubectlPluginTest(@TempDir Path folder) {
         cluster = Clusters.open(folder);
         plugin = new KubectlQuorate(cluster);
-    }
-
-    @AfterEach
-    void close() {
-        cluster.close();
     }
 
     @Test

@@ -43,7 +43,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.testcontainers.DockerClientFactory;
 
 /**
@@ -58,7 +58,9 @@ abstract class KubernetesMigrationTestBase {
         "migrate", "zk", "--from-statefulset=zookeeper", "--name-wait=11s", "--max-pause=90s", "--yes"
     };
 
+    @AutoClose
     final Cluster cluster;
+
     final KubernetesClient client;
     final KubectlQuorate plugin;
     /** The Job's Pods whose log a test has awaited. */
@@ -69,11 +71,6 @@ abstract class KubernetesMigrationTestBase {
         cluster = Clusters.open(folder);
         client = cluster.client().adapt(NamespacedKubernetesClient.class).inNamespace(cluster.namespace());
         plugin = new KubectlQuorate(cluster);
-    }
-
-    @AfterEach
-    void close() {
-        cluster.close();
     }
 
     /** Makes the cut-over fail at its latest point, when ZooKeeper has lost its quorum. */

@@ -31,7 +31,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,20 +42,20 @@ class AdminTlsTest {
     private static final String FORCE = "admin.forceHttps=true";
 
     private final TestCa ca = new TestCa("ca");
+
+    @AutoClose
     private final CapturedLog log = new CapturedLog("dev.quorate.ensemble", Level.WARN);
+
     private final Path folder;
+
+    @AutoClose
     private final TestEnsemble servers;
+
     private int port;
 
     AdminTlsTest(@TempDir Path folder) {
         this.folder = folder;
         this.servers = new TestEnsemble(folder);
-    }
-
-    @AfterEach
-    void stop() {
-        servers.close();
-        log.close();
     }
 
     @Test

@@ -42,7 +42,7 @@ import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.data.Id;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,9 +54,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("integration")
 class ClientTlsTest {
     private final TestCa ca = new TestCa("ca");
+
+    @AutoClose
     private final CapturedLog log = new CapturedLog("dev.quorate.ensemble", Level.WARN);
+
     private final Path folder;
+
+    @AutoClose
     private final TestEnsemble servers;
+
     private final Credential alice = ca.issue("CN=alice");
     private final int securePort;
 
@@ -64,12 +70,6 @@ class ClientTlsTest {
         this.folder = folder;
         this.servers = new TestEnsemble(folder);
         this.securePort = FreePorts.next();
-    }
-
-    @AfterEach
-    void stop() {
-        servers.close();
-        log.close();
     }
 
     @ParameterizedTest

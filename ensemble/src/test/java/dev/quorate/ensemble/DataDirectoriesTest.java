@@ -12,7 +12,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,16 +32,12 @@ class DataDirectoriesTest {
     @TempDir
     private Path folder;
 
+    @AutoClose
     private TestEnsemble servers;
 
     @BeforeEach
     void create() {
         servers = new TestEnsemble(folder);
-    }
-
-    @AfterEach
-    void stop() {
-        servers.close();
     }
 
     @Test

@@ -24,7 +24,7 @@ import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordingFile;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooDefs;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,21 +40,21 @@ class PeerTlsTest {
     private static final String DIALS_TLS = TLS_ONLY + "\n" + DIALS_PLAIN;
 
     private final TestCa ca = new TestCa("ca");
+
+    @AutoClose
     private final CapturedLog log = new CapturedLog("dev.quorate.ensemble", Level.WARN);
+
     private final Path folder;
+
+    @AutoClose
     private final TestEnsemble servers;
+
     private final List<Integer> peerPorts = new ArrayList<>();
     private final List<String> serverLines = new ArrayList<>();
 
     PeerTlsTest(@TempDir Path folder) {
         this.folder = folder;
         this.servers = new TestEnsemble(folder);
-    }
-
-    @AfterEach
-    void stop() {
-        servers.close();
-        log.close();
     }
 
     @Test

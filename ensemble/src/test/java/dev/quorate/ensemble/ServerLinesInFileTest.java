@@ -8,7 +8,7 @@ import ch.qos.logback.classic.Level;
 import dev.quorate.testkit.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,16 +20,12 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("integration")
 class ServerLinesInFileTest {
+    @AutoClose
     private TestEnsemble servers;
 
     @BeforeEach
     void create(@TempDir Path folder) {
         servers = new TestEnsemble(folder);
-    }
-
-    @AfterEach
-    void stop() {
-        servers.close();
     }
 
     @Test

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.zookeeper.admin.ZooKeeperAdmin;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,15 +18,11 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests members whose own server line has a wildcard address, as is common in containers. */
 @Tag("integration")
 class WildcardHostTest {
+    @AutoClose
     private final TestEnsemble servers;
 
     WildcardHostTest(@TempDir Path folder) {
         servers = new TestEnsemble(folder);
-    }
-
-    @AfterEach
-    void stop() {
-        servers.close();
     }
 
     @Test

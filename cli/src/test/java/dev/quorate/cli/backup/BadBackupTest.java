@@ -17,7 +17,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,7 +31,10 @@ class BadBackupTest {
     private static final String KEY = "0123456789abcdef0123456789abcdef+/=";
 
     private final Cli offline = new Cli();
+
+    @AutoClose
     private InProcessEnsemble ensemble;
+
     private Path good;
 
     @BeforeAll
@@ -43,11 +46,6 @@ class BadBackupTest {
         }
         good = shared.resolve("good.qbk");
         ensemble.cli().ok(line("backup", good));
-    }
-
-    @AfterAll
-    void stop() {
-        ensemble.close();
     }
 
     private String restoreFails(ExitCode code, Path backup, String... more) throws IOException {

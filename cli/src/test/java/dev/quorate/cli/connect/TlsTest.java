@@ -14,7 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,7 +25,10 @@ class TlsTest {
     private final TestCa ca = new TestCa("ca");
     private final int securePort = FreePorts.next();
     private final Path folder;
+
+    @AutoClose
     private final InProcessEnsemble ensemble;
+
     private final Cli alice;
 
     TlsTest(@TempDir Path folder) throws Exception {
@@ -51,11 +54,6 @@ class TlsTest {
     private static String pemLines(String prefix, Path directory) {
         return "%1$scertFile=%2$s/tls.crt\n%1$skeyFile=%2$s/tls.key\n%1$scaFile=%2$s/ca.crt"
                 .formatted(prefix, directory);
-    }
-
-    @AfterEach
-    void stop() {
-        ensemble.close();
     }
 
     @Test

@@ -29,7 +29,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -56,8 +56,10 @@ class KubeconfigTest {
             exit "${CODE:-0}"
             """;
 
+    @AutoClose
     private final StandInApiServer api =
             new StandInApiServer(CA.issue("CN=api", "127.0.0.1", "api.test").context());
+
     private final Map<String, String> environment = new HashMap<>();
     private final Path home;
     private final Path folder;
@@ -75,11 +77,6 @@ class KubeconfigTest {
         write("token", "from-file\n");
         write("status", "{\"token\": \"from-login\"}");
         Files.setPosixFilePermissions(write("login", LOGIN), PosixFilePermissions.fromString("rwx------"));
-    }
-
-    @AfterEach
-    void stopServer() throws IOException {
-        api.close();
     }
 
     @ParameterizedTest

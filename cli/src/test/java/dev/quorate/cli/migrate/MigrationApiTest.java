@@ -34,7 +34,7 @@ import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.zookeeper.Watcher.Event.KeeperState;
 import org.apache.zookeeper.ZooKeeper;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,15 +51,11 @@ class MigrationApiTest {
     private static final long SESSION = WrittenServer.SESSION;
     private static final long SOURCE_ZXID = Zxid.of(40, 7);
 
+    @AutoClose
     private final AdminClient admin = new AdminClient();
 
     @TempDir
     Path folder;
-
-    @AfterEach
-    void closeClient() {
-        admin.close();
-    }
 
     private MigrationStatus send(InProcessEnsemble ensemble, int member, MigrationRequest request) {
         return admin.migrate(URI.create("http://" + ensemble.adminAddress(member)), InProcessEnsemble.TOKEN, request)

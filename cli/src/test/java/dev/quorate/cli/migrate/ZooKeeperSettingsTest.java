@@ -17,7 +17,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Map;
 import java.util.Properties;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -30,6 +30,7 @@ class ZooKeeperSettingsTest {
     @TempDir
     static Path folder;
 
+    @AutoClose
     private static URLClassLoader zooKeeper;
 
     @BeforeAll
@@ -49,11 +50,6 @@ class ZooKeeperSettingsTest {
         Files.writeString(
                 folder.resolve("jaas"),
                 "Server { org.apache.zookeeper.server.auth.DigestLoginModule required user_app=\"secret\"; };");
-    }
-
-    @AfterAll
-    static void closeLoader() throws Exception {
-        zooKeeper.close();
     }
 
     @ParameterizedTest(name = "{0}: {1}")

@@ -24,7 +24,7 @@ import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,12 +37,8 @@ class KafkaAndSolrTest {
     private static final long FLOOD_ZNODES = 2_000;
     private static final String STARTED = "Waiting for the file go";
 
+    @AutoClose
     private final AdminClient admin = new AdminClient(Duration.ofMinutes(1), Duration.ofMinutes(1));
-
-    @AfterEach
-    void close() {
-        admin.close();
-    }
 
     @Test
     void applicationsWorkWhileAThirdTenantFloodsAndFillsItsQuota(@TempDir Path folder) throws Exception {

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,7 +39,9 @@ class LifeCycleFailpointTest {
     private static final int STEP =
             Integer.getInteger("quorate.calls.step", Boolean.getBoolean("quorate.full") ? 13 : 29);
 
+    @AutoClose
     private ModelCluster cluster;
+
     private LifecycleScenarios scenarios;
 
     @BeforeEach
@@ -47,11 +49,6 @@ class LifeCycleFailpointTest {
         cluster = ModelCluster.start(folder, "127.76." + NETWORKS.getAndIncrement());
         scenarios = new LifecycleScenarios(cluster);
         cluster.finish(cluster::isSettled);
-    }
-
-    @AfterEach
-    void stop() {
-        cluster.close();
     }
 
     @Test

@@ -25,7 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,22 +35,18 @@ import org.junit.jupiter.api.io.TempDir;
 abstract class MembershipTestBase {
     static final String TOKEN = "the token of this ensemble";
 
+    @AutoClose
     final AdminClient admin = new AdminClient(Duration.ofSeconds(2), Duration.ofSeconds(40));
 
     @TempDir
     private Path folder;
 
+    @AutoClose
     EnsembleProcesses ensemble;
 
     @BeforeEach
     void start() throws Exception {
         ensemble = start(3);
-    }
-
-    @AfterEach
-    void stop() {
-        admin.close();
-        ensemble.close();
     }
 
     EnsembleProcesses start(int size) throws IOException, InterruptedException {

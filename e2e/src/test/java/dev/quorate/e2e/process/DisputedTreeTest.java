@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.awaitility.core.ThrowingRunnable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,8 +42,12 @@ class DisputedTreeTest {
     @TempDir
     Path folder;
 
+    @AutoClose
     private final AdminClient admin = new AdminClient();
+
+    @AutoClose
     private EnsembleProcesses ensemble;
+
     private MemberProcess away;
     private MemberProcess right;
     private MemberProcess wrong;
@@ -62,12 +66,6 @@ class DisputedTreeTest {
         try (var client = connect(right)) {
             client.create("/large", null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
         }
-    }
-
-    @AfterEach
-    void stop() {
-        admin.close();
-        ensemble.close();
     }
 
     @Test

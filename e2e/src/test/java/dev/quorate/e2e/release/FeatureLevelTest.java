@@ -21,7 +21,7 @@ import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -45,7 +45,9 @@ class FeatureLevelTest {
     @TempDir
     Path folder;
 
+    @AutoClose
     private EnsembleProcesses ensemble;
+
     /** Always runs this build. */
     private MemberProcess first;
     /** Switches between the builds. */
@@ -59,11 +61,6 @@ class FeatureLevelTest {
 
         first = ensemble.members().getFirst();
         last = ensemble.members().getLast();
-    }
-
-    @AfterEach
-    void stop() {
-        ensemble.close();
     }
 
     @Test

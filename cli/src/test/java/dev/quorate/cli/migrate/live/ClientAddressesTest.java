@@ -24,7 +24,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -43,7 +43,10 @@ class ClientAddressesTest {
     @TempDir
     Path folder;
 
+    @AutoClose
     private InProcessEnsemble ensemble;
+
+    @AutoClose
     private Admin admin;
 
     @BeforeEach
@@ -54,12 +57,6 @@ class ClientAddressesTest {
                 .map(address -> new Endpoint(address, URI.create("http://" + address)))
                 .toList();
         admin = new Admin(endpoints, false, () -> InProcessEnsemble.TOKEN, null, LIMIT);
-    }
-
-    @AfterEach
-    void close() {
-        admin.close();
-        ensemble.close();
     }
 
     private Terminal terminal(String typed) {

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,6 +38,8 @@ class HostCommandsTest {
 
     private final List<SourceServer> servers = new ArrayList<>();
     private final ByteArrayOutputStream output = new ByteArrayOutputStream();
+
+    @AutoClose
     private final Admin noMembers = new Admin(List.of(), false, () -> "", null, LIMIT);
 
     @TempDir
@@ -48,11 +50,6 @@ class HostCommandsTest {
         for (int id = 1; id <= 3; id++) {
             servers.add(new SourceServer(id, "zk" + id, 0, FreePorts.next(), 0, true));
         }
-    }
-
-    @AfterEach
-    void close() {
-        noMembers.close();
     }
 
     private HostControl control(String stop, String start, @Nullable String retire, Duration limit) {

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.apache.zookeeper.server.DataNode;
 import org.apache.zookeeper.server.ZooKeeperServer;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,7 +24,10 @@ class LoadTest {
     private static Path folder;
 
     private static ZooKeeperServer server;
+
+    @AutoClose
     private static EmbeddedZooKeeper zooKeeper;
+
     private static Target target;
 
     @BeforeAll
@@ -40,11 +43,6 @@ class LoadTest {
                 Duration.ofMillis(50),
                 Duration.ofMillis(200));
         Znodes.prepare(target.members(), 100);
-    }
-
-    @AfterAll
-    static void stop() {
-        zooKeeper.close();
     }
 
     @Test
