@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.crds.EnsembleStatus;
-import dev.quorate.e2e.process.DataFolders;
+import dev.quorate.e2e.process.PeerWatermarks;
 import dev.quorate.localcluster.LocalCluster;
 import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.testkit.Folders;
@@ -75,8 +75,8 @@ class BackupTest {
                 Folders.copy(volume(cluster, folder, id), folder.resolve("snapshot-" + id));
             }
             long zxid = write(cluster);
-            DataFolders.awaitPeerWatermark(volume(cluster, folder, 3), 1, zxid);
-            DataFolders.awaitPeerWatermark(volume(cluster, folder, 3), 2, zxid);
+            PeerWatermarks.awaitPeerWatermark(volume(cluster, folder, 3), 1, zxid);
+            PeerWatermarks.awaitPeerWatermark(volume(cluster, folder, 3), 2, zxid);
             stopAll(cluster);
             for (int id = 1; id <= 2; id++) {
                 Folders.copy(folder.resolve("snapshot-" + id), volume(cluster, folder, id));

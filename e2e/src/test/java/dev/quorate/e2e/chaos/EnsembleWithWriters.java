@@ -101,9 +101,11 @@ final class EnsembleWithWriters implements AutoCloseable {
 
     @Override
     public void close() throws InterruptedException {
-        for (Writer writer : writers) {
-            writer.close();
+        try (ensemble) {
+            for (Writer writer : writers) {
+                writer.close();
+            }
         }
-        ensemble.close();
+        writers.forEach(Writer::check);
     }
 }

@@ -63,6 +63,11 @@ final class Writer implements Watcher, AutoCloseable {
         return expired;
     }
 
+    /** Throws if the writer has failed. */
+    void check() {
+        load.check();
+    }
+
     /** {@code System.nanoTime()} of the last acknowledgment. Throws if the writer has failed. */
     long lastAcknowledgedNs() {
         load.check();

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.admin.RecoverResponse;
-import dev.quorate.e2e.process.DataFolders;
 import dev.quorate.e2e.process.MemberProcess;
+import dev.quorate.e2e.process.PeerWatermarks;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -35,7 +35,7 @@ class RestoreTest extends MembershipTestBase {
         try (var client = new ZooKeeperAdminClient(ensemble.member(1))) {
             client.client.create("/kept", "1".getBytes(UTF_8), Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             // Members 1 and 3 are a quorum, but the tests recover member 2, which must have the write.
-            DataFolders.awaitPeerWatermark(
+            PeerWatermarks.awaitPeerWatermark(
                     data(1), 2, client.client.exists("/kept", false).getCzxid());
         }
     }

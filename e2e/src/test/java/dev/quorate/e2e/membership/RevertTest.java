@@ -3,7 +3,7 @@ package dev.quorate.e2e.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.e2e.process.DataFolders;
+import dev.quorate.e2e.process.PeerWatermarks;
 import dev.quorate.testkit.Folders;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -32,7 +32,7 @@ class RevertTest extends MembershipTestBase {
     @Test
     void revertedMemberFormsNoQuorumWithOneThatMissedTheSameWrite() throws Exception {
         takeSnapshot(2);
-        DataFolders.awaitPeerWatermark(data(3), 2, create(2, "/seen"));
+        PeerWatermarks.awaitPeerWatermark(data(3), 2, create(2, "/seen"));
         ensemble.member(3).kill();
         create(2, "/missed");
         ensemble.member(1).kill();
@@ -76,9 +76,9 @@ class RevertTest extends MembershipTestBase {
     private void revertTwoBehindTheThird() throws Exception {
         takeSnapshot(1, 2);
         long zxid = create(3, "/seen");
-        DataFolders.awaitPeerWatermark(data(3), 1, zxid);
-        DataFolders.awaitPeerWatermark(data(3), 2, zxid);
-        DataFolders.awaitPeerWatermark(data(1), 3, zxid);
+        PeerWatermarks.awaitPeerWatermark(data(3), 1, zxid);
+        PeerWatermarks.awaitPeerWatermark(data(3), 2, zxid);
+        PeerWatermarks.awaitPeerWatermark(data(1), 3, zxid);
         ensemble.member(3).kill();
         revert(1, 2);
         create(1, "/apart");

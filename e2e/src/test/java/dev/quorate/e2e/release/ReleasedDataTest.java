@@ -6,9 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.quorate.e2e.process.DataFolders;
 import dev.quorate.e2e.process.EnsembleProcesses;
 import dev.quorate.e2e.process.MemberProcess;
+import dev.quorate.e2e.process.PeerWatermarks;
 import dev.quorate.e2e.process.ServerKind;
 import dev.quorate.testkit.Folders;
 import java.io.IOException;
@@ -52,7 +52,7 @@ class ReleasedDataTest {
             member.start();
 
             await().atMost(LIMIT).untilAsserted(() -> assertSameState(member, stored));
-            DataFolders.awaitPeerWatermark(data, 2, 1);
+            PeerWatermarks.awaitPeerWatermark(data, 2, 1);
             // The member listens on the client port of its stored configuration.
             String address = stored.required("clientAddress").asText();
             try (ZooKeeper resumed = resumeSession(fixture, address)) {

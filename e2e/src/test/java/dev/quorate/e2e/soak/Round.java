@@ -93,6 +93,7 @@ final class Round implements AutoCloseable {
         long sessions = shortSessions.completed();
         SoakEnsemble.waitFor("all clients write").until(() -> {
             ensemble.members().forEach(MemberProcess::checkAlive);
+            clientsByTenant.values().forEach(HistoryClients::check);
             boolean written = clientsByTenant.values().stream().allMatch(clients -> clients.wroteSince(sinceNs));
             return shortSessions.completed() > sessions && written;
         });

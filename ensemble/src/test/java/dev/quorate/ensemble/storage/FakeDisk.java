@@ -18,7 +18,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** An in-memory disk that loses unsynced writes on power loss, and can crash or fail at any mutating step. */
+/**
+ * An in-memory disk that loses unsynced writes on power loss, and can crash or fail at any mutating step.
+ *
+ * <p>It counts steps, so that a test can try every crash point. The simulator's disk instead cuts tasks off in virtual
+ * time, and needs its scheduler.
+ */
 final class FakeDisk implements Disk {
     private static final int SECTOR_BYTES = 512;
     private static final int PAGE_BYTES = 4096;

@@ -15,7 +15,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 
-/** Starts TCP proxies to a port of 127.0.0.1 that cut, throttle or delay the traffic. */
+/** Starts TCP proxies to a port of 127.0.0.1 that cut, throttle or delay the traffic. A half-close ends a connection. */
 public final class Relay {
     /** The host of {@link #delaying}. Only Linux has this second loopback address by default. */
     public static final String HOST = "127.0.0.2";
@@ -44,6 +44,7 @@ public final class Relay {
     /**
      * Interrupts transfers once the server has sent {@code limitBytes} on a connection.
      *
+     * @param target {@code 127.0.0.1:PORT}
      * @param cut decides whether to close the connection then; it may block
      */
     public static TcpServer cutting(String target, long limitBytes, Callable<Boolean> cut) {

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Watcher.Event.KeeperState;
@@ -24,18 +24,21 @@ public final class ZooKeeperClients {
 
     /** Returns a connected client, or fails after the limit. */
     public static ZooKeeper connect(String address, int sessionTimeoutMs, Duration limit) throws IOException {
-        var connected = new CompletableFuture<Boolean>();
+        var connected = new CountDownLatch(1);
         var client = new ZooKeeper(address, sessionTimeoutMs, event -> {
             if (event.getState() == KeeperState.SyncConnected) {
-                connected.complete(true);
+                connected.countDown();
             }
         });
-        if (!connected
-                .completeOnTimeout(false, limit.toMillis(), TimeUnit.MILLISECONDS)
-                .join()) {
-            throw new IOException("No session with " + address + " after " + limit.toSeconds() + " s");
+        try {
+            if (connected.await(limit.toMillis(), TimeUnit.MILLISECONDS)) {
+                return client;
+            }
+            client.close();
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
         }
-        return client;
+        throw new IOException("No session with " + address);
     }
 
     /** Returns a subtree by path. */

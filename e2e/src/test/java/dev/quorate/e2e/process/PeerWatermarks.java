@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /** Reads the watermarks in a data directory, with which a member detects a peer's disk rollback. */
-public final class DataFolders {
-    private DataFolders() {}
+public final class PeerWatermarks {
+    private PeerWatermarks() {}
 
     /** Waits until the given data directory records a watermark of at least {@code zxid} for member {@code id}. */
     public static void awaitPeerWatermark(Path dataDir, int id, long zxid) {
