@@ -64,7 +64,7 @@ class ArchitectureTest {
                                 owner(resideInAnyPackage("io.fabric8.kubernetes.client..", "io.javaoperatorsdk..")))))
                 .orShould()
                 .dependOnClassesThat()
-                .haveNameMatching(".*[.](\\w*Actuator|RoleLabels|RemovedPvcLabels|PodReadiness|Events)")
+                .haveNameMatching(".*[.](\\w*Actuator|RoleLabels|PlanHintWriter|RemovedPvcLabels|PodReadiness|Events)")
                 .check(CLASSES);
     }
 
@@ -90,6 +90,18 @@ class ArchitectureTest {
                 .mayOnlyBeAccessedByLayers("reconcile")
                 .whereLayer("plan")
                 .mayOnlyBeAccessedByLayers("act", "reconcile")
+                .check(CLASSES);
+    }
+
+    /** The command-line tool has this jar without the libraries that only a running operator needs. */
+    @Test
+    void forecastNeedsNoLibraryThatThePluginLacks() {
+        noClasses()
+                .that()
+                .resideInAPackage("..operator.forecast..")
+                .should()
+                .transitivelyDependOnClassesThat()
+                .resideInAnyPackage("io.javaoperatorsdk..", "io.prometheus..", "org.bouncycastle..")
                 .check(CLASSES);
     }
 

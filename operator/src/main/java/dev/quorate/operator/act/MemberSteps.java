@@ -458,10 +458,7 @@ final class MemberSteps {
                 throw e;
             }
             throw new StepRefusedException(
-                    Problem.Reason.VolumeCannotGrow,
-                    "PVC " + step.pvc() + " cannot be expanded to " + step.size() + ": "
-                            + e.getStatus().getMessage()
-                            + ". Revert spec.storage.size, or set spec.storage.className to a class that allows expansion, which replaces the members one by one");
+                    Problem.Reason.VolumeCannotGrow, step.refusal(e.getStatus().getMessage()));
         }
     }
 

@@ -7,6 +7,7 @@ import dev.quorate.crds.EnsembleStatus;
 import dev.quorate.operator.act.Actuator;
 import dev.quorate.operator.act.AdminClients;
 import dev.quorate.operator.act.IdentifyingLabels;
+import dev.quorate.operator.act.PlanHintWriter;
 import dev.quorate.operator.act.PodReadiness;
 import dev.quorate.operator.act.ReconcileThreads;
 import dev.quorate.operator.act.RemovedPvcLabels;
@@ -93,6 +94,7 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
 
     private final StepRunner steps;
     private final RoleLabels roles;
+    private final PlanHintWriter hints;
     private final RemovedPvcLabels removedPvcs;
     private final IdentifyingLabels identifyingLabels;
     private final PodReadiness readiness;
@@ -142,6 +144,7 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
                         client.secrets().inNamespace(namespace).withName(name).get()),
                 EnsembleReconciler::monotonicMs);
         this.optionalObjects = new OptionalObjectReader(client);
+        this.hints = new PlanHintWriter(client);
         this.roles = new RoleLabels(client);
         this.removedPvcs = new RemovedPvcLabels(client);
         this.identifyingLabels = new IdentifyingLabels(client);
@@ -251,6 +254,7 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
                             suspects, observed.names(), Instant.now().truncatedTo(ChronoUnit.SECONDS)));
             removedPvcs.write(Objects.requireNonNull(observer).cachedPvcs(ensemble), observed.names());
             boolean labeled = roles.write(RoleLabelPlanner.changes(observed), observed.names());
+            hints.write(observed);
             Outcome outcome = steps.runNext(observed);
             if (outcome.decision().step() instanceof Step.UpdateMetadata
                     || outcome.decision().step() instanceof Step.Adopt) {

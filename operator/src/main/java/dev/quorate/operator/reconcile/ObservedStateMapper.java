@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * Converts Pods and PVCs into the planner's {@link ObservedPod} and {@link ObservedPvc}. From a Pod's status it derives
  * whether the Pod is crashing, has stopped or cannot start, and a message with the cause.
  */
-final class ObservedStateMapper {
+public final class ObservedStateMapper {
     /** Waiting reasons of a container that indicate no problem. */
     private static final Set<String> NORMAL_WAITS = Set.of("ContainerCreating", "PodInitializing");
 
@@ -57,10 +57,13 @@ final class ObservedStateMapper {
 
     /** Returns the members that the replace annotation lists, by id or by Pod name. Other values are ignored. */
     static SortedSet<Integer> membersToReplace(HasMetadata ensemble) {
+        return membersToReplace(ensemble.getMetadata().getName(), annotation(ensemble, Labels.REPLACE));
+    }
+
+    public static SortedSet<Integer> membersToReplace(String ensemble, @Nullable String annotation) {
         var ids = new TreeSet<Integer>();
-        String pod = ensemble.getMetadata().getName() + "-";
-        for (String member : Objects.requireNonNullElse(annotation(ensemble, Labels.REPLACE), "")
-                .split(",")) {
+        String pod = ensemble + "-";
+        for (String member : Objects.requireNonNullElse(annotation, "").split(",")) {
             String id = member.strip().startsWith(pod) ? member.strip().substring(pod.length()) : member.strip();
             if (NUMBER.matcher(id).matches()) {
                 ids.add(Integer.valueOf(id));
@@ -69,7 +72,7 @@ final class ObservedStateMapper {
         return ids;
     }
 
-    static ObservedPvc pvc(int id, PersistentVolumeClaim pvc, Owner owner) {
+    public static ObservedPvc pvc(int id, PersistentVolumeClaim pvc, Owner owner) {
         Set<ObservedPvc.Flag> flags = Flags.where(ObservedPvc.Flag.class, flag -> switch (flag) {
             case REMOVED -> annotation(pvc, Labels.REMOVED) != null;
             case TO_DELETE -> Labels.TO_DELETE.equals(annotation(pvc, Labels.REMOVED));
@@ -121,7 +124,7 @@ final class ObservedStateMapper {
     }
 
     /** @param unreadyMs how long the Pod has not been Ready */
-    static ObservedPod pod(int id, Pod pod, Owner owner, long unreadyMs) {
+    public static ObservedPod pod(int id, Pod pod, Owner owner, long unreadyMs) {
         boolean terminal = ObservedPod.isTerminal(pod);
         boolean terminating = pod.getMetadata().getDeletionTimestamp() != null;
         PodInputs inputs = PodInputs.parse(annotation(pod, Labels.INPUTS)).orElse(null);
@@ -167,7 +170,7 @@ final class ObservedStateMapper {
                 new ObservedPod.MemberLabels(label(pod, Labels.VOTER), label(pod, Labels.ROLE)));
     }
 
-    static boolean isReady(Pod pod) {
+    public static boolean isReady(Pod pod) {
         return condition(pod, "Ready", "True").isPresent();
     }
 

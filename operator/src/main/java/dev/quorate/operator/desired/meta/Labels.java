@@ -105,6 +105,9 @@ public final class Labels {
 
     public static final String RESTORE_PENDING = "pending";
 
+    /** Annotation on the leader's Pod: what {@code kubectl quorate plan} needs from the members, as JSON. */
+    public static final String PLAN_HINTS = "quorate.dev/plan-hints";
+
     /** Annotation on Pods: the hash of the spec fields that require a restart. */
     public static final String INPUT_HASH = "quorate.dev/input-hash";
 

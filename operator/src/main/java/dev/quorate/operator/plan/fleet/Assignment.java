@@ -5,7 +5,11 @@ import dev.quorate.crds.EnsembleRolloutSpec;
 import dev.quorate.crds.EnsembleRolloutStatus;
 import dev.quorate.crds.EnsembleRolloutStatus.Entry;
 import dev.quorate.crds.EnsembleRolloutStatus.Phase;
+import dev.quorate.crds.EnsembleSpec;
+import dev.quorate.operator.desired.ImagePin;
 import dev.quorate.operator.plan.state.ObservedState;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -66,6 +70,13 @@ public record Assignment(
                 .map(Entry::image)
                 .findFirst()
                 .orElse(spec == null ? "" : spec.image());
+    }
+
+    /** Returns the spec with the image that the ensemble must run now. */
+    public EnsembleSpec withImage(EnsembleSpec spec, List<PersistentVolumeClaim> pvcs) {
+        return image == null
+                ? ImagePin.apply(spec, pvcs, initialImage)
+                : spec.toBuilder().image(image).build();
     }
 
     /** Lifts the maintenance windows for an urgent return, and only until no member has the other image. */

@@ -3,7 +3,6 @@ package dev.quorate.operator.plan.rollout;
 import dev.quorate.crds.EnsembleSpec;
 import dev.quorate.operator.desired.MemorySettings;
 import dev.quorate.operator.desired.SpecCheck;
-import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem;
@@ -64,11 +63,7 @@ public final class MemoryLimitGate {
 
     private static Optional<Shortage> shortage(ObservedState observed) {
         EnsembleSpec spec = observed.spec();
-        int treePercent = observed.freshReports().stream()
-                .filter(MemberReport::inSync)
-                .mapToInt(report -> report.data().treePercent())
-                .max()
-                .orElse(0);
+        int treePercent = observed.treePercent();
         if (treePercent == 0) {
             return Optional.empty();
         }

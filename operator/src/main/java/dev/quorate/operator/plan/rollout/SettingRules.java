@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 
 /** The rule that applies dynamic settings to running members without a restart. */
 public final class SettingRules {
-    private static final String ZONE = "quorate.zone";
+    public static final String ZONE = "quorate.zone";
 
     private SettingRules() {}
 

@@ -56,6 +56,7 @@ public record ObservedState(
      * @param rebootstrapToken the value of its {@code quorate.dev/found-again} annotation
      * @param levelHold why its rollout does not allow a raise of the feature level, or null
      * @param unreadableNamespaces those of {@code spec.tenants} that the operator does not watch, or may not read
+     * @param certificateAssumed true only in a forecast, which reads no Secret
      */
     public record Resource(
             ResourceNames names,
@@ -64,14 +65,15 @@ public record ObservedState(
             @Nullable String bootstrappedClusterId,
             @Nullable String rebootstrapToken,
             @Nullable LevelHold levelHold,
-            List<String> unreadableNamespaces) {
+            List<String> unreadableNamespaces,
+            boolean certificateAssumed) {
         public Resource(
                 ResourceNames names,
                 Owner owner,
                 EnsembleSpec spec,
                 @Nullable String bootstrappedClusterId,
                 @Nullable String rebootstrapToken) {
-            this(names, owner, spec, bootstrappedClusterId, rebootstrapToken, null, List.of());
+            this(names, owner, spec, bootstrappedClusterId, rebootstrapToken, null, List.of(), false);
         }
     }
 
@@ -230,7 +232,8 @@ public record ObservedState(
                 ensemble.bootstrappedClusterId,
                 ensemble.rebootstrapToken,
                 ensemble.levelHold,
-                ensemble.unreadableNamespaces);
+                ensemble.unreadableNamespaces,
+                ensemble.certificateAssumed);
         return new ObservedState(nowMs, changed, pvcs, pods, reports, objects, planningInputs);
     }
 
@@ -243,7 +246,8 @@ public record ObservedState(
                 ensemble.bootstrappedClusterId,
                 ensemble.rebootstrapToken,
                 why,
-                ensemble.unreadableNamespaces);
+                ensemble.unreadableNamespaces,
+                ensemble.certificateAssumed);
         return new ObservedState(nowMs, changed, pvcs, pods, reports, objects, planningInputs);
     }
 
@@ -256,7 +260,8 @@ public record ObservedState(
                 ensemble.bootstrappedClusterId,
                 ensemble.rebootstrapToken,
                 ensemble.levelHold,
-                namespaces);
+                namespaces,
+                ensemble.certificateAssumed);
         return new ObservedState(nowMs, changed, pvcs, pods, reports, objects, planningInputs);
     }
 
@@ -334,6 +339,15 @@ public record ObservedState(
     /** Returns all reports that are fresh and use the supported admin API version. */
     public List<MemberReport> freshReports() {
         return reports.keySet().stream().flatMap(id -> report(id).stream()).toList();
+    }
+
+    /** Returns the size of the tree as a share of its limit, or 0 if no member is in sync. */
+    public int treePercent() {
+        return freshReports().stream()
+                .filter(MemberReport::inSync)
+                .mapToInt(report -> report.data().treePercent())
+                .max()
+                .orElse(0);
     }
 
     /** Returns the PVCs that are not marked as removed. */

@@ -528,6 +528,12 @@ public sealed interface Step {
         public String summary() {
             return "Expanding PVC " + pvc + " to " + size;
         }
+
+        /** Explains that Kubernetes does not allow this step. */
+        public String refusal(String cause) {
+            return "PVC " + pvc + " cannot be expanded to " + size + ": " + cause
+                    + ". Revert spec.storage.size, or set spec.storage.className to a class that allows expansion, which replaces the members one by one";
+        }
     }
 
     /** Creates the EnsembleBackup that precedes the raise to a feature level. */

@@ -35,7 +35,7 @@ public final class TlsRollout {
         if (used.isEmpty() || used.equals(List.of(wanted))) {
             return wanted;
         }
-        boolean mayRaise = hasCertificateFor(observed, wanted);
+        boolean mayRaise = observed.ensemble().certificateAssumed() || hasCertificateFor(observed, wanted);
         ClientMode clients = ClientPortGate.isClosed(observed) ? ClientMode.Optional : wanted.clients();
         return new TlsModes(
                 toward(wanted.peers(), used.stream().map(TlsModes::peers).toList(), mayRaise),

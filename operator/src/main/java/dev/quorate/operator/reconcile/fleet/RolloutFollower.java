@@ -43,14 +43,8 @@ public final class RolloutFollower {
     public EnsembleSpec withImage(List<PersistentVolumeClaim> pvcs, String defaultImage) {
         EnsembleSpec spec = ensemble.getSpec();
         return assignment
-                .map(Assignment::image)
-                .map(image -> spec.toBuilder().image(image).build())
-                .orElseGet(() -> ImagePin.apply(
-                        spec,
-                        pvcs,
-                        rollout == null
-                                ? defaultImage
-                                : assignment.map(Assignment::initialImage).orElse("")));
+                .map(each -> each.withImage(spec, pvcs))
+                .orElseGet(() -> ImagePin.apply(spec, pvcs, rollout == null ? defaultImage : ""));
     }
 
     /** Returns the state that the planner is to see. */
