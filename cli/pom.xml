@@ -29,6 +29,25 @@
     </dependency>
     <dependency>
       <groupId>dev.quorate</groupId>
+      <artifactId>operator</artifactId>
+      <!-- The command plan runs the planner, which needs none of these. -->
+      <exclusions>
+        <exclusion>
+          <groupId>io.javaoperatorsdk</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>io.prometheus</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>org.bouncycastle</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>dev.quorate</groupId>
       <artifactId>console</artifactId>
       <scope>runtime</scope>
     </dependency>

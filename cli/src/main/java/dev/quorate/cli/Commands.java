@@ -28,6 +28,7 @@ import dev.quorate.cli.operate.SlowCommand;
 import dev.quorate.cli.operate.StatusCommand;
 import dev.quorate.cli.operate.TenantCommand;
 import dev.quorate.cli.operate.TopCommand;
+import dev.quorate.cli.plan.PlanCommand;
 import dev.quorate.cli.report.ReportCommand;
 import dev.quorate.cli.znode.AclCommand;
 import dev.quorate.cli.znode.CreateCommand;
@@ -88,6 +89,7 @@ final class Commands {
                         new RebalanceCommand(),
                         new TenantCommand(),
                         new LevelCommand(),
+                        new PlanCommand(),
                         new RestartCommand(),
                         new RolloutCommand(),
                         new ReplaceCommand(),

@@ -10,12 +10,17 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
 /** Runs {@code kubectl quorate} in this JVM, on the namespace of a real Kubernetes. */
-record KubectlQuorate(Cluster cluster) {
+record KubectlQuorate(Cluster cluster, Path kubeconfig) {
+    KubectlQuorate(Cluster cluster) {
+        this(cluster, KubernetesNodes.running().kubeconfig());
+    }
+
     record Result(int exitCode, byte[] bytes, String err) {
         String out() {
             return new String(bytes, StandardCharsets.UTF_8);
@@ -48,8 +53,8 @@ record KubectlQuorate(Cluster cluster) {
     private int run(byte[] input, OutputStream out, OutputStream err, String... args) {
         var pipes = new Terminal.Devices(Terminal.Device.PIPE, Terminal.Device.PIPE, Terminal.Device.PIPE);
         var terminal = new Terminal(new ByteArrayInputStream(input), out, err, pipes, Map.of("QUORATE_TIMEOUT", "30s"));
-        String kubeconfig = "--kubeconfig=" + KubernetesNodes.running().kubeconfig();
-        String[] all = Stream.concat(Stream.of(args), Stream.of(kubeconfig, "-n", cluster.namespace()))
+        String[] all = Stream.concat(
+                        Stream.of(args), Stream.of("--kubeconfig=" + kubeconfig, "-n", cluster.namespace()))
                 .toArray(String[]::new);
         return Main.run(terminal, true, all);
     }

@@ -20,6 +20,11 @@ public abstract class CliCommand implements Callable<Integer> {
     /** Does the work. A {@code KeeperException} or an {@code IOException} is turned into a sentence and a code. */
     protected abstract void run() throws Exception;
 
+    /** Returns the exit code of a run that did not fail. */
+    protected ExitCode result() {
+        return ExitCode.OK;
+    }
+
     /** Supplies the surroundings of the command. It is called once, before the arguments are parsed. */
     public final void bind(Terminal terminal, Target target) {
         this.terminal = terminal;
@@ -48,7 +53,7 @@ public abstract class CliCommand implements Callable<Integer> {
                 terminal().flush();
             }
         }
-        return ExitCode.OK.code();
+        return result().code();
     }
 
     private static CliException withReasons(CliException denial, Target target) throws InterruptedException {

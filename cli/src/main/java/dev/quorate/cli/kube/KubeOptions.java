@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options with which kubectl selects a cluster and a namespace. */
-final class KubeOptions {
+public final class KubeOptions {
     @Option(
             names = {"-n", "--namespace"},
             paramLabel = "NAME",
@@ -29,7 +29,7 @@ final class KubeOptions {
             description = "The kubeconfig. Default: KUBECONFIG or ~/.kube/config.")
     private @Nullable Path kubeconfig;
 
-    KubernetesClient connect(Terminal terminal, Duration timeout) {
+    public KubernetesClient connect(Terminal terminal, Duration timeout) {
         if (kubeconfig != null && !Files.isReadable(kubeconfig)) {
             throw CliException.usage("Cannot read --kubeconfig " + kubeconfig);
         }

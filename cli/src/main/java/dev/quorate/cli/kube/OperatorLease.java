@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Finds out from its Lease whether the operator that wrote an Ensemble's status is still active. */
-final class OperatorLease {
+public final class OperatorLease {
     private static final Pattern NAME = Pattern.compile("([a-z0-9][-a-z0-9]*)/([a-z0-9][-a-z0-9.]*)");
     private static final long TIMEOUT_SECONDS = 5;
 
@@ -30,7 +30,7 @@ final class OperatorLease {
     private OperatorLease() {}
 
     /** Returns a sentence that says so if no operator is active. Returns null if one is, or if the user may not tell. */
-    static @Nullable String absence(KubernetesClient client, Ensemble ensemble) {
+    public static @Nullable String absence(KubernetesClient client, Ensemble ensemble) {
         String lease =
                 ensemble.getStatus() == null ? null : ensemble.getStatus().operatorLease();
         var name = NAME.matcher(Objects.requireNonNullElse(lease, ""));

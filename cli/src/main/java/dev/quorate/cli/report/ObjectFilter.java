@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  * Omits from a Kubernetes object each text that is not known to be harmless. Variables, arguments and annotations keep
  * only their names. A field that a later release adds is omitted too, unless it is a number or a boolean.
  */
-final class ObjectFilter {
+public final class ObjectFilter {
     private static final JsonNode OMITTED = TextNode.valueOf(DiagnosticsResponse.OMITTED);
 
     /** Fields whose text is a name, a quantity, a time or one of a few words. */
@@ -39,7 +39,7 @@ final class ObjectFilter {
     private ObjectFilter() {}
 
     /** Returns a filtered copy. The status stays, because its messages matter most; {@link Redactor} covers them. */
-    static JsonNode filter(JsonNode object) {
+    public static JsonNode filter(JsonNode object) {
         ObjectNode copy = Redactor.JSON.createObjectNode();
         object.properties()
                 .forEach(field -> copy.set(
@@ -67,6 +67,8 @@ final class ObjectFilter {
                                     ? filterEntry(name, field.getKey(), field.getValue())
                                     : filter(field.getKey(), field.getValue())));
             return fields;
+        } else if (name.matches("value|args|command")) {
+            return OMITTED; // The CRD accepts a password without quotes here, as a number.
         } else if (!value.isTextual() || HARMLESS_TEXT.matcher(name).matches()) {
             return value;
         }

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * Removes secrets from free text, such as logs and the messages of Events. Settings and objects have passed an
  * allow-list before, but a message can quote what that has omitted. Thread-safe.
  */
-final class Redactor {
+public final class Redactor {
     static final ObjectMapper JSON = new ObjectMapper();
 
     /** A shorter value, such as {@code true} or {@code 8080}, also occurs where it is no secret. */
@@ -42,9 +42,16 @@ final class Redactor {
     private int aliases;
 
     /** Omits this value wherever it occurs. */
-    synchronized void hide(String value) {
+    public synchronized void hide(String value) {
         if (value.length() >= MIN_HIDDEN_CHARS) {
             replacements.put(value, DiagnosticsResponse.OMITTED);
+        }
+    }
+
+    /** Omits a value of any length where a message has it in single quotes. */
+    public synchronized void hideQuoted(String value) {
+        if (!value.isEmpty()) {
+            replacements.put("'" + value + "'", "'" + DiagnosticsResponse.OMITTED + "'");
         }
     }
 
@@ -56,7 +63,7 @@ final class Redactor {
         }
     }
 
-    synchronized String text(String text) {
+    public synchronized String text(String text) {
         String safe = text;
         for (var replacement : replacements.entrySet()) {
             safe = safe.replace(replacement.getKey(), replacement.getValue());

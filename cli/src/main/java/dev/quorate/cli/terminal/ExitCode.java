@@ -12,7 +12,10 @@ public enum ExitCode {
     DAMAGED(7, "A file failed verification."),
     UNHEALTHY(8, "The status was printed, and it shows a problem."),
     NOT_CONFIRMED(9, "A destructive command was not confirmed. Nothing was changed."),
-    OUTCOME_UNKNOWN(10, "A change was sent, but no result arrived. It may still take effect.");
+    OUTCOME_UNKNOWN(10, "A change was sent, but no result arrived. It may still take effect."),
+    PLAN_LIVE(11, "With plan --detailed-exit-code: the change stops no member."),
+    PLAN_DISRUPTIVE(12, "With plan --detailed-exit-code: the change restarts, removes or stops members."),
+    PLAN_REFUSED(13, "With plan --detailed-exit-code: the API server or the operator would refuse the change.");
 
     private final int code;
     private final String meaning;

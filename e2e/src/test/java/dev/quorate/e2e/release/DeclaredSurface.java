@@ -203,7 +203,7 @@ final class DeclaredSurface {
         add("tenant-condition-type", LimitWarning.TYPE);
         add("condition-type", StalledCondition.TYPE);
         constants(Labels.class).forEach(name -> add(name.contains("/") ? "label-or-annotation" : "label-value", name));
-        for (String sources : List.of("operator/src/main/java", "crds/src/main/java")) {
+        for (String sources : List.of("operator/src/main/java", "crds/src/main/java", "cli/src/main/java")) {
             addMatches("label-or-annotation", "String \\w+ = \"(quorate\\.dev/[^\"]+)\"", sources);
         }
         addMatches("planner-rule", "(?:[rR]ule|Blocker|Decision)\\(\\s*\"([a-z-]+)\"", "operator/src/main/java");
@@ -217,6 +217,7 @@ final class DeclaredSurface {
                 .forEach(script -> add("command", script.getFileName().toString()));
         addMatches("command-environment", "\\$\\{(QUORATE_[A-Z_]+)", "bin");
         lines.addAll(new CliReference().publicNames());
+        addMatches("problem-code", "warning\\(\"(\\w+)\"", "cli/src/main/java/dev/quorate/cli/kube/Verdict.java");
         String option = "@Option\\(\\s*names = \"([^\"]+)\"";
         addMatches("benchmark-flag", option, "testing/bench/src/main/java");
         addMatches("quickstart-flag", option, "testing/localcluster/src/main/java");

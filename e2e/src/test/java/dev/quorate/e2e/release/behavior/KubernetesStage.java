@@ -50,6 +50,11 @@ final class KubernetesStage implements Stage {
                  "clusters": [{"name": "test", "cluster": {"server": "%s"}}],
                  "contexts": [{"name": "test", "context": {"cluster": "test", "namespace": "default"}}]}
                 """.formatted(api.url()));
+        Files.writeString(folder.resolve("plan.yaml"), """
+                {apiVersion: quorate.dev/v1alpha1, kind: Ensemble, metadata: {name: zk}, spec: {replicas: 5}}
+                ---
+                {apiVersion: quorate.dev/v1alpha1, kind: Ensemble, metadata: {name: new}, spec: {}}
+                """);
         cli = new Cli(build, folder, Map.of("KUBECONFIG", kubeconfig.toString()));
     }
 

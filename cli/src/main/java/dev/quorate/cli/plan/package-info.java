@@ -1,0 +1,3 @@
+/** The forecast for changed Ensembles. Start at {@link PlanCommand}. */
+@org.jspecify.annotations.NullMarked
+package dev.quorate.cli.plan;
