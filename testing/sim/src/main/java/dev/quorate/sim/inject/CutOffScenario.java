@@ -62,7 +62,7 @@ public final class CutOffScenario {
                         .map(process -> new Watched(client, client.session(), process, client.dropped())))
                 .toList();
         List<SimMember> victims = ensemble().stream()
-                .filter(member -> leads(member) == cutsLeader)
+                .filter(member -> member.isLeader() == cutsLeader)
                 .filter(member -> cutsLeader || watched.stream().anyMatch(each -> each.process.id() == member.id()))
                 .toList();
         if (isHealthy() && !victims.isEmpty()) {
@@ -97,7 +97,7 @@ public final class CutOffScenario {
             List<SimMember> others =
                     ensemble().stream().filter(member -> !member.equals(victim)).toList();
             if (!others.stream().allMatch(SimMember::isInSync)
-                    || others.stream().noneMatch(CutOffScenario::leads)) {
+                    || others.stream().noneMatch(SimMember::isLeader)) {
                 lastUnsettledNs = scheduler.nowNs();
             }
         }
@@ -140,8 +140,4 @@ public final class CutOffScenario {
         return members.stream().filter(SimMember::isMember).toList();
     }
 
-    private static boolean leads(SimMember member) {
-        SimProcess process = member.process();
-        return process != null && member.isInSync() && process.status().peer().leader() == member.id();
-    }
 }

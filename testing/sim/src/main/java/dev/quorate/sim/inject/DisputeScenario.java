@@ -110,7 +110,7 @@ final class DisputeScenario {
     /** Commits transactions without an effect, so that an absent member mostly needs a snapshot. */
     private void outrunAbsentMembers() {
         for (int batch = 0; batch < BATCHES; batch++) {
-            for (SimMember leader : those(DivergenceScenario::leads)) {
+            for (SimMember leader : those(SimMember::isLeader)) {
                 for (int i = 0; i < BATCH_SIZE; i++) {
                     leader.submit(new Command.Check("", Command.ANY_VERSION), (zxid, outcome) -> {});
                 }
@@ -191,9 +191,9 @@ final class DisputeScenario {
     private void leadWith(Predicate<SimProcess> condition) {
         awaitRunning();
         List<SimMember> fit = those(member -> member.isActiveVoter() && condition.test(process(member)));
-        if (!fit.isEmpty() && fit.stream().noneMatch(DivergenceScenario::leads)) {
+        if (!fit.isEmpty() && fit.stream().noneMatch(SimMember::isLeader)) {
             int successor = random.pick(fit).id();
-            those(DivergenceScenario::leads).forEach(leader -> process(leader).handOverTo(successor));
+            those(SimMember::isLeader).forEach(leader -> process(leader).handOverTo(successor));
             pass(2 * SECOND_NS);
             awaitRunning();
         }
@@ -203,7 +203,7 @@ final class DisputeScenario {
         await(
                 "the running members to synchronize",
                 () -> running().stream().allMatch(member -> member.isInSync() || isStopped(member))
-                        && running().stream().anyMatch(DivergenceScenario::leads));
+                        && running().stream().anyMatch(SimMember::isLeader));
     }
 
     private void await(String what, BooleanSupplier condition) {

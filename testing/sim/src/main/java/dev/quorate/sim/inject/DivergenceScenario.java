@@ -82,7 +82,7 @@ public final class DivergenceScenario {
         clients.forEach(client -> client.paused(idle));
         scheduler.runUntil(scheduler.nowNs() + random.between(0, 2 * SECOND_NS));
 
-        String role = leads(victim) ? "leader" : victim.isCommittedVoter() ? "follower" : "observer";
+        String role = victim.isLeader() ? "leader" : victim.isCommittedVoter() ? "follower" : "observer";
         String outcome = !hasMajority ? "no majority" : oneRelease ? role : "mixed releases";
         context.faultCounts().count(Fault.DIVERGENCE, outcome);
         Objects.requireNonNull(victim.process()).corruptTree();
@@ -122,13 +122,13 @@ public final class DivergenceScenario {
         long snapshots = status(victim).work().snapshots();
 
         SimMember leader =
-                ensemble().stream().filter(DivergenceScenario::leads).findAny().orElseThrow();
+                ensemble().stream().filter(SimMember::isLeader).findAny().orElseThrow();
         if (ensemble().stream().filter(SimMember::isCommittedVoter).count() >= 3) {
             leader.crash(false);
             await(
                     "a leader that the stopped member helps to elect",
                     SETTLE_LIMIT_NS,
-                    () -> ensemble().stream().anyMatch(DivergenceScenario::leads));
+                    () -> ensemble().stream().anyMatch(SimMember::isLeader));
             leader.start();
         }
         scheduler.runUntil(scheduler.nowNs() + 3 * SECOND_NS);
@@ -155,7 +155,7 @@ public final class DivergenceScenario {
 
     private boolean othersServe(SimMember victim) {
         return ensemble().stream().allMatch(member -> member.equals(victim) || member.isInSync())
-                && ensemble().stream().anyMatch(DivergenceScenario::leads);
+                && ensemble().stream().anyMatch(SimMember::isLeader);
     }
 
     private boolean allReport(Predicate<DigestVerdict> condition) {
@@ -184,9 +184,6 @@ public final class DivergenceScenario {
         return !member.isInSync() && status(member).peer().exclusion() instanceof Exclusion.TreeDiverged;
     }
 
-    static boolean leads(SimMember member) {
-        return member.isInSync() && status(member).peer().leader() == member.id();
-    }
 
     static Status status(SimMember member) {
         SimProcess process = member.process();

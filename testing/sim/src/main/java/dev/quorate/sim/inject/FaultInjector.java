@@ -168,7 +168,7 @@ public final class FaultInjector {
         start();
     }
 
-    public RollbackFaults rollbacks() {
+    RollbackFaults rollbacks() {
         return rollbacks;
     }
 

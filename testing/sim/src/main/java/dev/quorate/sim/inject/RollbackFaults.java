@@ -1,5 +1,6 @@
 package dev.quorate.sim.inject;
 
+import dev.quorate.ensemble.member.rollback.DiskRollbackDetector;
 import dev.quorate.ensemble.zab.Configuration;
 import dev.quorate.sim.disk.SimDisk;
 import dev.quorate.sim.fault.Fault;
@@ -21,7 +22,10 @@ import org.jspecify.annotations.Nullable;
  * <p>In half of the rollbacks, a minority of the voters first misses some writes and is then the only part of the
  * ensemble that the victim can reach. Without detection they could form a quorum that has lost those writes.
  */
-public final class RollbackFaults {
+final class RollbackFaults {
+    /** Time for a watermark to be announced, delivered and persisted. */
+    private static final long WATERMARK_NS = 3 * DiskRollbackDetector.INTERVAL_MS * 1_000_000L;
+
     private final SimContext context;
     private final List<SimMember> members;
     private final ReconfigFaults reconfigs;
@@ -46,8 +50,51 @@ public final class RollbackFaults {
         this.kill = kill;
     }
 
-    /** Backs up a random voter's disk if the ensemble is healthy. */
-    public void backUp() {
+    /** Reverts a disk to the last backup, if that is within the limits of detection, and takes the next backup. */
+void run(SimEnsemble ensemble) {
+VoterBackup last = backup;
+if (last != null && isHealthy() && last.configuration().equals(context.invariants().configuration()) && context.invariants().lastCommitted() > last.lastZxid()) {
+rollBack(ensemble, last.member(), last.disk());
+}
+backUp();
+}
+
+private void rollBack(SimEnsemble ensemble, SimMember victim, SimDisk.Backup disk) {
+long incarnation = context.invariants().incarnation(victim.id());
+ensemble.pauseClients(false);
+ensemble.runFor(WATERMARK_NS);
+List<SimMember> laggards = random.chance(0.5) ? minorityWithout(victim) : List.of();
+laggards.forEach(this::stop);
+ensemble.runFor(2 * SimEnsemble.SECOND_NS);
+if (!laggards.isEmpty()) { members.forEach(this::stop); }
+stop(victim);
+victim.disk().rollBack(disk);
+context.invariants().onRollback(victim.id());
+context.trace().event(ensemble.nowNs(), victim.id(), Fault.DISK_ROLLBACK.flag(), 0, null);
+context.faultCounts().count(Fault.DISK_ROLLBACK);
+laggards.forEach(this::start);
+start(victim);
+ensemble.await("a rolled-back disk to be quarantined", ensemble.nowNs() + SimEnsemble.LEADER_LIMIT_NS, () -> context.invariants().incarnation(victim.id()) != incarnation);
+
+members.forEach(this::start);
+long untilNs = ensemble.nowNs() + SimEnsemble.QUIET_LIMIT_NS;
+ensemble.await("a rolled-back member to be readmitted", untilNs, victim::isActiveVoter);
+ensemble.pauseClients(true);
+ensemble.await("an answer to every client", untilNs, ensemble::areClientsIdle);
+ensemble.await("members to converge", untilNs, ensemble::hasConverged);
+victim.disk().faults().onInSync();
+}
+
+private List<SimMember> minorityWithout(SimMember victim) {
+List<SimMember> others = new ArrayList<>(voters());
+others.remove(victim);
+List<SimMember> minority = new ArrayList<>();
+for (int count = others.size() / 2; count > 0; count--) { minority.add(others.remove(random.below(others.size()))); }
+return minority;
+}
+
+/** Backs up a random voter's disk if the ensemble is healthy. */
+    private void backUp() {
         Configuration configuration = context.invariants().configuration();
         if (configuration == null || !isHealthy()) {
             return;
@@ -63,15 +110,6 @@ public final class RollbackFaults {
         }
     }
 
-    /** Returns the rollback to the last backup, or null if it is outside the limits of detection. */
-    public @Nullable Rollback plan() {
-        VoterBackup last = backup;
-        boolean detectable = last != null
-                && isHealthy()
-                && last.configuration().equals(context.invariants().configuration())
-                && context.invariants().committed().getLast().zxid() > last.lastZxid();
-        return last != null && detectable ? new Rollback(last) : null;
-    }
 
     private boolean isHealthy() {
         Configuration configuration = context.invariants().configuration();
@@ -87,72 +125,8 @@ public final class RollbackFaults {
         return members.stream().filter(SimMember::isActiveVoter).toList();
     }
 
-    /** One rollback. The caller runs the steps in the order of their declaration, and lets time pass between them. */
-    public final class Rollback {
-        private final SimMember victim;
-        private final SimDisk.Backup disk;
-        private final long incarnation;
-        private final List<SimMember> laggards = new ArrayList<>();
 
-        private Rollback(VoterBackup source) {
-            victim = source.member();
-            disk = source.disk();
-            incarnation = context.invariants().incarnation(victim.id());
-        }
+private void stop(SimMember member) { member.keepDown(true); kill.accept(member); }
 
-        /** Stops the voters that are to miss writes, if any. They must have persisted the victim's watermark. */
-        public void stopLaggards() {
-            if (random.chance(0.5)) {
-                List<SimMember> others = new ArrayList<>(voters());
-                others.remove(victim);
-                for (int count = others.size() / 2; count > 0; count--) {
-                    laggards.add(others.remove(random.below(others.size())));
-                }
-                laggards.forEach(this::stop);
-            }
-        }
-
-        /** Reverts the disk and restarts the victim. If there are laggards, they replace all other members. */
-        public void inject() {
-            if (!laggards.isEmpty()) {
-                members.forEach(this::stop);
-            }
-            stop(victim);
-            victim.disk().rollBack(disk);
-            context.invariants().onRollback(victim.id());
-            context.trace().event(context.scheduler().nowNs(), victim.id(), Fault.DISK_ROLLBACK.flag(), 0, null);
-            context.faultCounts().count(Fault.DISK_ROLLBACK);
-            laggards.forEach(this::start);
-            start(victim);
-        }
-
-        /** Whether the victim has restarted under a new incarnation, with its old data in quarantine. */
-        public boolean isQuarantined() {
-            return context.invariants().incarnation(victim.id()) != incarnation;
-        }
-
-        public void restartAll() {
-            members.forEach(this::start);
-        }
-
-        /** Whether the victim's new incarnation is in sync and votes. */
-        public boolean isReadmitted() {
-            return victim.isActiveVoter();
-        }
-
-        /** Lets later faults treat the victim's disk as intact again. */
-        public void finish() {
-            victim.disk().faults().onInSync();
-        }
-
-        private void stop(SimMember member) {
-            member.keepDown(true);
-            kill.accept(member);
-        }
-
-        private void start(SimMember member) {
-            member.keepDown(false);
-            member.start();
-        }
-    }
+private void start(SimMember member) { member.keepDown(false); member.start(); }
 }

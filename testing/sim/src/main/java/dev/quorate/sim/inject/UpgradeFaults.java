@@ -1,5 +1,6 @@
 package dev.quorate.sim.inject;
 
+import java.util.ArrayList;
 import dev.quorate.ensemble.tree.model.ErrorCode;
 import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.ensemble.wire.MalformedPacketException;
@@ -97,17 +98,27 @@ public final class UpgradeFaults {
     }
 
     /** The feature level to request. At the highest level it is that one, and the request must be refused. */
-    public int nextLevel() {
+    private int nextLevel() {
         return Math.clamp(level + 1, SimBuilds.OLDEST + 1, SimBuilds.NEWEST);
     }
 
-    /** Whether the next feature level may be requested. */
-    public boolean isRaising() {
-        return raising;
+
+        /** Requests the next feature level, which must succeed if and only if all members support it. */
+    void checkRaise(SimEnsemble ensemble) {
+        SimMember leader = ensemble.leader();
+        Configuration before = ensemble.context().invariants().configuration();
+        if (!raising || leader == null || before == null || members.stream().anyMatch(SimMember::isExcluded)) {
+            return;
+        }
+        List<Outcome> answers = new ArrayList<>();
+        int requested = nextLevel();
+        leader.raiseLevel(requested, answers::add);
+        ensemble.await("the answer to a feature level request", () -> !answers.isEmpty());
+        checkAnswer(before, requested, answers.getFirst());
+        ensemble.await("members to converge", ensemble::hasConverged);
     }
 
-    /** Checks that a request in a quiet phase succeeded if all members support the feature level, and only then. */
-    public void checkAnswer(Configuration before, int requested, Outcome outcome) {
+private void checkAnswer(Configuration before, int requested, Outcome outcome) {
         boolean refused = outcome instanceof Outcome.Failed failed
                 && failed.error()
                         == (before.level() < requested ? ErrorCode.NEW_CONFIG_NO_QUORUM : ErrorCode.BAD_ARGUMENTS);

@@ -1,0 +1,129 @@
+package dev.quorate.sim.inject;
+
+import org.jspecify.annotations.Nullable;
+import dev.quorate.sim.check.InvariantViolation;
+import java.util.List;
+import dev.quorate.ensemble.member.Status;
+import dev.quorate.ensemble.zab.Zxid;
+import java.util.function.BooleanSupplier;
+import dev.quorate.sim.client.SimClient;
+import java.util.Objects;
+import dev.quorate.sim.member.SimContext;
+import dev.quorate.sim.member.SimMember;
+import dev.quorate.sim.member.SimProcess;
+/**
+ * The members and clients of a run, and the states that a scenario waits for once the faults have ended.
+ *
+ * @param members the live list of current, removed and joining members
+ */
+public record SimEnsemble(SimContext context, List<SimMember> members, List<SimClient> clients) {
+    static final long SECOND_NS = 1_000_000_000L;
+    /** In a quiet phase, a leader must be established within this time. */
+    static final long LEADER_LIMIT_NS = 20 * SECOND_NS;
+    /** In a quiet phase, all clients must be answered and all members must converge within this time. */
+    public static final long QUIET_LIMIT_NS = 60 * SECOND_NS;
+
+long nowNs() { return context.scheduler().nowNs(); }
+
+public void runFor(long durationNs) { context.scheduler().runUntil(nowNs() + durationNs); }
+
+public void pauseClients(boolean paused) { clients.forEach(client -> client.paused(paused)); }
+
+public boolean areClientsIdle() { return clients.stream().allMatch(SimClient::isIdle); }
+
+public void await(String what, BooleanSupplier condition) { await(what, nowNs() + QUIET_LIMIT_NS, condition); }
+
+    public void await(String what, long untilNs, BooleanSupplier condition) {
+        while (!condition.getAsBoolean()) {
+            if (nowNs() >= untilNs) {
+                throw new InvariantViolation(
+                        "Timed out without faults while waiting for " + what + "; " + describeMembers());
+            }
+            runFor(100_000_000);
+        }
+    }
+
+    public void awaitCalm() {
+        await(
+                "pauses, stalls and network delays to end",
+                () -> members.stream().noneMatch(each -> each.isPaused() || each.isLogStalled())
+                        && !context.network().isClogged());
+        awaitASecondInSync();
+    }
+
+    void awaitIdleAndConverged() {
+        await(
+                "members to converge",
+                () -> hasConverged() && areClientsIdle());
+    }
+
+    /** Waits until all members have been in sync with one leader for a second, so they have reported their sessions. */
+    void awaitASecondInSync() {
+        long untilNs = nowNs() + QUIET_LIMIT_NS;
+        SimMember before;
+        long epoch;
+        do {
+            await("members in sync", untilNs, this::hasConverged);
+            before = leader();
+            epoch = before == null ? 0 : epoch(before);
+            runFor(SECOND_NS);
+        } while (!hasConverged() || !Objects.equals(before, leader()) || (before != null && epoch(before) != epoch));
+    }
+
+    boolean hasLeader() {
+        return leader() != null;
+    }
+
+    /** Returns the established leader, or null if there is none. */
+    @Nullable SimMember leader() {
+return members.stream().filter(SimMember::isLeader).findFirst().orElse(null);
+    }
+
+    static long epoch(SimMember member) {
+        SimProcess process = member.process();
+        return process == null ? 0 : process.status().peer().epoch();
+    }
+
+    boolean hasConverged() {
+        Status.Tree first = null;
+        for (SimMember member : members) {
+            if (member.isExcluded() || !member.isMember()) {
+                continue;
+            }
+            SimProcess process = member.process();
+            if (process == null
+                    || !process.isLoaded()
+                    || !process.status().peer().inSync()
+                    || process.status().peer().configuration().isJoint()
+                    || process.status().membership().wanted() != null) {
+                return false;
+            }
+            Status.Tree tree = process.status().tree();
+            if (first != null && (tree.appliedZxid() != first.appliedZxid() || tree.digest() != first.digest())) {
+                return false;
+            }
+            first = tree;
+        }
+        return true;
+    }
+
+    public String describeMembers() {
+        StringBuilder text = new StringBuilder();
+        for (SimMember member : members) {
+            SimProcess process = member.process();
+            text.append("\n    member ").append(member.id()).append(": ");
+            if (process == null || !process.isLoaded()) {
+                text.append(process == null ? "down" : "starting");
+            } else {
+                Status status = process.status();
+                text.append(status.peer())
+                        .append(" applied ")
+                        .append(Zxid.text(status.tree().appliedZxid()))
+                        .append(" connections ")
+                        .append(process.status().tree().sessions());
+            }
+        }
+        return text.toString();
+    }
+
+}
