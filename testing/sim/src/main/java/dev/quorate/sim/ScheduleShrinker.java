@@ -72,10 +72,8 @@ final class ScheduleShrinker {
 
     private boolean fails(Schedule candidate) {
         Schedule now = smallest.schedule();
-        Schedule merged = new Schedule(
-                now.seed(),
-                Math.min(now.seconds(), candidate.seconds()),
-                now.restriction().and(candidate.restriction()));
+        Schedule merged = now.withSeconds(Math.min(now.seconds(), candidate.seconds()))
+                .with(now.restriction().and(candidate.restriction()));
         if (merged.equals(now)) {
             return false;
         }

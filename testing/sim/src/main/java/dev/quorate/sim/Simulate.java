@@ -2,6 +2,7 @@ package dev.quorate.sim;
 
 import dev.quorate.admin.BuildInfo;
 import dev.quorate.sim.fault.Fault;
+import dev.quorate.sim.fault.Profile;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -14,6 +15,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
@@ -26,6 +28,7 @@ import picocli.CommandLine.Option;
         description = "Runs complete ensembles in virtual time, injects faults and checks invariants.")
 public final class Simulate implements Callable<Integer> {
     private static final int MAX_SHRINKING_RUNS = 100;
+    private static final int DEFAULT_SECONDS = 300;
 
     private final PrintStream out;
 
@@ -40,9 +43,11 @@ public final class Simulate implements Callable<Integer> {
     @Option(
             names = "--seconds",
             paramLabel = "VIRTUAL",
-            defaultValue = "300",
-            description = "virtual seconds of each seed (default: ${DEFAULT-VALUE})")
-    private int seconds;
+            description = "virtual seconds of each seed (default: " + DEFAULT_SECONDS + ", or those of the profile)")
+    private @Nullable Integer seconds;
+
+    @Option(names = "--profile", paramLabel = "NAME", description = "use this profile's faults instead of the seed's")
+    private @Nullable String profileName;
 
     @Option(
             names = "--threads",
@@ -122,8 +127,10 @@ public final class Simulate implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         Restriction restriction = restriction();
+        Profile profile = profileName == null ? Profile.NONE : Profile.named(profileName);
+        int length = seconds == null ? profile.get(Profile.Option.SECONDS, DEFAULT_SECONDS) : seconds;
         if (trace) {
-            return traced(new Schedule(seeds.from(), seconds, restriction));
+            return traced(new Schedule(seeds.from(), length, restriction, profile));
         }
         RunStatistics progress = new RunStatistics(out);
         AtomicLong next = new AtomicLong(seeds.from());
@@ -134,7 +141,7 @@ public final class Simulate implements Callable<Integer> {
                 while (!stopped.get()) {
                     long seed = next.getAndIncrement();
                     boolean done = seed > seeds.to();
-                    if (done || (!passes(progress, new Schedule(seed, seconds, restriction)) && !keepGoing)) {
+                    if (done || (!passes(progress, new Schedule(seed, length, restriction, profile)) && !keepGoing)) {
                         stopped.set(true);
                     }
                 }

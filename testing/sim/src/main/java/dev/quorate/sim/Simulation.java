@@ -1,17 +1,8 @@
 package dev.quorate.sim;
 
-import dev.quorate.sim.inject.RuinScenario;
-import dev.quorate.sim.inject.SimEnsemble;
-import dev.quorate.sim.inject.QuietPhase;
-import dev.quorate.ensemble.member.Status;
-import dev.quorate.ensemble.member.rollback.DiskRollbackDetector;
-import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.ensemble.wire.MalformedPacketException;
 import dev.quorate.ensemble.wire.TxnCodec;
-import dev.quorate.ensemble.zab.Configuration;
 import dev.quorate.ensemble.zab.Entry;
-import dev.quorate.ensemble.zab.ForcedRecoveryResult;
-import dev.quorate.ensemble.zab.PeerView;
 import dev.quorate.ensemble.zab.Zxid;
 import dev.quorate.sim.check.InvariantViolation;
 import dev.quorate.sim.check.Invariants;
@@ -21,29 +12,27 @@ import dev.quorate.sim.client.SimClient;
 import dev.quorate.sim.client.TenantAdmin;
 import dev.quorate.sim.fault.Fault;
 import dev.quorate.sim.fault.FaultCounts;
+import dev.quorate.sim.fault.Profile.Option;
 import dev.quorate.sim.history.Call;
 import dev.quorate.sim.inject.ClientFaults;
 import dev.quorate.sim.inject.CutOffScenario;
-import dev.quorate.sim.inject.HandOverScenario;
 import dev.quorate.sim.inject.DivergenceScenario;
 import dev.quorate.sim.inject.FaultInjector;
+import dev.quorate.sim.inject.HandOverScenario;
 import dev.quorate.sim.inject.MigrationDriver;
+import dev.quorate.sim.inject.QuietPhase;
 import dev.quorate.sim.inject.RecoveryScenario;
-import dev.quorate.sim.inject.RollbackFaults;
+import dev.quorate.sim.inject.RuinScenario;
+import dev.quorate.sim.inject.SimEnsemble;
 import dev.quorate.sim.kernel.Scheduler;
 import dev.quorate.sim.kernel.SimRandom;
 import dev.quorate.sim.kernel.Trace;
 import dev.quorate.sim.member.SimContext;
 import dev.quorate.sim.member.SimMember;
-import dev.quorate.sim.member.SimProcess;
 import dev.quorate.sim.network.SimNetwork;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -56,20 +45,14 @@ public final class Simulation {
     private static final long SECOND_NS = 1_000_000_000L;
     /** The number of members that can join during a run. */
     private static final int RESERVE = 6;
-/** The share of runs in which some members set {@code skipACL}. */
+    /** The share of runs in which some members set {@code skipACL}. */
     private static final double SKIP_ACL_SHARE = 0.15;
     /** The share of runs in which the clients use TTL znodes and quotas. */
-    private static final double TTL_QUOTA_SHARE = 0.3;
+    private static final int TTL_QUOTA_PERCENT = 30;
     /** The share of runs whose clients use ClickHouse Keeper's extensions. */
     private static final double KEEPER_SHARE = 0.3;
     /** The share of the runs without TTL znodes in which the members have small heaps of different sizes. */
     private static final double SIZE_LIMIT_SHARE = 0.3;
-
-    /** Only seeds that are multiples of this migrate, so that the other runs keep all their time for clients. */
-    private static final int MIGRATION_SEED_STEP = 7;
-
-    /** The seeds that are multiples of this have tenants, unless they migrate. */
-    private static final int TENANTS_SEED_STEP = 3;
 
     private final Schedule schedule;
     private final long durationNs;
@@ -137,7 +120,7 @@ public final class Simulation {
         this.durationNs = schedule.seconds() * SECOND_NS;
         this.trace = new Trace(listener);
         SimRandom root = new SimRandom(schedule.seed());
-        options = SimulationOptions.draw(root.split(), restriction(schedule));
+        options = SimulationOptions.draw(root.split(), schedule);
         SimRandom networkRandom = root.split();
         SimRandom memberRandom = root.split();
         SimRandom clientRandom = root.split();
@@ -162,7 +145,8 @@ public final class Simulation {
         SimRandom settingsRandom = root.split();
         SimRandom migrationRandom = root.split();
         SimRandom buildRandom = root.split();
-        faults = new FaultInjector(context, members, reserve, clients, options.faults(), faultRandom, buildRandom);
+        faults = new FaultInjector(
+                context, members, reserve, clients, options.faults(), schedule.profile(), faultRandom, buildRandom);
         varySettings(
                 settingsRandom,
                 Stream.concat(members.stream(), reserve.stream()).toList());
@@ -177,21 +161,23 @@ public final class Simulation {
         }
         SimRandom readBackRandom = root.split();
         clients.forEach(client -> client.readBackThrough(clients, readBackRandom));
-        var cutOff = new CutOffScenario(context, members, clients, options.clients().timeoutMs(), root.split());
+        var cutOff =
+                new CutOffScenario(context, members, clients, options.clients().timeoutMs(), root.split());
         divergence = new DivergenceScenario(context, members, clients, root.split());
         var clientFaults = new ClientFaults(context, members, clients, root.split());
         clientFaults.start(options.faults(), faults::isFaultPhase);
         recovery = new RecoveryScenario(context, members, clients, faults, this::checkHistory, root.split());
-ensemble = new SimEnsemble(context, members, clients);
-var handOver = new HandOverScenario(ensemble, options.clients().timeoutMs());
-quietPhase = new QuietPhase(ensemble, options.faults(), options.disk().forceMeanNs(), faults, clientFaults, handOver, cutOff, migration);
-    }
-
-    /** A migration needs feature level 2 from the start and an empty tree, so it replaces the upgrade and tenants. */
-    private static Restriction restriction(Schedule schedule) {
-        boolean migrates = schedule.seed() % MIGRATION_SEED_STEP == 0;
-        Restriction restriction = schedule.restriction().without(migrates ? Fault.UPGRADE : Fault.MIGRATION);
-        return migrates || schedule.seed() % TENANTS_SEED_STEP != 0 ? restriction.without(Fault.TENANTS) : restriction;
+        ensemble = new SimEnsemble(context, members, clients);
+        var handOver = new HandOverScenario(ensemble, options.clients().timeoutMs());
+        quietPhase = new QuietPhase(
+                ensemble,
+                options.faults(),
+                options.disk().forceMeanNs(),
+                faults,
+                clientFaults,
+                handOver,
+                cutOff,
+                migration);
     }
 
     /** Gives the members different values of the settings that affect a write's outcome. */
@@ -202,7 +188,7 @@ quietPhase = new QuietPhase(ensemble, options.faults(), options.disk().forceMean
             clients.forEach(SimClient::actAsSuperuser);
         }
         allMembers.forEach(member -> member.setEnforcesQuota(random.chance(0.5)));
-        boolean usesTtls = random.chance(TTL_QUOTA_SHARE);
+        boolean usesTtls = random.chance(schedule.profile().get(Option.TTL_QUOTA_PERCENT, TTL_QUOTA_PERCENT) / 100.0);
         if (usesTtls) {
             allMembers.forEach(member -> member.setAllowsTtl(random.chance(0.8)));
             clients.forEach(client -> client.useTtlsAndQuotas(random.split()));
@@ -280,7 +266,7 @@ quietPhase = new QuietPhase(ensemble, options.faults(), options.disk().forceMean
         }
         while (scheduler.nowNs() < durationNs) {
             faults.beginFaultPhase();
-            ensemble.runFor(phases.between(SECOND_NS, 40 * SECOND_NS));
+            ensemble.runFor(schedule.profile().getNs(Option.FAULT_PHASE_MS, phases.between(SECOND_NS, 40 * SECOND_NS)));
             faults.endFaultPhase();
             quietPhase.run(durationNs);
         }
@@ -327,21 +313,6 @@ quietPhase = new QuietPhase(ensemble, options.faults(), options.disk().forceMean
         faults.upgrades().onCommit(entry);
     }
 
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
     /**
      * Makes every client read all keys. Then checks that every session without a client expires, since its ephemeral
      * znodes would otherwise remain forever.
@@ -366,11 +337,4 @@ quietPhase = new QuietPhase(ensemble, options.faults(), options.disk().forceMean
                 "abandoned sessions to expire",
                 () -> clients.stream().map(SimClient::session).toList().containsAll(sessions.open()));
     }
-
-
-
-
-
-
-
 }

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.ensemble.zab.Zxid;
 import dev.quorate.sim.fault.Fault;
-import dev.quorate.sim.fault.FaultOptions;
+import dev.quorate.sim.fault.FaultCounts;
+import dev.quorate.sim.fault.Profile;
 import dev.quorate.sim.inject.CatchUpFaults;
 import dev.quorate.sim.kernel.SimRandom;
 import dev.quorate.sim.member.CatchUpStep;
-import dev.quorate.sim.member.EnsembleSettings;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -16,13 +16,19 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -35,6 +41,11 @@ import org.junit.jupiter.api.Timeout;
 class SimulationTest {
     private static final boolean FULL = Boolean.getBoolean("quorate.full");
     private static final int SECONDS = 120;
+    /** A test that searches for a state gives up after this seed, or after {@link #MAX_RUNS}. */
+    private static final int MAX_SEED = 2_000;
+
+    private static final int MAX_RUNS = 200;
+
     private static final Pattern COMMITTED = Pattern.compile(" {2}committed {2}0x([0-9a-f]+) ");
     private static final Pattern COMMITTED_LEVEL =
             Pattern.compile(" {2}committed {2}.*(?:Bootstrap|Final)\\[[^\\[]*level=(\\d+)");
@@ -95,25 +106,29 @@ class SimulationTest {
                 .isNotEqualTo(Simulation.run(Schedule.of(5, 20), null).traceHash());
     }
 
-    /** In this run, the first fault phase ends before the migration has raised the feature level. */
+    /** The first fault phase must end before the migration has raised the feature level. */
     @Test
     void migrationThatNeedsAllMembersBeginsAfterTheMinimalQuorum() {
-        Simulation.Result result = Simulation.run(Schedule.of(7_004_018, 30), null);
-        assertThat(result.options().faults().has(Fault.BARE_QUORUM)).isTrue();
-        assertThat(result.options().faults().has(Fault.MIGRATION)).isTrue();
-        assertThat(result.failure()).isNull();
-        assertThat(result.operations()).isPositive();
+        var profile = Profile.named("late-migration");
+        assertThat(LongStream.rangeClosed(1, MAX_SEED)
+                        .mapToObj(seed -> assertPasses(new Schedule(seed, 1, Restriction.NONE, profile), null))
+                        .filter(result -> result.faults().byName().containsKey("bare-quorum before a migration"))
+                        .findFirst())
+                .hasValueSatisfying(result -> assertThat(result.operations()).isPositive());
     }
 
     @Test
     void restrictionChangesOnlyWhatItNames() {
-        SimulationOptions drawn = Simulation.run(Schedule.of(7, 5), null).options();
+        Schedule whole = schedules(5, Restriction.NONE, Fault.KILL)
+                .filter(each -> options(each).ensemble().voters() > 1)
+                .findFirst()
+                .orElseThrow();
+        SimulationOptions drawn = assertPasses(whole, null).options();
         Restriction less = Restriction.NONE.withVoters(1).withObservers(0).withClients(1);
         for (Fault fault : drawn.faults().meanMs().keySet()) {
             less = less.without(fault);
         }
-        Simulation.Result result = Simulation.run(new Schedule(7, 5, less), null);
-        assertThat(result.failure()).isNull();
+        Simulation.Result result = assertPasses(whole.with(less), null);
         assertThat(result.options().ensemble().members()).isEqualTo(1);
         assertThat(result.options().clients().clients()).isEqualTo(1);
         assertThat(result.options().faults().meanMs()).isEmpty();
@@ -128,62 +143,38 @@ class SimulationTest {
 
     @Test
     void writesAreRefusedOnlyWhileNoQuorumHasFreeSpace() {
-        Restriction others = only(Fault.FILLING_DISK);
-        int refusedAndTaken = 0;
-        for (long seed = 1; seed <= 200 && refusedAndTaken == 0; seed++) {
-            if (!SimulationOptions.draw(new SimRandom(seed).split(), others)
-                    .faults()
-                    .has(Fault.FILLING_DISK)) {
-                continue;
-            }
+        runUntil("a write succeeds after a refused one", schedules(30, Fault.FILLING_DISK), schedule -> {
             List<Boolean> refused = new ArrayList<>();
-            Simulation.Result result = Simulation.run(new Schedule(seed, 30, others), line -> {
+            assertPasses(schedule, line -> {
                 if (line.contains("answered") && line.contains("SetData")) {
                     refused.add(line.matches(".*error -1\\b.*"));
                 }
             });
-            assertThat(result.failure()).isNull();
-            refusedAndTaken += refused.contains(true) && refused.lastIndexOf(false) > refused.indexOf(true) ? 1 : 0;
-        }
-        assertThat(refusedAndTaken).isPositive();
+            return refused.contains(true) && refused.lastIndexOf(false) > refused.indexOf(true);
+        });
     }
 
     @Test
     void forcedRecoveryOnAnIntactSurvivorKeepsAllCommittedWrites() {
-        Restriction others = only(Fault.RUIN);
-        int recovered = 0;
-        for (long seed = 1; seed <= 300 && recovered < 3; seed++) {
-            if (!SimulationOptions.draw(new SimRandom(seed).split(), others)
-                    .faults()
-                    .has(Fault.RUIN)) {
-                continue;
-            }
-            List<String> recoveries = new ArrayList<>();
-            Simulation.Result result = Simulation.run(new Schedule(seed, 10, others), line -> {
+        List<String> recoveries = new ArrayList<>();
+        runUntil("three recoveries", schedules(10, Fault.RUIN), schedule -> {
+            assertPasses(schedule, line -> {
                 if (line.contains("admin reply") && line.contains("Done[")) {
                     recoveries.add(line);
                 }
             });
-            assertThat(result.failure()).as("seed " + seed).isNull();
-            recovered += recoveries.size();
-        }
-        assertThat(recovered).isGreaterThanOrEqualTo(3);
+            return recoveries.size() >= 3;
+        });
     }
 
     @Test
     void counterRolloverStartsANewEpochWithoutDisconnectingClients() {
-        Restriction others = only(Fault.COUNTER_END);
-        int rollovers = 0;
-        for (long seed = 1; seed <= 200 && rollovers < 5; seed++) {
-            long last = SimulationOptions.draw(new SimRandom(seed).split(), others)
-                    .ensemble()
-                    .maxCounter();
-            if (last == EnsembleSettings.DEFAULT_MAX_COUNTER) {
-                continue;
-            }
+        var rollovers = new AtomicLong();
+        runUntil("five rollovers", schedules(30, Fault.COUNTER_END), schedule -> {
+            long last = options(schedule).ensemble().maxCounter();
             List<String> disconnects = new ArrayList<>();
             List<Long> counters = new ArrayList<>();
-            Simulation.Result result = Simulation.run(new Schedule(seed, 30, others), line -> {
+            assertPasses(schedule, line -> {
                 Matcher committed = COMMITTED.matcher(line);
                 if (committed.find()) {
                     counters.add(Zxid.counter(Long.parseLong(committed.group(1), 16)));
@@ -191,143 +182,81 @@ class SimulationTest {
                     disconnects.add(line);
                 }
             });
-            assertThat(result.failure()).isNull();
             assertThat(disconnects).isEmpty();
             assertThat(counters).isNotEmpty().allMatch(counter -> counter <= last);
             for (int i = 1; i < counters.size(); i++) {
                 boolean began = counters.get(i) == 1;
-                rollovers += began && counters.get(i - 1) > last * 3 / 4 ? 1 : 0;
+                rollovers.addAndGet(began && counters.get(i - 1) > last * 3 / 4 ? 1 : 0);
             }
-        }
-        assertThat(rollovers).isGreaterThanOrEqualTo(5);
+            return rollovers.get() >= 5;
+        });
     }
 
     /** The runs fail if a read on the leader is stale, or if a cut-off member costs a healthy client its session. */
     @Test
     void runsReadBehindAFollowerAndCutMembersOff() {
-        long reads = 0;
-        long cuts = 0;
-        for (long seed = 1; seed <= 100 && (reads < 10 || cuts < 4); seed++) {
-            Simulation.Result result = Simulation.run(new Schedule(seed, 10, only(Fault.CUT_OFF)), null);
-            assertThat(result.failure()).as("seed " + seed).isNull();
-            reads += result.readsBehindFollower();
-            cuts += result.faults().byName().getOrDefault(Fault.CUT_OFF.flag(), 0L);
-        }
-        assertThat(reads).isGreaterThanOrEqualTo(10);
-        assertThat(cuts).isGreaterThanOrEqualTo(4);
+        var reads = new AtomicLong();
+        runUntil(
+                "ten reads behind a follower",
+                schedules(10, only(Fault.CUT_OFF)),
+                schedule -> reads.addAndGet(assertPasses(schedule, null).readsBehindFollower()) >= 10);
+        runUntilInjected(schedules(10, Fault.CUT_OFF), Fault.CUT_OFF, 4);
     }
 
     /** Each corruption fails its run unless all members notice it, stop no right member, and keep a right tree. */
     @Test
     @Tag("full")
     void corruptTreeIsNoticedInEveryRole() {
-        var missing = new TreeSet<>(
+        runUntilInjected(
+                schedules(1, only(Fault.DIVERGENCE).withClients(1), Fault.DIVERGENCE),
+                Fault.DIVERGENCE,
                 List.of("leader", "follower", "observer", "no majority", "copied", "right tree only in quarantine"));
-        for (long seed = 1; seed <= 200 && !missing.isEmpty(); seed++) {
-            Simulation.Result result =
-                    Simulation.run(new Schedule(seed, 1, only(Fault.DIVERGENCE).withClients(1)), null);
-            assertThat(result.failure()).as("seed " + seed).isNull();
-            missing.removeIf(role -> result.faults().byName().containsKey(Fault.DIVERGENCE.flag() + " " + role));
-        }
-        assertThat(missing).isEmpty();
     }
 
     /** Each recovery fails its run unless it keeps its promises. */
     @Test
     @Tag("full")
     void recoveryIsForcedDuringFaultsWithEveryOutcome() {
-        var missing = new TreeSet<>(List.of(
+        var outcomes = List.of(
                 "in a fault phase",
                 "without a loss",
                 "with a loss",
                 "beside running members",
                 "with an incomplete list first",
-                "repeated after a crash"));
-        for (long seed = 1; seed <= 2_000 && !missing.isEmpty(); seed++) {
-            if (SimulationOptions.draw(new SimRandom(seed).split(), Restriction.NONE)
-                    .faults()
-                    .has(Fault.FORCED_RECOVERY)) {
-                Simulation.Result result = Simulation.run(Schedule.of(seed, 1), null);
-                assertThat(result.failure()).as("seed " + seed).isNull();
-                missing.removeIf(
-                        outcome -> result.faults().byName().containsKey(Fault.FORCED_RECOVERY.flag() + " " + outcome));
-            }
-        }
-        assertThat(missing).isEmpty();
+                "repeated after a crash");
+        runUntilInjected(schedules(1, Restriction.NONE, Fault.FORCED_RECOVERY), Fault.FORCED_RECOVERY, outcomes);
     }
 
     @Test
     void quietClientIsServedBesideFloodsUnderTinyLimits() {
-        Restriction others = Restriction.NONE;
-        for (Fault fault : EnumSet.complementOf(EnumSet.of(Fault.FLOOD, Fault.TINY_LIMITS, Fault.GREEDY_CLIENT))) {
-            others = others.without(fault);
-        }
-        long floods = 0;
-        for (long seed = 1; floods < 3; seed++) {
-            FaultOptions faults =
-                    SimulationOptions.draw(new SimRandom(seed).split(), others).faults();
-            if (faults.has(Fault.FLOOD) && faults.has(Fault.TINY_LIMITS)) {
-                Simulation.Result result = Simulation.run(new Schedule(seed, 10, others), null);
-                assertThat(result.failure()).as("seed " + seed).isNull();
-                floods += result.faults().byName().getOrDefault(Fault.FLOOD.flag(), 0L);
-            }
-            assertThat(seed).as("seeds without three complete floods").isLessThan(100);
-        }
+        Restriction others = only(Fault.FLOOD, Fault.TINY_LIMITS, Fault.GREEDY_CLIENT);
+        runUntilInjected(schedules(10, others, Fault.FLOOD, Fault.TINY_LIMITS), Fault.FLOOD, 3);
     }
 
     /** Each rollback fails its run unless the member is detected, quarantines its data and is readmitted. */
     @Test
     void rolledBackDiskIsQuarantinedAndItsMemberReadmitted() {
-        Restriction others = only(Fault.DISK_ROLLBACK);
-        long rollbacks = 0;
-        for (long seed = 1; seed <= 200 && rollbacks < 10; seed++) {
-            if (SimulationOptions.draw(new SimRandom(seed).split(), others)
-                    .faults()
-                    .has(Fault.DISK_ROLLBACK)) {
-                Simulation.Result result = Simulation.run(new Schedule(seed, 90, others), null);
-                assertThat(result.failure()).as("seed " + seed).isNull();
-                rollbacks += result.faults().byName().getOrDefault(Fault.DISK_ROLLBACK.flag(), 0L);
-            }
-        }
-        assertThat(rollbacks).isGreaterThanOrEqualTo(10);
+        runUntilInjected(schedules(90, Fault.DISK_ROLLBACK), Fault.DISK_ROLLBACK, 10);
     }
 
     @Test
     @Tag("full")
     void catchUpSurvivesEachFaultAtEachStep() {
-        Set<String> missing = new HashSet<>();
-        for (CatchUpStep step : CatchUpStep.values()) {
-            for (CatchUpFaults.Action action : CatchUpFaults.Action.values()) {
-                missing.add(Fault.CATCH_UP.flag() + " " + step + " " + action);
-            }
-        }
-        for (long seed = 1; seed <= 500 && !missing.isEmpty(); seed++) {
-            if (SimulationOptions.draw(new SimRandom(seed).split(), Restriction.NONE)
-                    .faults()
-                    .has(Fault.CATCH_UP)) {
-                Simulation.Result result = Simulation.run(Schedule.of(seed, SECONDS), null);
-                assertThat(result.failure()).as("seed " + seed).isNull();
-                missing.removeAll(result.faults().byName().keySet());
-            }
-        }
-        assertThat(missing).isEmpty();
+        List<String> combinations = Stream.of(CatchUpStep.values())
+                .flatMap(step -> Stream.of(CatchUpFaults.Action.values()).map(action -> step + " " + action))
+                .toList();
+        runUntilInjected(schedules(SECONDS, Restriction.NONE, Fault.CATCH_UP), Fault.CATCH_UP, combinations);
     }
 
     /** A run fails if a level is committed that a member lacks, or is refused although all members support it. */
     @Test
     void featureLevelRisesOneAtATimeAndABuildThatLacksItExits() {
-        Restriction others = only(Fault.UPGRADE).withClients(1);
-        boolean seen = false;
-        for (long seed = 1; seed <= 200 && !seen; seed++) {
-            long intervalMs = SimulationOptions.draw(new SimRandom(seed).split(), others)
-                    .faults()
-                    .intervalMs(Fault.UPGRADE);
-            if (intervalMs == 0 || intervalMs > 2_000) {
-                continue;
-            }
+        Stream<Schedule> frequent = schedules(SECONDS, only(Fault.UPGRADE).withClients(1), Fault.UPGRADE)
+                .filter(each -> options(each).faults().intervalMs(Fault.UPGRADE) <= 2_000);
+        runUntil("all levels and an exit", frequent, schedule -> {
             Set<Integer> levels = new HashSet<>();
             List<String> exits = new ArrayList<>();
-            Simulation.Result result = Simulation.run(new Schedule(seed, SECONDS, others), line -> {
+            assertPasses(schedule, line -> {
                 Matcher level = COMMITTED_LEVEL.matcher(line);
                 if (level.find()) {
                     levels.add(Integer.parseInt(level.group(1)));
@@ -335,25 +264,22 @@ class SimulationTest {
                     exits.add(line);
                 }
             });
-            assertThat(result.failure()).as("seed " + seed).isNull();
-            seen = levels.containsAll(Set.of(1, 2, 3)) && !exits.isEmpty();
-        }
-        assertThat(seen).isTrue();
+            return levels.containsAll(Set.of(1, 2, 3)) && !exits.isEmpty();
+        });
     }
 
     @Test
     void migratingRunsSupersedeAnAttemptAdoptAndFence() {
         Set<String> committed = new HashSet<>();
         Set<String> wanted = Set.of("BeginImport[attempt=2]", "AdoptImport", "Fence", "Reopen");
-        for (long seed = 7; seed <= 140 && !committed.equals(wanted); seed += 7) {
-            Simulation.Result result = Simulation.run(Schedule.of(seed, 60), line -> {
+        runUntil("commits of " + wanted, schedules(60, Restriction.NONE, Fault.MIGRATION), schedule -> {
+            assertPasses(schedule, line -> {
                 if (COMMITTED.matcher(line).find()) {
                     wanted.stream().filter(line::contains).forEach(committed::add);
                 }
             });
-            assertThat(result.failure()).as("seed " + seed).isNull();
-        }
-        assertThat(committed).isEqualTo(wanted);
+            return committed.equals(wanted);
+        });
     }
 
     @Test
@@ -371,6 +297,7 @@ class SimulationTest {
                 .contains("virtual hours");
         assertThat(Simulate.run(out, "--seeds", "one")).isEqualTo(2);
         assertThat(Simulate.run(out, "--seeds", "1", "--without", "gremlins")).isEqualTo(2);
+        assertThat(Simulate.run(out, "--seeds", "1", "--profile", "gremlins")).isEqualTo(2);
     }
 
     @Test
@@ -381,11 +308,54 @@ class SimulationTest {
         assertThat(bytes.toString(StandardCharsets.UTF_8)).matches("simulate \\d\\S+\\R");
     }
 
-    private static Restriction only(Fault kept) {
-        Restriction others = Restriction.NONE;
-        for (Fault fault : Fault.values()) {
-            others = fault == kept ? others : others.without(fault);
-        }
-        return others;
+    private static Restriction only(Fault kept, Fault... more) {
+        Restriction none = Restriction.NONE;
+        return new Restriction(
+                EnumSet.complementOf(EnumSet.of(kept, more)), none.voters(), none.observers(), none.clients());
+    }
+
+    private static Stream<Schedule> schedules(int seconds, Fault single) {
+        return schedules(seconds, only(single), single);
+    }
+
+    /** Returns the schedules of the seeds that select all the needed faults. */
+    private static Stream<Schedule> schedules(int seconds, Restriction restriction, Fault... needed) {
+        return LongStream.rangeClosed(1, MAX_SEED)
+                .mapToObj(seed -> new Schedule(seed, seconds, restriction))
+                .filter(schedule -> Stream.of(needed).allMatch(options(schedule).faults()::has));
+    }
+
+    private static SimulationOptions options(Schedule schedule) {
+        return SimulationOptions.draw(new SimRandom(schedule.seed()).split(), schedule);
+    }
+
+    private static Simulation.Result assertPasses(Schedule schedule, @Nullable Consumer<String> listener) {
+        Simulation.Result result = Simulation.run(schedule, listener);
+        assertThat(result.failure()).as(schedule.commandLine()).isNull();
+        return result;
+    }
+
+    /** Fails unless the runs reach the state, so that other random draws cannot make a test check nothing. */
+    private static void runUntil(Object state, Stream<Schedule> schedules, Predicate<Schedule> reaches) {
+        assertThat(schedules.limit(MAX_RUNS).anyMatch(reaches))
+                .as("reached: %s", state)
+                .isTrue();
+    }
+
+    private static void runUntilInjected(Stream<Schedule> schedules, Fault fault, int times) {
+        var counts = new FaultCounts();
+        runUntil(times + " times " + fault.flag(), schedules, schedule -> {
+            counts.add(assertPasses(schedule, null).faults());
+            return counts.byName().getOrDefault(fault.flag(), 0L) >= times;
+        });
+    }
+
+    private static void runUntilInjected(Stream<Schedule> schedules, Fault fault, List<String> variants) {
+        var missing = new TreeSet<>(variants);
+        runUntil(missing, schedules, schedule -> {
+            Map<String, Long> counts = assertPasses(schedule, null).faults().byName();
+            missing.removeIf(variant -> counts.containsKey(fault.flag() + " " + variant));
+            return missing.isEmpty();
+        });
     }
 }

@@ -3,6 +3,7 @@ package dev.quorate.sim.check;
 import dev.quorate.ensemble.member.Status;
 import dev.quorate.ensemble.member.rollback.DiskWatermark;
 import dev.quorate.ensemble.wire.TxnCodec;
+import dev.quorate.ensemble.zab.ConfigMember;
 import dev.quorate.ensemble.zab.Configuration;
 import dev.quorate.ensemble.zab.ConfigurationAt;
 import dev.quorate.ensemble.zab.Entry;
@@ -393,9 +394,17 @@ public final class Invariants {
         }
     }
 
+    /** Asks each side of a joint configuration separately, so that a bug in the server's joint rule cannot hide itself. */
     private boolean isDurable(Configuration configuration, long zxid) {
-        return configuration.isQuorum((id, incarnation) -> proposals.contains(ledgers[id].formerEnd(), zxid)
-                || (processes[id].incarnation == incarnation && proposals.contains(ledgers[id].durableEnd(), zxid)));
+        List<ConfigMember> next = configuration.next();
+        return isDurable(configuration.members(), zxid) && (next == null || isDurable(next, zxid));
+    }
+
+    private boolean isDurable(List<ConfigMember> members, long zxid) {
+        return Configuration.initial(members)
+                .isQuorum((id, incarnation) -> proposals.contains(ledgers[id].formerEnd(), zxid)
+                        || (processes[id].incarnation == incarnation
+                                && proposals.contains(ledgers[id].durableEnd(), zxid)));
     }
 
     /** The incarnation of a member's last start. */

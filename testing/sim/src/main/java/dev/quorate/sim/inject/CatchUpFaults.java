@@ -50,7 +50,24 @@ public final class CatchUpFaults implements CatchUpStep.Observer {
 
     @Override
     public long linkingNs() {
-        return isFaultPhase.getAsBoolean() && random.chance(0.7) ? random.logUniform(50, MAX_LINKING_MS) * MS : 0;
+        if (!isFaultPhase.getAsBoolean()) {
+            return 0;
+        }
+        long linkingNs = random.chance(0.7) ? random.logUniform(50, MAX_LINKING_MS) * MS : 0;
+        if (random.chance(0.5)) {
+            // Appends queue up behind the load, so it ends before transactions that the others have committed.
+            member.stallLog(context.scheduler().nowNs() + linkingNs + random.between(100, 500) * MS);
+        }
+        return linkingNs;
+    }
+
+    /** The history of the epoch must be durable by now. */
+    @Override
+    public void onEpochAdopted() {
+        SimProcess process = member.process();
+        if (process != null && random.chance(STRIKE_CHANCE)) {
+            context.scheduler().after(0, () -> inject(process, "EPOCH_ADOPTED", Action.POWER_LOSS));
+        }
     }
 
     @Override
@@ -58,11 +75,11 @@ public final class CatchUpFaults implements CatchUpStep.Observer {
         SimProcess process = member.process();
         if (process != null && random.chance(STRIKE_CHANCE)) {
             Action action = random.pick(List.of(Action.values()));
-            context.scheduler().after(0, () -> inject(process, step, action));
+            context.scheduler().after(0, () -> inject(process, step.name(), action));
         }
     }
 
-    private void inject(SimProcess process, CatchUpStep step, Action action) {
+    private void inject(SimProcess process, String step, Action action) {
         if (!isFaultPhase.getAsBoolean() || member.process() != process) {
             return;
         }

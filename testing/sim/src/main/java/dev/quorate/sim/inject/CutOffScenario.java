@@ -139,5 +139,4 @@ public final class CutOffScenario {
     private List<SimMember> ensemble() {
         return members.stream().filter(SimMember::isMember).toList();
     }
-
 }

@@ -1,5 +1,6 @@
 package dev.quorate.sim.inject;
 
+import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.zab.Configuration;
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.sim.disk.FileCorruption;
@@ -103,6 +104,9 @@ public final class DiskFaults {
                 || !voters.stream().allMatch(member -> member.disk().isIntact() && member.isActiveVoter())) {
             return false;
         }
+        if (random.chance(0.5)) {
+            writeBeyondTheMark(voters.getFirst());
+        }
         for (SimMember member : voters) {
             if (random.chance(0.7)) {
                 crash.accept(member, random.chance(0.5));
@@ -117,6 +121,14 @@ public final class DiskFaults {
             context.faultCounts().count(Fault.SCATTERED_DAMAGE);
         }
         return true;
+    }
+
+    /** A log's end is marked once a second, so recovery finds the later of these writes only by reading past the damage. */
+    private void writeBeyondTheMark(SimMember member) {
+        for (int i = 0; i < 3; i++) {
+            member.submit(new Command.Check("", Command.ANY_VERSION), (zxid, outcome) -> {});
+            context.scheduler().runUntil(context.scheduler().nowNs() + 100 * MS);
+        }
     }
 
     /**

@@ -184,7 +184,6 @@ public final class DivergenceScenario {
         return !member.isInSync() && status(member).peer().exclusion() instanceof Exclusion.TreeDiverged;
     }
 
-
     static Status status(SimMember member) {
         SimProcess process = member.process();
         return Objects.requireNonNull(process, () -> "Member " + member.id() + " is down")

@@ -5,6 +5,8 @@ import dev.quorate.ensemble.zab.Configuration;
 import dev.quorate.sim.client.SimClient;
 import dev.quorate.sim.fault.Fault;
 import dev.quorate.sim.fault.FaultOptions;
+import dev.quorate.sim.fault.Profile;
+import dev.quorate.sim.fault.Profile.Option;
 import dev.quorate.sim.kernel.Scheduler;
 import dev.quorate.sim.kernel.SimRandom;
 import dev.quorate.sim.member.SimBuilds;
@@ -29,6 +31,7 @@ public final class FaultInjector {
     private final List<SimMember> members;
     private final List<SimClient> clients;
     private final FaultOptions options;
+    private final Profile profile;
     private final SimRandom starts;
     private final DiskFaults diskFaults;
     private final PartitionFaults partitions;
@@ -50,6 +53,7 @@ public final class FaultInjector {
             List<SimMember> reserve,
             List<SimClient> clients,
             FaultOptions options,
+            Profile profile,
             SimRandom random,
             SimRandom buildRandom) {
         this.context = context;
@@ -58,6 +62,7 @@ public final class FaultInjector {
         this.members = members;
         this.clients = clients;
         this.options = options;
+        this.profile = profile;
         starts = random.split();
         SimRandom disks = random.split();
         partitions = new PartitionFaults(context, members, options);
@@ -162,7 +167,6 @@ public final class FaultInjector {
 
     /** Restarts the members outside the minimal quorum. */
     public void restartAll() {
-        context.faultCounts().count(Fault.BARE_QUORUM);
         isMinimalQuorum = false;
         members.forEach(member -> member.keepDown(false));
         start();
@@ -198,7 +202,8 @@ public final class FaultInjector {
                 client.onProcessExit(process);
             }
         }
-        scheduler.after(random.exponential(random.logUniform(50, 3_000)) * MS, member::start);
+        scheduler.after(
+                random.exponential(profile.get(Option.DOWNTIME_MS, random.logUniform(50, 3_000))) * MS, member::start);
         return process != null;
     }
 

@@ -1,10 +1,11 @@
 package dev.quorate.sim.inject;
 
 import dev.quorate.sim.check.InvariantViolation;
-import dev.quorate.sim.fault.Fault;
 import dev.quorate.sim.client.SimClient;
+import dev.quorate.sim.fault.Fault;
 import dev.quorate.sim.member.SimMember;
 import dev.quorate.sim.member.SimProcess;
+
 /** Hands leadership over under load. A new epoch must begin soon, and no client may lose its connection. */
 public record HandOverScenario(SimEnsemble ensemble, int sessionTimeoutMs) {
     void run() {
@@ -13,7 +14,8 @@ public record HandOverScenario(SimEnsemble ensemble, int sessionTimeoutMs) {
         // sessions.
         ensemble.await(
                 "pauses and network delays to end",
-                () -> ensemble.members().stream().noneMatch(SimMember::isPaused) && !ensemble.context().network().isClogged());
+                () -> ensemble.members().stream().noneMatch(SimMember::isPaused)
+                        && !ensemble.context().network().isClogged());
         ensemble.awaitASecondInSync();
         SimMember leader = ensemble.leader();
         if (leader == null || !hasSuccessor(leader)) {
@@ -32,14 +34,13 @@ public record HandOverScenario(SimEnsemble ensemble, int sessionTimeoutMs) {
         ensemble.context().faultCounts().count(Fault.HAND_OVER);
         // A slow hand-over may outlast the members' session leases, so disconnects are allowed then.
         boolean soon = ensemble.nowNs() - fromNs < sessionTimeoutMs * 1_000_000L / 3;
-        int droppedSince = ensemble.clients().stream().mapToInt(SimClient::dropped).sum() - dropped;
+        int droppedSince =
+                ensemble.clients().stream().mapToInt(SimClient::dropped).sum() - dropped;
         if (soon && droppedSince > 0) {
             throw new InvariantViolation("A hand-over without faults disconnected %d clients".formatted(droppedSince));
         }
         ensemble.pauseClients(true);
-        ensemble.await(
-                "an answer to every client",
-                ensemble::areClientsIdle);
+        ensemble.await("an answer to every client", ensemble::areClientsIdle);
         ensemble.await("members to converge", ensemble::hasConverged);
     }
 
@@ -48,5 +49,4 @@ public record HandOverScenario(SimEnsemble ensemble, int sessionTimeoutMs) {
         return process != null
                 && process.status().peer().learners().stream().anyMatch(learner -> learner.voter() && learner.inSync());
     }
-
 }

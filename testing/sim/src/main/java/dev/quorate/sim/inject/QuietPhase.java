@@ -1,40 +1,52 @@
 package dev.quorate.sim.inject;
 
-import dev.quorate.sim.history.Call;
+import dev.quorate.sim.check.InvariantViolation;
 import dev.quorate.sim.fault.Fault;
-import org.jspecify.annotations.Nullable;
 import dev.quorate.sim.fault.FaultOptions;
-import java.util.Map;
+import dev.quorate.sim.history.Call;
 import dev.quorate.sim.member.SimMember;
 import dev.quorate.sim.member.SimProcess;
-import dev.quorate.sim.check.InvariantViolation;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Follows each fault phase. A leader must emerge, all requests must be answered and all members must converge. Then the
  * scenarios run that need a healthy ensemble.
  *
  * @param forceMeanNs the mean duration of an fsync
  */
-public record QuietPhase(SimEnsemble ensemble, FaultOptions options, long forceMeanNs, FaultInjector faults, ClientFaults clientFaults, HandOverScenario handOver, CutOffScenario cutOff, @Nullable MigrationDriver migration) {
+public record QuietPhase(
+        SimEnsemble ensemble,
+        FaultOptions options,
+        long forceMeanNs,
+        FaultInjector faults,
+        ClientFaults clientFaults,
+        HandOverScenario handOver,
+        CutOffScenario cutOff,
+        @Nullable MigrationDriver migration) {
     /** A requested reconfiguration starts or is abandoned within this time. */
     private static final long CHANGE_LIMIT_NS = 5 * SimEnsemble.SECOND_NS;
     /** Limit on the elections of one member once a leader exists and faults have stopped. */
     private static final int MAX_ELECTIONS = 6;
 
     /** @param endNs the phase that reaches this time is the last one */
-public void run(long endNs) {
+    public void run(long endNs) {
         ensemble.context().trace().event(ensemble.nowNs(), 0, "quiet phase", 0, null);
         if (faults.isMinimalQuorum()) {
             serveWithMinimalQuorum();
         }
-converge();
-faults.upgrades().checkRaise(ensemble);
+        converge();
+        faults.upgrades().checkRaise(ensemble);
         if (options.has(Fault.HAND_OVER)) {
             handOver.run();
         }
         if (options.has(Fault.DISK_ROLLBACK)) {
-            ensemble.await("network delays to end", () -> !ensemble.context().network().isClogged()); settle(); faults.rollbacks().run(ensemble);
+            ensemble.await(
+                    "network delays to end", () -> !ensemble.context().network().isClogged());
+            settle();
+            faults.rollbacks().run(ensemble);
         }
         if (options.has(Fault.FLOOD)) {
             ensemble.awaitCalm();
@@ -42,27 +54,34 @@ faults.upgrades().checkRaise(ensemble);
             ensemble.awaitIdleAndConverged();
         }
         if (options.has(Fault.CUT_OFF) && ensemble.nowNs() >= endNs) {
-            for (boolean cutsLeader : List.of(false, true)) { ensemble.awaitCalm(); cutOff.run(cutsLeader); ensemble.awaitIdleAndConverged(); }
+            for (boolean cutsLeader : List.of(false, true)) {
+                ensemble.awaitCalm();
+                cutOff.run(cutsLeader);
+                ensemble.awaitIdleAndConverged();
+            }
         }
         if (faults.disks().damagesWhenQuiet() || options.has(Fault.RUIN)) {
-damageDisks();
+            damageDisks();
         }
         ensemble.pauseClients(false);
     }
 
     /** Checks that a minimal quorum serves all clients while the other members stay down. */
     private void serveWithMinimalQuorum() {
-        ensemble.await("an established leader of a minimal quorum", ensemble.nowNs() + SimEnsemble.LEADER_LIMIT_NS, ensemble::hasLeader);
+        ensemble.await(
+                "an established leader of a minimal quorum",
+                ensemble.nowNs() + SimEnsemble.LEADER_LIMIT_NS,
+                ensemble::hasLeader);
         if (migration != null && migration.needsAllMembers()) {
+            ensemble.context().faultCounts().count(Fault.BARE_QUORUM, "before a migration");
             faults.restartAll();
             return;
         }
         ensemble.pauseClients(true);
         ensemble.clients().forEach(client -> client.ask(List.of(new Call.Sync("/"))));
-        ensemble.await(
-                "an answer to every client of a minimal quorum",
-                ensemble::areClientsIdle);
+        ensemble.await("an answer to every client of a minimal quorum", ensemble::areClientsIdle);
         ensemble.pauseClients(false);
+        ensemble.context().faultCounts().count(Fault.BARE_QUORUM);
         faults.restartAll();
     }
 
@@ -70,14 +89,12 @@ damageDisks();
         long fromNs = ensemble.nowNs() + repairNs();
         ensemble.await("an established leader", fromNs + SimEnsemble.LEADER_LIMIT_NS, ensemble::hasLeader);
         if (migration != null) {
-            ensemble.await("the migration to open the ensemble", fromNs + SimEnsemble.QUIET_LIMIT_NS, migration::isAtRest);
+            ensemble.await(
+                    "the migration to open the ensemble", fromNs + SimEnsemble.QUIET_LIMIT_NS, migration::isAtRest);
         }
         Map<SimProcess, Long> elections = elections();
         ensemble.pauseClients(true);
-        ensemble.await(
-                "an answer to every client",
-                fromNs + SimEnsemble.QUIET_LIMIT_NS,
-                ensemble::areClientsIdle);
+        ensemble.await("an answer to every client", fromNs + SimEnsemble.QUIET_LIMIT_NS, ensemble::areClientsIdle);
         boolean changes = options.changesMembers() || options.has(Fault.UPGRADE);
         do {
             if (changes) {
@@ -90,27 +107,26 @@ damageDisks();
                         now - elections.getOrDefault(process, 0L) <= MAX_ELECTIONS,
                         () -> "Member %d went through %d elections without a fault".formatted(process.id(), now)));
         faults.onConverged();
-        }
+    }
 
-private void damageDisks() {
+    private void damageDisks() {
+        settle();
+        if (faults.disks().scatter()) {
+            do {
+                ensemble.await(
+                        "members to repair each other's logs",
+                        ensemble.nowNs() + SimEnsemble.QUIET_LIMIT_NS + repairNs(),
+                        () -> ensemble.hasConverged()
+                                && ensemble.members().stream().noneMatch(each -> each.isMember() && each.isExcluded()));
+            } while (faults.disks().restartUnaware());
             settle();
-            if (faults.disks().scatter()) {
-                do {
-                    ensemble.await(
-                            "members to repair each other's logs",
-                            ensemble.nowNs() + SimEnsemble.QUIET_LIMIT_NS + repairNs(),
-                            () -> ensemble.hasConverged()
-                                    && ensemble.members().stream().noneMatch(each -> each.isMember() && each.isExcluded()));
-                } while (faults.disks().restartUnaware());
-                settle();
-            }
-            faults.disks().damageAtRest();}
+        }
+        faults.disks().damageAtRest();
+    }
 
-/** Extra time that members need to repair scattered damage record by record. */
+    /** Extra time that members need to repair scattered damage record by record. */
     private long repairNs() {
-        return options.has(Fault.SCATTERED_DAMAGE)
-                ? 2 * DiskFaults.MAX_SCATTERED * forceMeanNs
-                : 0;
+        return options.has(Fault.SCATTERED_DAMAGE) ? 2 * DiskFaults.MAX_SCATTERED * forceMeanNs : 0;
     }
 
     /** Waits until every commit is marked on every disk. Reconnecting clients may still cause commits. */
@@ -136,5 +152,4 @@ private void damageDisks() {
         }
         return elections;
     }
-
 }

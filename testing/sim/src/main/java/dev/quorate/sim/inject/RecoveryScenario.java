@@ -85,9 +85,13 @@ public final class RecoveryScenario {
         faults.freezeMembership();
         faults.beginFaultPhase();
         loseQuorum();
-        if (lost.size() > 1 && random.chance(0.3)) {
+        List<SimMember> incomplete = lost.subList(0, lost.size() - 1);
+        // Unless the undeclared members are a quorum, only the omitted one prevents the recovery.
+        boolean leavesQuorum =
+                configuration().isQuorum((id, disk) -> !ids(incomplete).contains(id));
+        if (!incomplete.isEmpty() && random.chance(leavesQuorum ? 0.3 : 0.9)) {
             context.faultCounts().count(Fault.FORCED_RECOVERY, "with an incomplete list first");
-            requestFor(random.between(3, 8) * SECOND_NS, lost.subList(1, lost.size()));
+            requestFor(random.between(3, 8) * SECOND_NS, incomplete);
         }
         requestFor(random.between(2, 20) * SECOND_NS, lost);
         if (isDone && lostKeepRunning && random.chance(0.5)) {
@@ -96,6 +100,7 @@ public final class RecoveryScenario {
         }
         faults.endFaultPhase();
         if (faults.isMinimalQuorum()) {
+            context.faultCounts().count(Fault.BARE_QUORUM);
             faults.restartAll();
         }
         await("the recovery to complete", () -> {

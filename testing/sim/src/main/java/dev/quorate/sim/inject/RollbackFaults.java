@@ -51,49 +51,59 @@ final class RollbackFaults {
     }
 
     /** Reverts a disk to the last backup, if that is within the limits of detection, and takes the next backup. */
-void run(SimEnsemble ensemble) {
-VoterBackup last = backup;
-if (last != null && isHealthy() && last.configuration().equals(context.invariants().configuration()) && context.invariants().lastCommitted() > last.lastZxid()) {
-rollBack(ensemble, last.member(), last.disk());
-}
-backUp();
-}
+    void run(SimEnsemble ensemble) {
+        VoterBackup last = backup;
+        if (last != null
+                && isHealthy()
+                && last.configuration().equals(context.invariants().configuration())
+                && context.invariants().lastCommitted() > last.lastZxid()) {
+            rollBack(ensemble, last.member(), last.disk());
+        }
+        backUp();
+    }
 
-private void rollBack(SimEnsemble ensemble, SimMember victim, SimDisk.Backup disk) {
-long incarnation = context.invariants().incarnation(victim.id());
-ensemble.pauseClients(false);
-ensemble.runFor(WATERMARK_NS);
-List<SimMember> laggards = random.chance(0.5) ? minorityWithout(victim) : List.of();
-laggards.forEach(this::stop);
-ensemble.runFor(2 * SimEnsemble.SECOND_NS);
-if (!laggards.isEmpty()) { members.forEach(this::stop); }
-stop(victim);
-victim.disk().rollBack(disk);
-context.invariants().onRollback(victim.id());
-context.trace().event(ensemble.nowNs(), victim.id(), Fault.DISK_ROLLBACK.flag(), 0, null);
-context.faultCounts().count(Fault.DISK_ROLLBACK);
-laggards.forEach(this::start);
-start(victim);
-ensemble.await("a rolled-back disk to be quarantined", ensemble.nowNs() + SimEnsemble.LEADER_LIMIT_NS, () -> context.invariants().incarnation(victim.id()) != incarnation);
+    private void rollBack(SimEnsemble ensemble, SimMember victim, SimDisk.Backup disk) {
+        long incarnation = context.invariants().incarnation(victim.id());
+        ensemble.pauseClients(false);
+        ensemble.runFor(WATERMARK_NS);
+        List<SimMember> laggards = random.chance(0.5) ? minorityWithout(victim) : List.of();
+        laggards.forEach(this::stop);
+        ensemble.runFor(2 * SimEnsemble.SECOND_NS);
+        if (!laggards.isEmpty()) {
+            members.forEach(this::stop);
+        }
+        stop(victim);
+        victim.disk().rollBack(disk);
+        context.invariants().onRollback(victim.id());
+        context.trace().event(ensemble.nowNs(), victim.id(), Fault.DISK_ROLLBACK.flag(), 0, null);
+        context.faultCounts().count(Fault.DISK_ROLLBACK);
+        laggards.forEach(this::start);
+        start(victim);
+        ensemble.await(
+                "a rolled-back disk to be quarantined",
+                ensemble.nowNs() + SimEnsemble.LEADER_LIMIT_NS,
+                () -> context.invariants().incarnation(victim.id()) != incarnation);
 
-members.forEach(this::start);
-long untilNs = ensemble.nowNs() + SimEnsemble.QUIET_LIMIT_NS;
-ensemble.await("a rolled-back member to be readmitted", untilNs, victim::isActiveVoter);
-ensemble.pauseClients(true);
-ensemble.await("an answer to every client", untilNs, ensemble::areClientsIdle);
-ensemble.await("members to converge", untilNs, ensemble::hasConverged);
-victim.disk().faults().onInSync();
-}
+        members.forEach(this::start);
+        long untilNs = ensemble.nowNs() + SimEnsemble.QUIET_LIMIT_NS;
+        ensemble.await("a rolled-back member to be readmitted", untilNs, victim::isActiveVoter);
+        ensemble.pauseClients(true);
+        ensemble.await("an answer to every client", untilNs, ensemble::areClientsIdle);
+        ensemble.await("members to converge", untilNs, ensemble::hasConverged);
+        victim.disk().faults().onInSync();
+    }
 
-private List<SimMember> minorityWithout(SimMember victim) {
-List<SimMember> others = new ArrayList<>(voters());
-others.remove(victim);
-List<SimMember> minority = new ArrayList<>();
-for (int count = others.size() / 2; count > 0; count--) { minority.add(others.remove(random.below(others.size()))); }
-return minority;
-}
+    private List<SimMember> minorityWithout(SimMember victim) {
+        List<SimMember> others = new ArrayList<>(voters());
+        others.remove(victim);
+        List<SimMember> minority = new ArrayList<>();
+        for (int count = others.size() / 2; count > 0; count--) {
+            minority.add(others.remove(random.below(others.size())));
+        }
+        return minority;
+    }
 
-/** Backs up a random voter's disk if the ensemble is healthy. */
+    /** Backs up a random voter's disk if the ensemble is healthy. */
     private void backUp() {
         Configuration configuration = context.invariants().configuration();
         if (configuration == null || !isHealthy()) {
@@ -110,7 +120,6 @@ return minority;
         }
     }
 
-
     private boolean isHealthy() {
         Configuration configuration = context.invariants().configuration();
         List<SimMember> voters = voters();
@@ -125,8 +134,13 @@ return minority;
         return members.stream().filter(SimMember::isActiveVoter).toList();
     }
 
+    private void stop(SimMember member) {
+        member.keepDown(true);
+        kill.accept(member);
+    }
 
-private void stop(SimMember member) { member.keepDown(true); kill.accept(member); }
-
-private void start(SimMember member) { member.keepDown(false); member.start(); }
+    private void start(SimMember member) {
+        member.keepDown(false);
+        member.start();
+    }
 }

@@ -1,18 +1,23 @@
 package dev.quorate.sim.inject;
 
-import java.util.List;
-import java.util.ArrayList;
 import dev.quorate.ensemble.zab.Configuration;
-import dev.quorate.sim.member.SimMember;
 import dev.quorate.ensemble.zab.ForcedRecoveryResult;
+import dev.quorate.sim.member.SimMember;
 import dev.quorate.sim.member.SimProcess;
+import java.util.ArrayList;
+import java.util.List;
+
 /** Damages a majority of the disks. The ensemble may stop, but must serve no wrong data. */
 public record RuinScenario(SimEnsemble ensemble, FaultInjector faults) {
     /** How long the invariants are checked after the damage. */
     private static final long RUINED_NS = 20 * SimEnsemble.SECOND_NS;
 
-/** Returns whether a forced recovery has made the ensemble serve again. */
-public boolean run() { faults.disks().damageMajority(); ensemble.runFor(RUINED_NS); return forceRecovery(); }
+    /** Returns whether a forced recovery has made the ensemble serve again. */
+    public boolean run() {
+        faults.disks().damageMajority();
+        ensemble.runFor(RUINED_NS);
+        return forceRecovery();
+    }
 
     /**
      * Requests forced recovery from all remaining members. One that has all committed transactions must proceed, and
@@ -33,12 +38,13 @@ public boolean run() { faults.disks().damageMajority(); ensemble.runFor(RUINED_N
                 .filter(member -> member.isMember() && !lost.contains(member))
                 .toList();
         asked.forEach(member -> member.recover(lost.stream().map(SimMember::id).toList(), answers::add));
-        ensemble.await(
-                "the answer to a forced recovery",
-                () -> answers.stream().anyMatch(RuinScenario::isDecided));
+        ensemble.await("the answer to a forced recovery", () -> answers.stream().anyMatch(RuinScenario::isDecided));
         if (answers.stream().noneMatch(ForcedRecoveryResult.Done.class::isInstance)) {
             // Some damaged members were repaired earlier, so a quorum exists and only needs to elect a leader.
-            ensemble.await("a leader of the remaining quorum", ensemble.nowNs() + SimEnsemble.LEADER_LIMIT_NS, ensemble::hasLeader);
+            ensemble.await(
+                    "a leader of the remaining quorum",
+                    ensemble.nowNs() + SimEnsemble.LEADER_LIMIT_NS,
+                    ensemble::hasLeader);
             return false;
         }
         ensemble.await("observers in sync", ensemble::hasConverged);
@@ -58,5 +64,4 @@ public boolean run() { faults.disks().damageMajority(); ensemble.runFor(RUINED_N
                 || (answer instanceof ForcedRecoveryResult.Refused refused
                         && refused.reason() == ForcedRecoveryResult.Reason.QUORUM_LEFT);
     }
-
 }

@@ -1,16 +1,17 @@
 package dev.quorate.sim.inject;
 
-import org.jspecify.annotations.Nullable;
-import dev.quorate.sim.check.InvariantViolation;
-import java.util.List;
 import dev.quorate.ensemble.member.Status;
 import dev.quorate.ensemble.zab.Zxid;
-import java.util.function.BooleanSupplier;
+import dev.quorate.sim.check.InvariantViolation;
 import dev.quorate.sim.client.SimClient;
-import java.util.Objects;
 import dev.quorate.sim.member.SimContext;
 import dev.quorate.sim.member.SimMember;
 import dev.quorate.sim.member.SimProcess;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The members and clients of a run, and the states that a scenario waits for once the faults have ended.
  *
@@ -23,15 +24,25 @@ public record SimEnsemble(SimContext context, List<SimMember> members, List<SimC
     /** In a quiet phase, all clients must be answered and all members must converge within this time. */
     public static final long QUIET_LIMIT_NS = 60 * SECOND_NS;
 
-long nowNs() { return context.scheduler().nowNs(); }
+    long nowNs() {
+        return context.scheduler().nowNs();
+    }
 
-public void runFor(long durationNs) { context.scheduler().runUntil(nowNs() + durationNs); }
+    public void runFor(long durationNs) {
+        context.scheduler().runUntil(nowNs() + durationNs);
+    }
 
-public void pauseClients(boolean paused) { clients.forEach(client -> client.paused(paused)); }
+    public void pauseClients(boolean paused) {
+        clients.forEach(client -> client.paused(paused));
+    }
 
-public boolean areClientsIdle() { return clients.stream().allMatch(SimClient::isIdle); }
+    public boolean areClientsIdle() {
+        return clients.stream().allMatch(SimClient::isIdle);
+    }
 
-public void await(String what, BooleanSupplier condition) { await(what, nowNs() + QUIET_LIMIT_NS, condition); }
+    public void await(String what, BooleanSupplier condition) {
+        await(what, nowNs() + QUIET_LIMIT_NS, condition);
+    }
 
     public void await(String what, long untilNs, BooleanSupplier condition) {
         while (!condition.getAsBoolean()) {
@@ -52,9 +63,7 @@ public void await(String what, BooleanSupplier condition) { await(what, nowNs() 
     }
 
     void awaitIdleAndConverged() {
-        await(
-                "members to converge",
-                () -> hasConverged() && areClientsIdle());
+        await("members to converge", () -> hasConverged() && areClientsIdle());
     }
 
     /** Waits until all members have been in sync with one leader for a second, so they have reported their sessions. */
@@ -75,8 +84,9 @@ public void await(String what, BooleanSupplier condition) { await(what, nowNs() 
     }
 
     /** Returns the established leader, or null if there is none. */
-    @Nullable SimMember leader() {
-return members.stream().filter(SimMember::isLeader).findFirst().orElse(null);
+    @Nullable
+    SimMember leader() {
+        return members.stream().filter(SimMember::isLeader).findFirst().orElse(null);
     }
 
     static long epoch(SimMember member) {
@@ -125,5 +135,4 @@ return members.stream().filter(SimMember::isLeader).findFirst().orElse(null);
         }
         return text.toString();
     }
-
 }

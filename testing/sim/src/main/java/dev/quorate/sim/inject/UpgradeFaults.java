@@ -1,6 +1,5 @@
 package dev.quorate.sim.inject;
 
-import java.util.ArrayList;
 import dev.quorate.ensemble.tree.model.ErrorCode;
 import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.ensemble.wire.MalformedPacketException;
@@ -12,6 +11,7 @@ import dev.quorate.sim.check.InvariantViolation;
 import dev.quorate.sim.kernel.SimRandom;
 import dev.quorate.sim.member.SimBuilds;
 import dev.quorate.sim.member.SimMember;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -102,8 +102,7 @@ public final class UpgradeFaults {
         return Math.clamp(level + 1, SimBuilds.OLDEST + 1, SimBuilds.NEWEST);
     }
 
-
-        /** Requests the next feature level, which must succeed if and only if all members support it. */
+    /** Requests the next feature level, which must succeed if and only if all members support it. */
     void checkRaise(SimEnsemble ensemble) {
         SimMember leader = ensemble.leader();
         Configuration before = ensemble.context().invariants().configuration();
@@ -118,7 +117,7 @@ public final class UpgradeFaults {
         ensemble.await("members to converge", ensemble::hasConverged);
     }
 
-private void checkAnswer(Configuration before, int requested, Outcome outcome) {
+    private void checkAnswer(Configuration before, int requested, Outcome outcome) {
         boolean refused = outcome instanceof Outcome.Failed failed
                 && failed.error()
                         == (before.level() < requested ? ErrorCode.NEW_CONFIG_NO_QUORUM : ErrorCode.BAD_ARGUMENTS);

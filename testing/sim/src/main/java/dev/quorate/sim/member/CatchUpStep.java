@@ -25,6 +25,9 @@ public enum CatchUpStep {
         /** Called on the member's loop. */
         void onStep(CatchUpStep step);
 
+        /** The member has stored its leader's epoch as the current one. */
+        default void onEpochAdopted() {}
+
         /** Returns how long the member takes to link the snapshot that it has just read. */
         default long linkingNs() {
             return 0;

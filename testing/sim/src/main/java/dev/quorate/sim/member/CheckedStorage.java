@@ -263,6 +263,9 @@ final class CheckedStorage implements Storage {
         public void onEpochsSaved(long generation) {
             long[] saved = epochs.remove();
             ledger.epochsSaved(saved[0], saved[1]);
+            if (saved[0] == saved[1]) {
+                process.onEpochAdopted();
+            }
             member.onEpochsSaved(generation);
         }
 

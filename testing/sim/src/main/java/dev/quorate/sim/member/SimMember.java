@@ -184,9 +184,11 @@ public final class SimMember {
     }
 
     /** Whether it is an established leader. */
-public boolean isLeader() { return process != null && isInSync() && process.status().peer().role() == PeerView.RoleName.LEADING; }
+    public boolean isLeader() {
+        return process != null && isInSync() && process.status().peer().role() == PeerView.RoleName.LEADING;
+    }
 
-/** Whether it is in sync and a voter in both the committed and its own configuration. */
+    /** Whether it is in sync and a voter in both the committed and its own configuration. */
     public boolean isActiveVoter() {
         if (process == null || !isInSync() || !isCommittedVoter()) {
             return false;

@@ -307,6 +307,10 @@ public final class SimProcess implements NetworkHost {
         owner.catchUpObserver().onStep(step);
     }
 
+    void onEpochAdopted() {
+        owner.catchUpObserver().onEpochAdopted();
+    }
+
     /** Continues a load after the time that linking its snapshot takes. */
     void afterLinking(Runnable proceed) {
         long delayNs = owner.catchUpObserver().linkingNs();

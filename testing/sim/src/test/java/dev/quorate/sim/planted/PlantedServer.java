@@ -19,6 +19,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
@@ -105,9 +106,9 @@ final class PlantedServer {
         }
     }
 
-    /** Runs seeds until one fails and returns the simulator's output. */
-    String search(long from, long to, int seconds) throws IOException {
-        return simulate("--seeds", from + ".." + to, "--seconds", Integer.toString(seconds), "--no-shrink");
+    /** Returns the simulator's lines as it prints them. Closing the stream stops it. */
+    Stream<String> startSimulator(String... arguments) throws IOException {
+        return start(Simulate.class, arguments);
     }
 
     String simulate(String... arguments) throws IOException {
@@ -118,8 +119,14 @@ final class PlantedServer {
         return run(Explore.class, arguments);
     }
 
-    /** Runs a command and returns its output. The runs are too short to benefit from the C2 compiler. */
     private String run(Class<?> main, String... arguments) throws IOException {
+        try (Stream<String> lines = start(main, arguments)) {
+            return lines.collect(Collectors.joining("\n", "", "\n"));
+        }
+    }
+
+    /** The runs are too short to benefit from the C2 compiler. */
+    private Stream<String> start(Class<?> main, String... arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
@@ -134,10 +141,6 @@ final class PlantedServer {
                 main.getName()));
         command.addAll(List.of(arguments));
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        try (InputStream printed = process.getInputStream()) {
-            return new String(printed.readAllBytes(), StandardCharsets.UTF_8);
-        } finally {
-            process.destroyForcibly();
-        }
+        return process.inputReader(StandardCharsets.UTF_8).lines().onClose(process::destroyForcibly);
     }
 }
