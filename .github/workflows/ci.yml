@@ -13,7 +13,11 @@ env:
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        phase: [lint, site, modules, e2e, kubernetes]
     steps:
       - uses: actions/checkout@v5
         with:
@@ -27,10 +31,10 @@ jobs:
       - uses: actions/cache@v4
         with:
           path: ~/.cache/quorate
-          key: releases-${{ hashFiles('.ci/build-releases') }}
-      - run: .ci/run
+          key: releases-${{ matrix.phase }}-${{ hashFiles('.ci/build-releases') }}
+      - run: .ci/run --phase ${{ matrix.phase }}
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: reports
+          name: reports-${{ matrix.phase }}
           path: "**/target/surefire-reports"
