@@ -33,8 +33,10 @@ jobs:
           path: ~/.cache/quorate
           key: releases-${{ matrix.phase }}-${{ hashFiles('.ci/build-releases') }}
       - run: .ci/run --phase ${{ matrix.phase }}
-      - if: failure()
+      - if: failure() || cancelled()
         uses: actions/upload-artifact@v4
         with:
           name: reports-${{ matrix.phase }}
-          path: "**/target/surefire-reports"
+          path: |
+            **/target/surefire-reports
+            /tmp/quorate-ci.*
