@@ -22,6 +22,14 @@ updates:
     ignore:
       - dependency-name: vue
       - dependency-name: uplot
+  - package-ecosystem: npm
+    directory: /dist/site
+    schedule:
+      interval: weekly
+  - package-ecosystem: pip
+    directory: /dist/site
+    schedule:
+      interval: weekly
   - package-ecosystem: gomod
     directory: /e2e/src/test/porcupine
     schedule:
