@@ -17,7 +17,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ScriptHelpTest {
     static List<String> scripts() throws IOException {
         try (var files = Files.list(Path.of("../bin"))) {
-            return files.filter(Files::isRegularFile).map(file -> file.getFileName().toString()).toList();
+            return files.filter(Files::isRegularFile)
+                    .map(file -> file.getFileName().toString())
+                    .toList();
         }
     }
 

@@ -37,8 +37,7 @@ class PublicSurfaceTest {
 
     @BeforeEach
     void readList() throws IOException {
-        String[] sections =
-                Files.readString(Path.of("public-surface.txt")).split("(?m)^(?=\\[)");
+        String[] sections = Files.readString(Path.of("public-surface.txt")).split("(?m)^(?=\\[)");
         for (int i = 1; i < sections.length; i++) {
             List<String> lines =
                     sections[i].lines().filter(line -> !line.isBlank()).toList();
