@@ -87,11 +87,12 @@
     <jib.version>0.28.1</jib.version>
     <cyclonedx.version>2.9.3</cyclonedx.version>
     <!-- Build tools -->
+    <jilt.version>1.9.1</jilt.version>
     <errorprone.version>2.50.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <spotless.version>3.11.0</spotless.version>
     <palantir.version>2.103.0</palantir.version>
-    <errorprone.options>-XepDisableWarningsInGeneratedCode -Xep:MissingBraces:ERROR -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:HandleTestAssertionLibraries=true -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:StringSplitter:OFF -Xep:ArrayRecordComponent:OFF -Xep:DoNotCallSuggester:OFF -Xep:UnnamedVariable:OFF</errorprone.options>
+    <errorprone.options>-XepExcludedPaths:.*/target/generated-sources/.* -Xep:MissingBraces:ERROR -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:HandleTestAssertionLibraries=true -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:StringSplitter:OFF -Xep:ArrayRecordComponent:OFF -Xep:DoNotCallSuggester:OFF -Xep:UnnamedVariable:OFF</errorprone.options>
     <!-- The tier, as a JUnit tag expression. See docs/internals/testing.md. -->
     <test.tier>!integration &amp; !full</test.tier>
     <!-- Whether tests run their long forms. -->

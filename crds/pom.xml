@@ -21,9 +21,33 @@
       <artifactId>generator-annotations</artifactId>
     </dependency>
     <dependency>
+      <!-- Generates the builders. They need no library at run time. -->
+      <groupId>cc.jilt</groupId>
+      <artifactId>jilt</artifactId>
+      <version>${jilt.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
       <groupId>io.fabric8</groupId>
       <artifactId>crd-generator-api-v2</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <configuration>
+          <annotationProcessorPaths combine.children="append">
+            <path>
+              <groupId>cc.jilt</groupId>
+              <artifactId>jilt</artifactId>
+              <version>${jilt.version}</version>
+            </path>
+          </annotationProcessorPaths>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>

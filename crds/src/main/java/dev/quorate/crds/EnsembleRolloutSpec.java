@@ -9,10 +9,12 @@ import io.fabric8.generator.annotation.ValidationRule;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.jilt.Builder;
 
 /** The image of a fleet of Ensembles, and the order in which they take it. */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
+@Builder(factoryMethod = "empty", toBuilder = "from")
 public record EnsembleRolloutSpec(
         @JsonPropertyDescription("The server image of all Ensembles that name this rollout. A change starts at the "
                 + "first wave, and returns unfinished updates to their previous image.")
@@ -97,7 +99,7 @@ public record EnsembleRolloutSpec(
 
     /** Returns a builder that starts with this spec's fields. */
     public EnsembleRolloutSpecBuilder toBuilder() {
-        return new EnsembleRolloutSpecBuilder(this);
+        return EnsembleRolloutSpecBuilder.from(this);
     }
 
     /** Returns the waves, followed by the one for the Ensembles that none selects. */

@@ -8,6 +8,7 @@ import io.fabric8.generator.annotation.ValidationRule;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jilt.Builder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
         value =
                 "!(has(self.tenants) && has(self.config) && 'skipACL' in self.config && self.config['skipACL'] == 'yes')",
         message = "tenants must not be combined with config.skipACL, which lets every client use all data")
+@Builder(factoryMethod = "empty", toBuilder = "from")
 public record EnsembleSpec(
         @JsonPropertyDescription("The number of members. The largest odd number of them, up to maxVoters, are voters. "
                 + "The rest are observers, which serve clients but do not vote. The ensemble is available while a "
@@ -336,7 +338,7 @@ public record EnsembleSpec(
 
     /** Returns a builder that starts with this spec's fields. */
     public EnsembleSpecBuilder toBuilder() {
-        return new EnsembleSpecBuilder(this);
+        return EnsembleSpecBuilder.from(this);
     }
 
     /** Returns the number of voters: the largest odd number up to {@code replicas} and {@code maxVoters}. */

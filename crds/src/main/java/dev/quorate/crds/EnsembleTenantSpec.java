@@ -6,11 +6,13 @@ import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.fabric8.generator.annotation.Default;
 import io.fabric8.generator.annotation.Required;
 import io.fabric8.generator.annotation.ValidationRule;
+import org.jilt.Builder;
 import org.jspecify.annotations.Nullable;
 
 /** An application's request for a subtree of a shared Ensemble. */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
+@Builder(factoryMethod = "empty", toBuilder = "from")
 public record EnsembleTenantSpec(
         @JsonPropertyDescription("The Ensemble, as NAMESPACE/NAME. Its spec.tenants.namespaces must list this "
                 + "resource's namespace. The field cannot be changed.")
@@ -64,6 +66,6 @@ public record EnsembleTenantSpec(
 
     /** Returns a builder that starts with this spec's fields. */
     public EnsembleTenantSpecBuilder toBuilder() {
-        return new EnsembleTenantSpecBuilder(this);
+        return EnsembleTenantSpecBuilder.from(this);
     }
 }

@@ -10,6 +10,7 @@ import io.fabric8.kubernetes.api.model.Toleration;
 import io.fabric8.kubernetes.api.model.TopologySpreadConstraint;
 import java.util.List;
 import java.util.Map;
+import org.jilt.Builder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
+@Builder(factoryMethod = "empty", toBuilder = "from")
 public record PodTemplate(
         @JsonPropertyDescription("Additional labels for the Pods.") @Nullable
         Map<String, String> labels,
@@ -213,6 +215,6 @@ public record PodTemplate(
 
     /** Returns a builder that starts with this template's fields. */
     public PodTemplateBuilder toBuilder() {
-        return new PodTemplateBuilder(this);
+        return PodTemplateBuilder.from(this);
     }
 }

@@ -10,11 +10,13 @@ import io.fabric8.kubernetes.api.model.LabelSelector;
 import io.fabric8.kubernetes.api.model.LabelSelectorRequirement;
 import java.util.List;
 import java.util.Map;
+import org.jilt.Builder;
 import org.jspecify.annotations.Nullable;
 
 /** A group of Ensembles that a rollout updates before the next group. */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
+@Builder(factoryMethod = "empty", toBuilder = "from")
 public record RolloutWave(
         @JsonPropertyDescription("The name of the wave.")
         @Required
@@ -68,7 +70,7 @@ public record RolloutWave(
 
     /** Returns a builder that starts with this wave's fields. */
     public RolloutWaveBuilder toBuilder() {
-        return new RolloutWaveBuilder(this);
+        return RolloutWaveBuilder.from(this);
     }
 
     boolean selects(String namespace, Map<String, String> labels) {

@@ -7,11 +7,13 @@ import io.fabric8.generator.annotation.Max;
 import io.fabric8.generator.annotation.Min;
 import java.util.List;
 import java.util.Map;
+import org.jilt.Builder;
 import org.jspecify.annotations.Nullable;
 
 /** The type and the metadata of a Service for clients. */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
+@Builder(factoryMethod = "empty", toBuilder = "from")
 public record ServiceTemplate(
         @JsonPropertyDescription("The Service's type. If omitted, it is ClusterIP.") @Nullable
         Type type,
@@ -86,7 +88,7 @@ public record ServiceTemplate(
 
     /** Returns a builder that starts with this template's fields. */
     public ServiceTemplateBuilder toBuilder() {
-        return new ServiceTemplateBuilder(this);
+        return ServiceTemplateBuilder.from(this);
     }
 
     /** Whether clients outside the cluster can reach the Service. */

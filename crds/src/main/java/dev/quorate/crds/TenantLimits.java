@@ -4,11 +4,13 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.fabric8.generator.annotation.Min;
+import org.jilt.Builder;
 import org.jspecify.annotations.Nullable;
 
 /** The limits of one tenant. Each is null if it is not set. */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
+@Builder(factoryMethod = "empty", toBuilder = "from")
 public record TenantLimits(
         @JsonPropertyDescription("The number of znodes in the subtree, including its root.") @Min(1) @Nullable
         Long znodes,
@@ -34,6 +36,6 @@ public record TenantLimits(
 
     /** Returns a builder that starts with these limits. */
     public TenantLimitsBuilder toBuilder() {
-        return new TenantLimitsBuilder(this);
+        return TenantLimitsBuilder.from(this);
     }
 }

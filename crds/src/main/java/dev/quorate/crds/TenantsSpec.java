@@ -7,11 +7,13 @@ import io.fabric8.generator.annotation.Default;
 import io.fabric8.generator.annotation.Required;
 import io.fabric8.generator.annotation.ValidationRule;
 import java.util.List;
+import org.jilt.Builder;
 import org.jspecify.annotations.Nullable;
 
 /** Which namespaces may have {@link EnsembleTenant}s of an Ensemble, and how much each tenant may use. */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
+@Builder(factoryMethod = "empty", toBuilder = "from")
 public record TenantsSpec(
         @JsonPropertyDescription(
                 "The namespaces that may have tenants. Removing one revokes the access of its "
@@ -47,6 +49,6 @@ public record TenantsSpec(
 
     /** Returns a builder that starts with this spec's fields. */
     public TenantsSpecBuilder toBuilder() {
-        return new TenantsSpecBuilder(this);
+        return TenantsSpecBuilder.from(this);
     }
 }

@@ -115,14 +115,13 @@ final class DeclaredSurface {
         }
     }
 
-    /** Returns the public classes of the {@code crds} jar, including nested ones. */
+    /** Returns the public classes of the {@code crds} jar, including nested and generated ones. */
     static List<Class<?>> crdsClasses() throws IOException, ClassNotFoundException {
         List<Class<?>> classes = new ArrayList<>();
-        for (Path source : files("crds/src/main/java/dev/quorate/crds")) {
-            String name = source.getFileName().toString().replace(".java", "");
-            if (!name.equals("package-info")) {
-                classes.addAll(List.of(Class.forName(Ensemble.class.getPackageName() + "." + name)
-                        .getNestMembers()));
+        for (Path file : files("crds/target/classes/dev/quorate/crds")) {
+            String name = file.getFileName().toString();
+            if (name.endsWith(".class")) {
+                classes.add(Class.forName(Ensemble.class.getPackageName() + "." + name.replace(".class", "")));
             }
         }
         return classes.stream()
