@@ -66,7 +66,8 @@ final class Broadcast implements LeaderPhase.Established {
     boolean propose(List<Payload> payloads, long timeMs) {
         History history = context.history();
         long counter = Zxid.epoch(history.lastZxid()) == epoch ? Zxid.counter(history.lastZxid()) : 0;
-        if (counter + payloads.size() > context.settings().maxCounter()) {
+        // Any batch fits a real epoch. With a lowered limit, refusing the first would start new epochs without end.
+        if (counter > 0 && counter + payloads.size() > context.settings().maxCounter()) {
             return false;
         }
         long entryTimeMs = history.nextTimeMs(timeMs);

@@ -208,6 +208,14 @@ class HandOverRulesTest {
     }
 
     @Test
+    void firstBatchOfAnEpochIsProposedWhateverItsSize() {
+        Rig rig = Rig.bootstrapped(Rig.SETTINGS.withMaxCounter(3), 3, 1, 1, E1)
+                .activate(2)
+                .submit(4);
+        assertThat(rig.sentTo(2)).singleElement().isInstanceOf(Message.Propose.class);
+    }
+
+    @Test
     void exhaustedCounterStartsANewEpochWithoutAnElection() {
         Rig rig = Rig.bootstrapped(Rig.SETTINGS.withMaxCounter(3), 3, 1, 1, E1)
                 .activate(2)
