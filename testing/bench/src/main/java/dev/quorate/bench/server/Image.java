@@ -20,9 +20,6 @@ import java.util.stream.Stream;
  * @param entryPoint the image's command, with the paths of the image
  */
 public record Image(Path root, List<String> entryPoint) {
-    /** The runtime, the jars and the data directory follow the layers of the base image. */
-    private static final int OWN_LAYERS = 3;
-
     /** Stages the image of this checkout, with or without its ahead-of-time cache. */
     public static Image build(String classPath, boolean cache) throws IOException {
         Path work = Build.temporaryDirectory("image");
@@ -44,7 +41,8 @@ public record Image(Path root, List<String> entryPoint) {
                 json.readTree(work.resolve("manifest.json").toFile()).path(0);
         Path root = Files.createDirectory(work.resolve("root"));
         JsonNode layers = manifest.path("Layers");
-        for (int i = Math.max(0, layers.size() - OWN_LAYERS); i < layers.size(); i++) {
+        // The Java runtime is the lowest of Quorate's layers, which share no file. The base is not needed.
+        for (int i = layers.size() - 1; i >= 0 && !Files.exists(root.resolve("opt/java/bin/java")); i--) {
             extract(work.resolve(layers.get(i).asText()), root);
         }
         var entryPoint = new ArrayList<String>();
