@@ -8,14 +8,17 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests when {@code bin/kubectl-quorate} writes and uses its class archive. A script stands in for the JVM. */
+/** Tests how {@code bin/kubectl-quorate} finds its classes and their archive. A script stands in for the JVM. */
 @Tag("integration")
 @NeedsLinux
 class PluginScriptTest {
@@ -74,6 +77,18 @@ class PluginScriptTest {
                 .endsWith("Main ls zk /\n")
                 .hasLineCount(1)
                 .doesNotContain(WRITES, USES);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"admin-api", "crds", "ensemble", "operator", "cli", "cli/console"})
+    void checkoutWarnsOfAModuleThatIsNewerThanTheBuild(String module) throws Exception {
+        Path target = Files.createDirectories(root.resolve("cli/target"));
+        Files.move(root.resolve("lib/cli"), target.resolve("lib"));
+        Files.setLastModifiedTime(Files.createFile(target.resolve("cli-1.0.jar")), FileTime.fromMillis(0));
+        assertThat(run(0, "--help")).doesNotContain("newer than the build");
+
+        Files.createDirectories(root.resolve(module).resolve("src/main"));
+        assertThat(run(0, "--help")).contains("newer than the build");
     }
 
     private String run(int exitCode, String... args) throws IOException, InterruptedException {
