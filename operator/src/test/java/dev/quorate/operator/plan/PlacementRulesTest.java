@@ -70,6 +70,24 @@ class PlacementRulesTest {
     }
 
     @Test
+    void memberThatLosesItsPvcIsReplacedBeforeOneThatNeedsAnEviction() {
+        ModelAntiAffinity.removeExemptions(pod(2));
+        cluster.replace.add(2);
+        operator.roundsWithout("unblock-placement");
+        assertThat(cluster.runs(4)).isFalse();
+
+        cluster.pvcDeleted(3);
+        for (int round = 0; round < 80; round++) {
+            operator.round();
+            cluster.settle();
+            if (cluster.voters.contains(3)) {
+                assertThat(cluster.serving()).containsExactly(1, 2, 3);
+            }
+        }
+        assertOnePerZone(1, 5, 6);
+    }
+
+    @Test
     void oldPodOnALostNodeIsRemovedWithoutRestartingItsMember() {
         createdByOlderOperator();
         cluster.nodeFails(2);

@@ -146,7 +146,7 @@ public final class Replacements {
     /**
      * Selects the next serving member to replace, the leader last. A replacement starts when all other members are
      * Ready and, unless it is urgent, a maintenance window is open. Once the new member exists, the replacement
-     * continues regardless.
+     * continues without these conditions.
      */
     private static Optional<Integer> next(ObservedState observed, Membership membership) {
         boolean begun = membership.running().size() > observed.spec().replicas();
@@ -154,11 +154,20 @@ public final class Replacements {
                 .filter(id -> observed.serves(id)
                         && isRequested(observed, id)
                         && (begun || mayBegin(observed, membership, id)))
-                .min(Comparator.<Integer>comparingInt(
+                .min(Comparator.<Integer>comparingInt(id -> needsRefusedEviction(observed, membership, id) ? 1 : 0)
+                        .thenComparingInt(
                                 id -> successor(observed, membership, id).isPresent() ? 0 : 1)
                         .thenComparingInt(id -> MemberContacts.isLeader(observed, id) ? 1 : 0)
                         .thenComparingInt(id -> membership.voters().contains(id) ? 1 : 0)
                         .thenComparing(Comparator.reverseOrder()));
+    }
+
+    /** The budget refuses that eviction until the voter whose PVC is being deleted has been replaced. */
+    private static boolean needsRefusedEviction(ObservedState observed, Membership membership, int id) {
+        ObservedPod pod = observed.pods().get(id);
+        return pod != null
+                && pod.origin().placement().repelsSuccessor()
+                && ScaleRules.allowsNoEviction(observed, membership);
     }
 
     private static boolean mayBegin(ObservedState observed, Membership membership, int id) {

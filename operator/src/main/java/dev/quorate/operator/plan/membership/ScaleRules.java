@@ -139,7 +139,7 @@ public final class ScaleRules {
     }
 
     /** A Pod that repels its successor is an exception, because only its eviction lets the replacement start. */
-    private static boolean allowsNoEviction(ObservedState observed, Membership membership) {
+    static boolean allowsNoEviction(ObservedState observed, Membership membership) {
         List<ObservedPod> losing = membership.voters().stream()
                 .filter(observed::losesVolume)
                 .flatMap(id -> Stream.ofNullable(observed.pods().get(id)))
