@@ -35,21 +35,21 @@ final class ForcedRecoveryRequests {
     private final Storage storage;
     private final List<Request> requests = new ArrayList<>();
 
-    private record Request(List<Integer> lost, CompletableFuture<ForcedRecoveryResult> answer) {}
+    private record Request(List<Integer> lost, long requestedMs, CompletableFuture<ForcedRecoveryResult> answer) {}
 
     ForcedRecoveryRequests(Storage storage) {
         this.storage = storage;
     }
 
     /** @param answer receives the result; if the caller completes it first, the request is dropped */
-    void add(List<Integer> lost, CompletableFuture<ForcedRecoveryResult> answer) {
-        requests.add(new Request(lost, answer));
+    void add(List<Integer> lost, long nowMs, CompletableFuture<ForcedRecoveryResult> answer) {
+        requests.add(new Request(lost, nowMs, answer));
     }
 
     void tick(Peer peer, long wallMs, Consumer<Event> step) {
         requests.removeIf(request -> request.answer().isDone());
         for (Request request : List.copyOf(requests)) {
-            switch (evaluate(peer, request.lost())) {
+            switch (evaluate(peer, request.lost(), request.requestedMs())) {
                 case ForcedRecoveryResult.Undecided unused -> {
                     // Evaluate it again on the next tick.
                 }
@@ -72,15 +72,15 @@ final class ForcedRecoveryRequests {
     }
 
     /** A member without data may have quarantined data. That is used only if no other member can be recovered. */
-    private ForcedRecoveryResult evaluate(Peer peer, List<Integer> lost) {
+    private ForcedRecoveryResult evaluate(Peer peer, List<Integer> lost, long requestedMs) {
         QuarantinedData quarantined = storage.quarantinedData();
         if (quarantined == null || peer.view().inSync()) {
-            return peer.evaluateForcedRecovery(lost);
+            return peer.evaluateForcedRecovery(lost, requestedMs);
         }
         if (quarantined.damage() != null) {
             return new ForcedRecoveryResult.Refused(ForcedRecoveryResult.Reason.DAMAGED, quarantined.damage());
         }
-        return peer.evaluateRecoveryFromQuarantine(lost);
+        return peer.evaluateRecoveryFromQuarantine(lost, requestedMs);
     }
 
     private static Payload payload(Configuration next) {

@@ -241,7 +241,7 @@ public final class Member implements Loop.Handler {
      * @param answer receives the result; completing it from outside cancels a recovery that has not started
      */
     public void recover(List<Integer> lost, CompletableFuture<ForcedRecoveryResult> answer) {
-        forcedRecovery.add(lost, answer);
+        forcedRecovery.add(lost, context.clock().monotonicMs(), answer);
     }
 
     /** Returns the protocol's part of the {@link #status}. */

@@ -4,6 +4,7 @@ import dev.quorate.ensemble.zab.ForcedRecoveryResult.Reason;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +16,12 @@ import org.jspecify.annotations.Nullable;
  * concurrent requests cannot recover two members. An observer qualifies too, because its data came from a quorum.
  */
 final class ForcedRecovery {
+    /** A ballot that arrives this long after a request is taken to be newer than the request. */
+    private static final long BALLOT_TRANSIT_MS = 500;
+
+    /** With a longer heartbeat interval, a request could time out before the next ballot. */
+    private static final long MAX_AWAITED_HEARTBEAT_MS = 3_000;
+
     private final Context context;
     private final List<Integer> lost;
     private final List<Integer> heard;
@@ -91,7 +98,7 @@ final class ForcedRecovery {
         return new ForcedRecoveryResult.Refused(reason, error);
     }
 
-    ForcedRecoveryResult decide() {
+    ForcedRecoveryResult decide(long requestedMs) {
         List<Integer> alive = lost.stream().filter(this::isAlive).toList();
         if (!alive.isEmpty()) {
             return refused(
@@ -118,7 +125,7 @@ final class ForcedRecovery {
                     "Members " + MemberIds.numbers(missing) + " are not connected to this member and may"
                             + " have newer data. Start them, or declare them lost");
         }
-        return compareHistories(survivors);
+        return compareHistories(survivors, requestedMs);
     }
 
     /** Returns whether a member that was declared lost is connected. Another disk under its id does not count. */
@@ -139,7 +146,7 @@ final class ForcedRecovery {
                 : !lost.contains(id) && !hasOtherDisk(id, incarnation);
     }
 
-    private ForcedRecoveryResult compareHistories(List<ConfigMember> survivors) {
+    private ForcedRecoveryResult compareHistories(List<ConfigMember> survivors, long requestedMs) {
         Vote own = context.epochs().ownVote();
         for (ConfigMember member : survivors) {
             Message.Ballot ballot = ballots.get(member.id());
@@ -156,7 +163,19 @@ final class ForcedRecovery {
                                 + " declare it lost");
             }
         }
-        return new ForcedRecoveryResult.Possible(recoveredConfiguration(survivors));
+        return survivors.stream().anyMatch(member -> awaitsBallot(member.id(), requestedMs))
+                ? new ForcedRecoveryResult.Undecided()
+                : new ForcedRecoveryResult.Possible(recoveredConfiguration(survivors));
+    }
+
+    /**
+     * A survivor may have followed a lost member since its last ballot, and then fallen silent. One that still responds
+     * has renewed or withdrawn that ballot.
+     */
+    private boolean awaitsBallot(int id, long requestedMs) {
+        Link link = Objects.requireNonNull(context.links().get(id));
+        return link.heardMs() - requestedMs <= BALLOT_TRANSIT_MS
+                && context.settings().heartbeatMs() <= MAX_AWAITED_HEARTBEAT_MS;
     }
 
     private Configuration recoveredConfiguration(List<ConfigMember> survivors) {

@@ -154,13 +154,13 @@ final class Looking implements Role {
     }
 
     @Override
-    public ForcedRecoveryResult evaluateForcedRecovery(List<Integer> lost) {
+    public ForcedRecoveryResult evaluateForcedRecovery(List<Integer> lost, long requestedMs) {
         ForcedRecoveryResult refusal = ForcedRecovery.checkEligibility(context);
         if (refusal != null) {
             return refusal;
         }
         return hasWaitedForLeader()
-                ? new ForcedRecovery(context, lost, heard(), ballots).decide()
+                ? new ForcedRecovery(context, lost, heard(), ballots).decide(requestedMs)
                 : new ForcedRecoveryResult.Undecided();
     }
 

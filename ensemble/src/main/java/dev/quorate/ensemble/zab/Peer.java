@@ -203,8 +203,9 @@ public final class Peer {
      * Decides whether this member may force a recovery from its own data. Changes no state.
      *
      * @param lost ids of the members that are declared permanently lost
+     * @param requestedMs when they were declared lost, on the clock of {@link #step}
      */
-    public ForcedRecoveryResult evaluateForcedRecovery(List<Integer> lost) {
+    public ForcedRecoveryResult evaluateForcedRecovery(List<Integer> lost, long requestedMs) {
         Configuration present = context.configuration();
         if (!role.isInSync() && isOutvoted()) {
             return new ForcedRecoveryResult.Refused(
@@ -216,7 +217,7 @@ public final class Peer {
             return role.name() == PeerView.RoleName.STOPPED || role.name() == PeerView.RoleName.BOOTSTRAPPING
                     ? new ForcedRecoveryResult.Refused(
                             ForcedRecoveryResult.Reason.DAMAGED, "This member has no data to recover from")
-                    : role.evaluateForcedRecovery(lost);
+                    : role.evaluateForcedRecovery(lost, requestedMs);
         }
         return !isServing() || lost.stream().anyMatch(id -> present.member(id) != null)
                 ? new ForcedRecoveryResult.Refused(
@@ -239,11 +240,11 @@ public final class Peer {
      * interrupted resynchronization has left some log entries. After that, any connected voter with its original disk
      * takes precedence, however old its data is.
      */
-    public ForcedRecoveryResult evaluateRecoveryFromQuarantine(List<Integer> lost) {
+    public ForcedRecoveryResult evaluateRecoveryFromQuarantine(List<Integer> lost, long requestedMs) {
         if (context.epochs().current() == 0) {
             return evaluateRestore();
         }
-        ForcedRecoveryResult result = evaluateForcedRecovery(lost);
+        ForcedRecoveryResult result = evaluateForcedRecovery(lost, requestedMs);
         List<Integer> voters = context.links().all().stream()
                 .filter(context.membership()::isVoter)
                 .map(Link::peer)

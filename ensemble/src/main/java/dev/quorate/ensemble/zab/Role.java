@@ -82,7 +82,7 @@ interface Role {
     }
 
     /** See {@link Peer#evaluateForcedRecovery}. */
-    default ForcedRecoveryResult evaluateForcedRecovery(List<Integer> lost) {
+    default ForcedRecoveryResult evaluateForcedRecovery(List<Integer> lost, long requestedMs) {
         return new ForcedRecoveryResult.Undecided();
     }
 

@@ -74,7 +74,7 @@ class OutvotedRulesTest {
 
     @Test
     void forcedRecoveryIsRefused() {
-        assertThat(member().step(SELF_OUTVOTED).fenced(END).peer.evaluateForcedRecovery(List.of(2, 3)))
+        assertThat(member().step(SELF_OUTVOTED).fenced(END).peer.evaluateForcedRecovery(List.of(2, 3), 0))
                 .isInstanceOfSatisfying(
                         ForcedRecoveryResult.Refused.class,
                         refused -> assertThat(refused.toString()).contains("quorate.onDivergence=alarm"));

@@ -65,7 +65,7 @@ class RecoveryRulesTest {
     }
 
     private static void assertRefused(Rig rig, Reason reason, String message, Integer... lost) {
-        assertThat(rig.peer.evaluateForcedRecovery(List.of(lost)))
+        assertThat(rig.peer.evaluateForcedRecovery(List.of(lost), 0))
                 .isInstanceOfSatisfying(ForcedRecoveryResult.Refused.class, refused -> {
                     assertThat(refused.reason()).isEqualTo(reason);
                     assertThat(refused.error()).contains(message);
@@ -75,7 +75,7 @@ class RecoveryRulesTest {
     @Test
     void recoveredMemberIsTheOnlyVoterAndSurvivorsBecomeObservers() {
         Rig rig = hears(leaderless(voters(5)), 4, E1 - 1);
-        assertThat(rig.peer.evaluateForcedRecovery(List.of(2, 3, 5)))
+        assertThat(rig.peer.evaluateForcedRecovery(List.of(2, 3, 5), 0))
                 .isEqualTo(new ForcedRecoveryResult.Possible(
                         new Configuration(Zxid.of(1, 1), 1, 5, List.of(voter(1), observer(4)), null)));
     }
@@ -83,17 +83,34 @@ class RecoveryRulesTest {
     @Test
     void recoveryIsUndecidedWhileALeaderMayStillEmerge() {
         Rig rig = member(1, voters(5));
-        assertThat(rig.peer.evaluateForcedRecovery(List.of(2, 3, 5)))
+        assertThat(rig.peer.evaluateForcedRecovery(List.of(2, 3, 5), 0))
                 .as("the election has just started")
                 .isEqualTo(new ForcedRecoveryResult.Undecided());
         rig.pass(2100).linkUp(4);
-        assertThat(rig.peer.evaluateForcedRecovery(List.of(2, 3, 5)))
+        assertThat(rig.peer.evaluateForcedRecovery(List.of(2, 3, 5), 0))
                 .as("member 4 has sent no ballot")
                 .isEqualTo(new ForcedRecoveryResult.Undecided());
         rig.receive(4, new Message.Ballot(1, E1, true, 4, List.of(1)));
-        assertThat(rig.peer.evaluateForcedRecovery(List.of(2, 3, 5)))
+        assertThat(rig.peer.evaluateForcedRecovery(List.of(2, 3, 5), 0))
                 .as("member 4 may be elected")
                 .isEqualTo(new ForcedRecoveryResult.Undecided());
+    }
+
+    @Test
+    void recoveryWaitsForABallotFromAfterTheRequest() {
+        List<Integer> lost = List.of(2, 3, 5);
+        var ballot = new Message.Ballot(1, E1 - 1, false, 0, List.of(1));
+        Rig rig = leaderless(voters(5)).linkUp(4).receive(4, ballot);
+        long requestedMs = rig.nowMs;
+
+        rig.pass(100).receive(4, ballot).pass(500);
+        assertThat(rig.peer.evaluateForcedRecovery(lost, requestedMs))
+                .as("member 4 may have sent that ballot, synchronized with member 2 and lost power")
+                .isEqualTo(new ForcedRecoveryResult.Undecided());
+
+        rig.receive(4, ballot);
+        assertThat(rig.peer.evaluateForcedRecovery(lost, requestedMs))
+                .isInstanceOf(ForcedRecoveryResult.Possible.class);
     }
 
     @Test
@@ -107,7 +124,7 @@ class RecoveryRulesTest {
     void jointQuorumRemainsOnlyWithOldAndNewMajorities() {
         Configuration joint = voters(3).joint(List.of(voter(1), voter(4), voter(5)));
         Rig rig = hears(hears(leaderless(joint), 2, E1 - 1), 3, E1 - 1);
-        assertThat(rig.peer.evaluateForcedRecovery(List.of(4, 5))).isInstanceOf(ForcedRecoveryResult.Possible.class);
+        assertThat(rig.peer.evaluateForcedRecovery(List.of(4, 5), 0)).isInstanceOf(ForcedRecoveryResult.Possible.class);
         assertRefused(rig, Reason.QUORUM_LEFT, "enough for a quorum", 4);
     }
 
@@ -116,7 +133,7 @@ class RecoveryRulesTest {
         Rig rig = hears(leaderless(voters(3)), 2, E1 - 1);
         assertRefused(rig, Reason.MEMBER_ALIVE, "Members [2] are not lost", 2, 3);
         rig.linkDown(2);
-        assertThat(rig.peer.evaluateForcedRecovery(List.of(2, 3))).isInstanceOf(ForcedRecoveryResult.Possible.class);
+        assertThat(rig.peer.evaluateForcedRecovery(List.of(2, 3), 0)).isInstanceOf(ForcedRecoveryResult.Possible.class);
     }
 
     @Test
@@ -125,10 +142,10 @@ class RecoveryRulesTest {
         for (int id : new int[] {2, 3}) {
             rig.linkUp(id, 900 + id, true).receive(id, Rig.ballot(0, 0, 0));
         }
-        assertThat(rig.peer.evaluateForcedRecovery(List.of()))
+        assertThat(rig.peer.evaluateForcedRecovery(List.of(), 0))
                 .isEqualTo(new ForcedRecoveryResult.Possible(
                         new Configuration(Zxid.of(1, 1), 1, 3, List.of(voter(1), observer(2), observer(3)), null)));
-        assertThat(rig.peer.evaluateForcedRecovery(List.of(2, 3)))
+        assertThat(rig.peer.evaluateForcedRecovery(List.of(2, 3), 0))
                 .as("its old disk is lost")
                 .isInstanceOf(ForcedRecoveryResult.Possible.class);
     }
@@ -154,7 +171,7 @@ class RecoveryRulesTest {
                 .fenced(E1)
                 .pass(2100);
         other.linkUp(1).receive(1, new Message.Ballot(1, E1, false, 0, List.of(4)));
-        assertThat(other.peer.evaluateForcedRecovery(List.of(2, 3, 5)))
+        assertThat(other.peer.evaluateForcedRecovery(List.of(2, 3, 5), 0))
                 .isInstanceOf(ForcedRecoveryResult.Possible.class);
     }
 
@@ -167,7 +184,7 @@ class RecoveryRulesTest {
                             7,
                             1,
                             Stream.concat(Stream.of(self), others.stream()).toList()));
-            assertThat(rig.peer.evaluateForcedRecovery(List.of(2, 3)))
+            assertThat(rig.peer.evaluateForcedRecovery(List.of(2, 3), 0))
                     .as("%s", self)
                     .isEqualTo(new ForcedRecoveryResult.Possible(new Configuration(7, 1, 3, List.of(voter(1)), null)));
         }
@@ -232,7 +249,7 @@ class RecoveryRulesTest {
         assertThat(rig.role()).isEqualTo(RoleName.LEADING);
         assertThat(rig.peer.view().epoch()).as("no epoch is reused").isEqualTo(GENERATION_1 + 8);
         assertThat(rig.peer.view().committedZxid()).isEqualTo(zxid);
-        assertThat(rig.peer.evaluateForcedRecovery(List.of(2, 3))).isInstanceOf(ForcedRecoveryResult.Done.class);
+        assertThat(rig.peer.evaluateForcedRecovery(List.of(2, 3), 0)).isInstanceOf(ForcedRecoveryResult.Done.class);
     }
 
     @Test
@@ -359,7 +376,7 @@ class RecoveryRulesTest {
     void supersededMemberCanRecoverIfTheRecoveredMemberIsLostToo() {
         Rig rig = member(EPOCH, voters(3)).pass(2100);
         hears(rig, 3, E1 - 1);
-        assertThat(rig.peer.evaluateForcedRecovery(List.of(2))).isInstanceOf(ForcedRecoveryResult.Possible.class);
+        assertThat(rig.peer.evaluateForcedRecovery(List.of(2), 0)).isInstanceOf(ForcedRecoveryResult.Possible.class);
         rig.step(new Event.Recover(RECOVER, 5000));
         List<Entry> entries = new ArrayList<>();
         rig.all(Effect.Append.class).forEach(append -> entries.addAll(append.entries()));

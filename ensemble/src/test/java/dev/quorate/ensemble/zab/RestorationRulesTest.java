@@ -66,7 +66,7 @@ class RestorationRulesTest {
         Rig rig = new Rig(PeerSettings.defaults(1, 900), Rig.configuredMembers(3), Rig.recovered(3, 1, 0, E1))
                 .fenced(E1)
                 .pass(2100);
-        assertThat(rig.peer.evaluateRecoveryFromQuarantine(List.of(2, 3, 4)))
+        assertThat(rig.peer.evaluateRecoveryFromQuarantine(List.of(2, 3, 4), 0))
                 .isEqualTo(new ForcedRecoveryResult.Restorable());
     }
 
@@ -92,11 +92,11 @@ class RestorationRulesTest {
                 .pass(2100)
                 .linkUp(2, 902, true)
                 .receive(2, Rig.ballot(0, 0, 0));
-        assertThat(rig.peer.evaluateRecoveryFromQuarantine(List.of(3, 4)))
+        assertThat(rig.peer.evaluateRecoveryFromQuarantine(List.of(3, 4), 0))
                 .isInstanceOf(ForcedRecoveryResult.Possible.class);
         rig.linkDown(2).linkUp(2).receive(2, Rig.ballot(1, E1 - 1, 0));
-        assertThat(rig.peer.evaluateForcedRecovery(List.of(3, 4))).isInstanceOf(ForcedRecoveryResult.Possible.class);
-        assertThat(rig.peer.evaluateRecoveryFromQuarantine(List.of(3, 4)))
+        assertThat(rig.peer.evaluateForcedRecovery(List.of(3, 4), 0)).isInstanceOf(ForcedRecoveryResult.Possible.class);
+        assertThat(rig.peer.evaluateRecoveryFromQuarantine(List.of(3, 4), 0))
                 .isInstanceOfSatisfying(
                         ForcedRecoveryResult.Refused.class,
                         refused -> assertThat(refused.error()).contains("Members [2] have their own data"));
