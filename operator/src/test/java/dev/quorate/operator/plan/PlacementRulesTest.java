@@ -2,6 +2,8 @@ package dev.quorate.operator.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.crds.MaintenanceSpec;
+import dev.quorate.crds.MaintenanceWindow;
 import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.plan.membership.Replacements;
@@ -85,6 +87,19 @@ class PlacementRulesTest {
             }
         }
         assertOnePerZone(1, 5, 6);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void onlyTheMemberThatLosesItsPvcIsReplacedOutsideTheMaintenanceWindow(int id) {
+        var closed = new MaintenanceSpec("UTC", List.of(new MaintenanceWindow(null, "12:00", 1)));
+        cluster.spec = cluster.spec.toBuilder().maintenance(closed).build();
+        cluster.replace.addAll(List.of(1, 2, 3));
+        cluster.pvcDeleted(id);
+        operator.rounds();
+        operator.rounds();
+
+        assertThat(cluster.voters).hasSize(3).doesNotContain(id).isSubsetOf(1, 2, 3, 4);
     }
 
     @Test

@@ -144,9 +144,9 @@ public final class Replacements {
     }
 
     /**
-     * Selects the next serving member to replace, the leader last. A replacement starts when all other members are
-     * Ready and, unless it is urgent, a maintenance window is open. Once the new member exists, the replacement
-     * continues without these conditions.
+     * Selects the next serving member to replace: one that loses its PVC first, and the leader last. A replacement
+     * starts when all other members are Ready and, unless it is urgent, a maintenance window is open. Once the new
+     * member exists, the replacement continues without these conditions.
      */
     private static Optional<Integer> next(ObservedState observed, Membership membership) {
         boolean begun = membership.running().size() > observed.spec().replicas();
@@ -154,20 +154,26 @@ public final class Replacements {
                 .filter(id -> observed.serves(id)
                         && isRequested(observed, id)
                         && (begun || mayBegin(observed, membership, id)))
-                .min(Comparator.<Integer>comparingInt(id -> needsRefusedEviction(observed, membership, id) ? 1 : 0)
-                        .thenComparingInt(
-                                id -> successor(observed, membership, id).isPresent() ? 0 : 1)
+                .min(Comparator.<Integer>comparingInt(id -> isUnderWay(observed, membership, id) ? 0 : 1)
+                        .thenComparingInt(id -> observed.losesVolume(id) ? 0 : 1)
                         .thenComparingInt(id -> MemberContacts.isLeader(observed, id) ? 1 : 0)
                         .thenComparingInt(id -> membership.voters().contains(id) ? 1 : 0)
                         .thenComparing(Comparator.reverseOrder()));
     }
 
-    /** The budget refuses that eviction until the voter whose PVC is being deleted has been replaced. */
-    private static boolean needsRefusedEviction(ObservedState observed, Membership membership, int id) {
+    /**
+     * Whether the member has a successor that can start. One that needs the member's eviction cannot while another
+     * voter's PVC is being deleted, because the budget refuses it.
+     */
+    private static boolean isUnderWay(ObservedState observed, Membership membership, int id) {
         ObservedPod pod = observed.pods().get(id);
-        return pod != null
+        boolean blocksSuccessor = pod != null
                 && pod.origin().placement().repelsSuccessor()
                 && ScaleRules.allowsNoEviction(observed, membership);
+        return successor(observed, membership, id)
+                .map(observed.pods()::get)
+                .filter(next -> next.node() != null || !blocksSuccessor)
+                .isPresent();
     }
 
     private static boolean mayBegin(ObservedState observed, Membership membership, int id) {
