@@ -171,7 +171,7 @@ public final class Replacements {
                 && pod.origin().placement().repelsSuccessor()
                 && ScaleRules.allowsNoEviction(observed, membership);
         return successor(observed, membership, id)
-                .map(observed.pods()::get)
+                .map(next -> observed.pods().get(next))
                 .filter(next -> next.node() != null || !blocksSuccessor)
                 .isPresent();
     }
