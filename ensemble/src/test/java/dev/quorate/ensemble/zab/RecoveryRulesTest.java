@@ -114,6 +114,23 @@ class RecoveryRulesTest {
     }
 
     @Test
+    void recoveryDoesNotWaitForBallotsAboveAPeerTimeoutOf30Seconds() {
+        assertThat(recoveryRightAfterABallot(30_000)).isEqualTo(new ForcedRecoveryResult.Undecided());
+        assertThat(recoveryRightAfterABallot(31_000)).isInstanceOf(ForcedRecoveryResult.Possible.class);
+    }
+
+    private static ForcedRecoveryResult recoveryRightAfterABallot(long peerTimeoutMs) {
+        Rig rig = new Rig(
+                        Rig.SETTINGS.withPeerTimeoutMs(peerTimeoutMs),
+                        Rig.configuredMembers(3),
+                        Rig.recovered(3, 1, 1, E1),
+                        List.of(new ConfigurationAt(Zxid.of(1, 1), voters(5))))
+                .fenced(E1)
+                .pass(3 * peerTimeoutMs);
+        return hears(rig, 4, E1 - 1).peer.evaluateForcedRecovery(List.of(2, 3, 5), rig.nowMs);
+    }
+
+    @Test
     void recoveryIsRefusedWhileAQuorumMayRemain() {
         assertRefused(leaderless(voters(3)), Reason.QUORUM_LEFT, "enough for a quorum", 2);
         assertRefused(leaderless(voters(3)), Reason.QUORUM_LEFT, "enough for a quorum");

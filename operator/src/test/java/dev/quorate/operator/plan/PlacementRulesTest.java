@@ -89,6 +89,22 @@ class PlacementRulesTest {
         assertOnePerZone(1, 5, 6);
     }
 
+    @Test
+    void scheduledSuccessorIsKeptIfAnotherMemberLosesItsPvc() {
+        cluster.replace.add(2);
+        for (int round = 0; round < 20 && !cluster.runs(4); round++) {
+            operator.round();
+            cluster.settle();
+        }
+        ModelAntiAffinity.removeExemptions(pod(2));
+        assertThat(cluster.voters).containsExactly(1, 2, 3);
+
+        cluster.pvcDeleted(3);
+        operator.rounds();
+        operator.rounds();
+        assertOnePerZone(1, 4, 5);
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
     void onlyTheMemberThatLosesItsPvcIsReplacedOutsideTheMaintenanceWindow(int id) {
