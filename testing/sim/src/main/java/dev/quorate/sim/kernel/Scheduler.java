@@ -10,16 +10,10 @@ public final class Scheduler {
     private final PriorityQueue<Task> queue = new PriorityQueue<>(256);
     private long nowNs;
     private long scheduled;
-    private long executed;
 
     /** Virtual nanoseconds since the run began. */
     public long nowNs() {
         return nowNs;
-    }
-
-    /** How many tasks have run. */
-    public long executed() {
-        return executed;
     }
 
     /** Runs {@code action} in {@code delayNs} nanoseconds (0: after what is already due now). */
@@ -43,7 +37,6 @@ public final class Scheduler {
             queue.remove();
             if (!next.cancelled) {
                 nowNs = next.timeNs;
-                executed++;
                 next.action.run();
                 return true;
             }
