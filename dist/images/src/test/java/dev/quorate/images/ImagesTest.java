@@ -74,7 +74,7 @@ class ImagesTest {
 
     private static void buildReproducibly(Path output) throws Exception {
         Main.main(new String[] {
-            "--root=..",
+            "--root=../..",
             "--output=" + output,
             "--reproducible=true",
             "--base=" + System.getProperty("quorate.base"),
