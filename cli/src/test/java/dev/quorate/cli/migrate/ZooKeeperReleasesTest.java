@@ -48,6 +48,7 @@ class ZooKeeperReleasesTest {
                         Arguments.of("3.4.14", ""),
                         Arguments.of("3.5.10", ""),
                         Arguments.of("3.6.4", "gz"),
+                        Arguments.of("3.7.2", ""),
                         Arguments.of("3.8.4", ""),
                         Arguments.of("3.10.0", ""),
                         Arguments.of(ZooKeeperProcess.CURRENT, "snappy"))
