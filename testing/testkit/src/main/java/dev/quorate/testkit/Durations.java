@@ -105,7 +105,7 @@ public final class Durations {
     private static String callingTest() {
         return Stream.of(Thread.currentThread().getStackTrace())
                 .map(StackTraceElement::getClassName)
-                .filter(name -> name.endsWith("Test"))
+                .filter(name -> name.endsWith("Test") || name.endsWith("TestBase"))
                 .map(name -> name.substring(name.lastIndexOf('.') + 1))
                 .findFirst()
                 .orElse("unknown test");

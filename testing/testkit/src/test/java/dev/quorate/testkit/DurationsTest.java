@@ -40,6 +40,19 @@ class DurationsTest {
     }
 
     @Test
+    void reportOfABaseClassNamesThatClass(@TempDir Path folder) {
+        Path report = folder.resolve("durations.txt");
+        FailoverTestBase.report(report);
+        assertThat(report).content().contains("FailoverTestBase: failover");
+    }
+
+    private static final class FailoverTestBase {
+        static void report(Path report) {
+            failover(ms(120), ms(2)).reportTo(report);
+        }
+    }
+
+    @Test
     void measurementWithoutSamplesIsAnError() {
         assertThatIllegalArgumentException().isThrownBy(failover(ms(), ms(2))::isMissed);
     }
