@@ -1,6 +1,7 @@
 package dev.quorate.e2e;
 
 import com.github.dockerjava.api.DockerClient;
+import com.github.dockerjava.api.command.CreateContainerCmd;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -48,6 +49,10 @@ public final class KubernetesNodes {
     private static final long LIMIT_SECONDS = 120;
     private static final int RETRIES = 5;
     private static final Duration REACHABLE = Duration.ofSeconds(1);
+    private static final int AGENT_CPU_SHARES = 1024;
+    /** The server runs the control plane as well as Pods. */
+    private static final int SERVER_CPU_SHARES = 2 * AGENT_CPU_SHARES;
+
     private static @Nullable KubernetesNodes shared;
 
     private final Path kubeconfig;
@@ -83,7 +88,10 @@ public final class KubernetesNodes {
         var image = image();
         var token = UUID.randomUUID().toString();
         var network = Network.newNetwork();
-        var server = new K3sContainer(image).withNetwork(network).withEnv("K3S_TOKEN", token);
+        var server = new K3sContainer(image)
+                .withNetwork(network)
+                .withEnv("K3S_TOKEN", token)
+                .withCreateContainerCmdModifier(command -> shareCpu(command, SERVER_CPU_SHARES));
         server.start();
         var nodes = new KubernetesNodes(
                 Files.writeString(Path.of("target", "kubeconfig"), server.getKubeConfigYaml()), server);
@@ -104,9 +112,17 @@ public final class KubernetesNodes {
     }
 
     /**
-     * An agent node, privileged like K3sContainer. It has its own cgroup namespace, because kubelets that share one
-     * give Pods the wrong CPU shares.
+     * Keeps a node's Pods within its container's cgroup, so that each node gets its share of a busy machine.
+     * K3sContainer mounts the host's cgroups, where its Pods would outweigh all other nodes together.
      */
+    private static void shareCpu(CreateContainerCmd command, int shares) {
+        Objects.requireNonNull(command.getHostConfig())
+                .withCgroupnsMode("private")
+                .withBinds(List.of())
+                .withCpuShares(shares);
+    }
+
+    /** An agent node, privileged like K3sContainer. */
     private static GenericContainer<?> agent(
             DockerImageName image, Network network, String token, String name, String serverAddress) {
         return new GenericContainer<>(image)
@@ -114,8 +130,7 @@ public final class KubernetesNodes {
                 .withNetwork(network)
                 .withEnv("K3S_TOKEN", token)
                 .withTmpFs(Map.of("/run", "", "/var/run", ""))
-                .withCreateContainerCmdModifier(command ->
-                        Objects.requireNonNull(command.getHostConfig()).withCgroupnsMode("private"))
+                .withCreateContainerCmdModifier(command -> shareCpu(command, AGENT_CPU_SHARES))
                 .withCommand("agent", "--server", "https://" + serverAddress + ":" + API_PORT, "--node-name", name);
     }
 

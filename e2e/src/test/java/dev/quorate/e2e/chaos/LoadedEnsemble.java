@@ -23,12 +23,14 @@ import io.fabric8.kubernetes.client.dsl.PodResource;
 import io.fabric8.kubernetes.client.dsl.Resource;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import io.fabric8.kubernetes.client.informers.SharedIndexInformer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -65,6 +67,8 @@ final class LoadedEnsemble implements AutoCloseable {
     private final Map<String, InetSocketAddress> addresses = new ConcurrentHashMap<>();
     /** Looks up the members in the background, so that a slow API server does not show as a write gap. */
     private final ScheduledExecutorService memberLookup = Executors.newSingleThreadScheduledExecutor();
+    /** Listing the Pods for each lookup would take CPU time from the members, which run on the same machine. */
+    private final SharedIndexInformer<Pod> podInformer;
 
     private volatile List<InetSocketAddress> members = List.of();
     private boolean unchecked;
@@ -74,6 +78,10 @@ final class LoadedEnsemble implements AutoCloseable {
         this.cluster = cluster;
         this.client = cluster.client();
         this.name = name;
+        this.podInformer = client.pods()
+                .inNamespace(cluster.namespace())
+                .withLabel("quorate.dev/ensemble", name)
+                .runnableInformer(0);
     }
 
     /** Creates the resource, as {@code kubectl apply} does. */
@@ -91,6 +99,7 @@ final class LoadedEnsemble implements AutoCloseable {
             }
             awaitSettled(replicas);
         });
+        podInformer.run();
         var unused = memberLookup.scheduleWithFixedDelay(
                 () -> members = findMembers(), 0, LOOKUP_INTERVAL_MS, TimeUnit.MILLISECONDS);
         clients.start(load, () -> members, 1);
@@ -211,6 +220,7 @@ final class LoadedEnsemble implements AutoCloseable {
     public void close() throws InterruptedException {
         clients.close();
         memberLookup.close();
+        podInformer.close();
     }
 
     Resource<Ensemble> resource() {
@@ -326,7 +336,8 @@ final class LoadedEnsemble implements AutoCloseable {
     /** The members' client addresses, or the last known ones if the API server does not answer. */
     private List<InetSocketAddress> findMembers() {
         try {
-            List<Pod> pods = pods().stream()
+            List<Pod> pods = podInformer.getStore().list().stream()
+                    .sorted(Comparator.comparing(pod -> pod.getMetadata().getName()))
                     .filter(pod -> pod.getStatus() != null && pod.getStatus().getPodIP() != null)
                     .toList();
             List<Pod> ready = pods.stream().filter(LoadedEnsemble::isReady).toList();
