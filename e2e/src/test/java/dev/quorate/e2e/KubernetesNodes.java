@@ -48,6 +48,9 @@ public final class KubernetesNodes {
     private static final int API_PORT = 6443;
     private static final long LIMIT_SECONDS = 120;
     private static final int RETRIES = 5;
+    /** fabric8 backs off to 32 times this, and a test's watches must resume soon after an outage of the API server. */
+    private static final int WATCH_RECONNECT_MS = 100;
+
     private static final Duration REACHABLE = Duration.ofSeconds(1);
     private static final int AGENT_CPU_SHARES = 1024;
     /** The server runs the control plane as well as Pods. */
@@ -113,7 +116,7 @@ public final class KubernetesNodes {
 
     /**
      * Keeps a node's Pods within its container's cgroup, so that each node gets its share of a busy machine.
-     * K3sContainer mounts the host's cgroups, where its Pods would outweigh all other nodes together.
+     * Removes all binds: K3sContainer mounts the host's cgroups, where its Pods would outweigh all other nodes.
      */
     private static void shareCpu(CreateContainerCmd command, int shares) {
         Objects.requireNonNull(command.getHostConfig())
@@ -245,6 +248,7 @@ public final class KubernetesNodes {
         try {
             var config = Config.fromKubeconfig(Files.readString(kubeconfig));
             config.setRequestRetryBackoffLimit(RETRIES);
+            config.setWatchReconnectInterval(WATCH_RECONNECT_MS);
             return new KubernetesClientBuilder().withConfig(config).build();
         } catch (IOException unreadable) {
             throw new UncheckedIOException(unreadable);

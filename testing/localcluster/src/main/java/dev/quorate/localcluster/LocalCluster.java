@@ -34,6 +34,8 @@ public final class LocalCluster implements Cluster {
     private static final int ADMIN_PORT = 8080;
     /** The kubelet and the scenarios handle failed calls themselves. */
     private static final int OWN_RETRIES = 3;
+    /** fabric8 backs off to 32 times this, and a test's watches must resume soon after an outage of the API server. */
+    private static final int WATCH_RECONNECT_MS = 100;
 
     private static final int OPERATORS_RETRIES = Config.DEFAULT_REQUEST_RETRY_BACKOFFLIMIT;
 
@@ -61,7 +63,7 @@ public final class LocalCluster implements Cluster {
      */
     public static LocalCluster start(Path folder) throws IOException {
         var api = ApiServer.start(Files.createDirectories(folder).resolve("objects.json"));
-        var client = newClient(api, OWN_RETRIES);
+        var client = newClient(config(api, OWN_RETRIES).withWatchReconnectInterval(WATCH_RECONNECT_MS));
         for (String definition :
                 List.of(Ensemble.definitionYaml(), EnsembleRollout.definitionYaml(), EnsembleTenant.definitionYaml())) {
             client.resource(Serialization.unmarshal(definition, CustomResourceDefinition.class))
@@ -71,15 +73,20 @@ public final class LocalCluster implements Cluster {
         return new LocalCluster(api, client, Kubelet.start(client, folder, images), images);
     }
 
-    private static KubernetesClient newClient(ApiServer api, int retries) {
-        return new KubernetesClientBuilder()
-                .withConfig(new ConfigBuilder()
-                        .withAutoConfigure(false)
-                        .withMasterUrl(api.url())
-                        .withNamespace(NAMESPACE)
-                        .withRequestRetryBackoffLimit(retries)
-                        .build())
-                .build();
+    private KubernetesClient newOperatorClient() {
+        return newClient(config(api, OPERATORS_RETRIES));
+    }
+
+    private static KubernetesClient newClient(ConfigBuilder config) {
+        return new KubernetesClientBuilder().withConfig(config.build()).build();
+    }
+
+    private static ConfigBuilder config(ApiServer api, int retries) {
+        return new ConfigBuilder()
+                .withAutoConfigure(false)
+                .withMasterUrl(api.url())
+                .withNamespace(NAMESPACE)
+                .withRequestRetryBackoffLimit(retries);
     }
 
     @Override
@@ -156,13 +163,12 @@ public final class LocalCluster implements Cluster {
     /** Starts an operator that gives this build's server to an Ensemble without an image, as the chart's does. */
     public void startOperatorWithDefaultImage() {
         operator = RunningOperator.start(
-                newClient(api, OPERATORS_RETRIES),
-                Settings.forNamespaces(NAMESPACE).withServerImage(image()));
+                newOperatorClient(), Settings.forNamespaces(NAMESPACE).withServerImage(image()));
     }
 
     /** Starts an operator for these namespaces, which must exist. */
     public void startOperator(String... namespaces) {
-        operator = RunningOperator.start(newClient(api, OPERATORS_RETRIES), Settings.forNamespaces(namespaces));
+        operator = RunningOperator.start(newOperatorClient(), Settings.forNamespaces(namespaces));
     }
 
     @Override
@@ -189,7 +195,7 @@ public final class LocalCluster implements Cluster {
         stopOperator();
         var before = Settings.forNamespaces(NAMESPACE);
         operator = RunningOperator.start(
-                newClient(api, OPERATORS_RETRIES),
+                newOperatorClient(),
                 new Settings(
                         before.namespaces(),
                         before.lease(),
@@ -205,7 +211,7 @@ public final class LocalCluster implements Cluster {
 
     @Override
     public void startSecondOperator() {
-        secondOperator = RunningOperator.start(newClient(api, OPERATORS_RETRIES), Settings.forNamespaces(NAMESPACE));
+        secondOperator = RunningOperator.start(newOperatorClient(), Settings.forNamespaces(NAMESPACE));
     }
 
     @Override
