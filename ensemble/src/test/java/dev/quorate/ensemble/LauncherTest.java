@@ -79,7 +79,7 @@ class LauncherTest {
     void onlyAMemberWithSeveralCpusOptimizesEarly() throws Exception {
         var image = Files.readAllLines(Path.of("../bin/lib/compiler.options"));
         var eager = Files.readAllLines(Path.of("../bin/lib/eager-compiler.options")).stream()
-                .filter(line -> line.startsWith("-") && !line.startsWith("-XX:CompileCommand"))
+                .filter(line -> line.startsWith("-"))
                 .toList();
         assertThat(Launcher.compilerFlags(image, 2)).isNotEmpty().isEqualTo(eager);
         assertThat(Launcher.compilerFlags(image, 1)).isEmpty();

@@ -8,6 +8,7 @@ import dev.quorate.ensemble.tree.model.ZnodeState;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +54,12 @@ final class Znode {
 
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+
+    private static final int[] BLOCKS_END_BY_FLAGS = new int[BLOCK_FLAGS + 1];
+
+    static {
+        Arrays.setAll(BLOCKS_END_BY_FLAGS, Znode::sumBlocks);
+    }
 
     private Znode() {}
 
@@ -371,14 +378,18 @@ final class Znode {
         return blocksEnd(node[0] & (block - 1));
     }
 
+    /** Most accessors inline this. A branch would discard their compiled code at the first znode of another kind. */
     private static int blocksEnd(int flags) {
-        int blocks = flags & BLOCK_FLAGS;
+        return BLOCKS_END_BY_FLAGS[flags & BLOCK_FLAGS];
+    }
+
+    private static int sumBlocks(int flags) {
         return BLOCKS_AT
-                + ((blocks & CHILDREN) != 0 ? CHILDREN_BYTES : 0)
-                + ((blocks & CHANGED) != 0 ? CHANGED_BYTES : 0)
-                + ((blocks & ACCESS) != 0 ? ACCESS_BYTES : 0)
-                + ((blocks & EPHEMERAL) != 0 ? EPHEMERAL_BYTES : 0)
-                + ((blocks & TTL) != 0 ? TTL_BYTES : 0);
+                + ((flags & CHILDREN) != 0 ? CHILDREN_BYTES : 0)
+                + ((flags & CHANGED) != 0 ? CHANGED_BYTES : 0)
+                + ((flags & ACCESS) != 0 ? ACCESS_BYTES : 0)
+                + ((flags & EPHEMERAL) != 0 ? EPHEMERAL_BYTES : 0)
+                + ((flags & TTL) != 0 ? TTL_BYTES : 0);
     }
 
     private static int varintBytes(byte[] node, int at) {

@@ -258,17 +258,21 @@ final class ZnodeTable {
 
     private void reserve(int id) {
         int page = id >>> PAGE_BITS;
+        if (page >= links.length || links[page] == null) {
+            allocatePage(page);
+        }
+        limit = Math.max(limit, id + 1);
+    }
+
+    private void allocatePage(int page) {
         if (page >= links.length) {
             int pages = Math.max(page + 1, links.length * 2);
             nodes = Arrays.copyOf(nodes, pages);
             links = Arrays.copyOf(links, pages);
         }
-        if (links[page] == null) {
-            nodes[page] = new byte[PAGE_SIZE][];
-            links[page] = new int[PAGE_SIZE * LINKS];
-            Arrays.fill(links[page], NONE);
-        }
-        limit = Math.max(limit, id + 1);
+        nodes[page] = new byte[PAGE_SIZE][];
+        links[page] = new int[PAGE_SIZE * LINKS];
+        Arrays.fill(links[page], NONE);
     }
 
     private int link(int id, int which) {

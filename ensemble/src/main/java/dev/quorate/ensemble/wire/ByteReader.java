@@ -140,10 +140,15 @@ final class ByteReader {
         return acl;
     }
 
+    /** Every read calls this, so it must stay below the size that bin/lib/compiler.options lets the JVM inline. */
     private void require(int length, String what) throws MalformedPacketException {
         if (length < 0 || length > end - at) {
-            throw new MalformedPacketException(
-                    "Cannot read " + what + " of " + length + " bytes at byte " + at + " of " + end);
+            throw cannotRead(length, what);
         }
+    }
+
+    private MalformedPacketException cannotRead(int length, String what) {
+        return new MalformedPacketException(
+                "Cannot read " + what + " of " + length + " bytes at byte " + at + " of " + end);
     }
 }
