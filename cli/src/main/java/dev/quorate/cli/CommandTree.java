@@ -17,8 +17,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import picocli.AutoComplete;
 import picocli.CommandLine;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
@@ -35,15 +37,27 @@ public final class CommandTree {
 
     private CommandTree() {}
 
-    /** Returns a parser for one run. */
+    /** Returns a parser for one run, with the options of all commands. */
     public static CommandLine build(Terminal terminal, boolean plugin) {
+        return build(terminal, plugin, name -> true);
+    }
+
+    /** Returns a parser for these arguments only. Reading the options of all commands would delay every start. */
+    static CommandLine forArguments(Terminal terminal, boolean plugin, List<String> args) {
+        return args.contains("generate-completion") ? build(terminal, plugin) : build(terminal, plugin, args::contains);
+    }
+
+    private static CommandLine build(Terminal terminal, boolean plugin, Predicate<String> needsOptions) {
         var root = new CommandLine(new RootCommand()).setCommandName(plugin ? "kubectl quorate" : "quorate");
         root.getCommandSpec().versionProvider(() ->
                 new String[] {"quorate " + BuildInfo.load().text()});
         var groupByCommand = new HashMap<String, String>();
         for (Commands.Group group : plugin ? Commands.plugin() : Commands.standalone()) {
             for (CliCommand command : group.commands()) {
-                CommandSpec spec = plugin ? forPlugin(command, terminal) : standalone(command, terminal);
+                CommandSpec spec = summary(command, plugin);
+                if (needsOptions.test(spec.name())) {
+                    spec = plugin ? forPlugin(command, terminal) : standalone(command, terminal);
+                }
                 root.addSubcommand(spec);
                 groupByCommand.put(spec.name(), group.title());
             }
@@ -87,6 +101,19 @@ public final class CommandTree {
         groups.forEach((title, commands) ->
                 text.append(help.createHeading("%n" + title + ":%n")).append(help.commandList(commands)));
         return text.toString();
+    }
+
+    /** Returns what the list of commands shows. */
+    private static CommandSpec summary(CliCommand command, boolean plugin) {
+        Command declared = command.getClass().getAnnotation(Command.class);
+        InPlugin form = plugin ? command.getClass().getAnnotation(InPlugin.class) : null;
+        CommandSpec spec = CommandSpec.create().name(declared.name());
+        if (form == null) {
+            spec.usageMessage().header(declared.header()).description(declared.description());
+        } else {
+            spec.usageMessage().description(form.description());
+        }
+        return spec;
     }
 
     private static CommandSpec standalone(CliCommand command, Terminal terminal) {

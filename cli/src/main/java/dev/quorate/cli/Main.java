@@ -14,7 +14,6 @@ import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.logging.LogManager;
 import org.apache.zookeeper.KeeperException;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
@@ -27,20 +26,23 @@ public final class Main {
     public static void main(String[] args) {
         // ZooKeeper's decoder, which its client uses too, reads this once. By default it refuses a field above 2 MB.
         System.setProperty("zookeeper.jute.maxbuffer.extrasize", Integer.toString(Transactions.MAX_RECORD_BYTES));
+        // picocli looks up these converters for each command. No option uses them.
+        System.setProperty("picocli.converters.excludes", "java[.]sql[.].*");
         if (List.of(args).contains(RootCommand.VERBOSE)) {
             Logging.configure(Logging.Level.INFO, Logging.Format.TEXT);
         } else {
             System.setProperty("slf4j.provider", "org.slf4j.helpers.NOP_FallbackServiceProvider");
             System.setProperty("slf4j.internal.verbosity", "WARN");
             // Without an SLF4J provider, Netty falls back to java.util.logging, which prints to standard error.
-            LogManager.getLogManager().reset();
+            // This configures no handler. A call to its LogManager would search all jars, also for --help.
+            System.setProperty("java.util.logging.config.class", Object.class.getName());
         }
         System.exit(run(Terminal.system(), Boolean.getBoolean("quorate.cli.plugin"), args));
     }
 
     /** Runs one command line, and returns its exit code. */
     public static int run(Terminal terminal, boolean plugin, String... args) {
-        CommandLine root = CommandTree.build(terminal, plugin);
+        CommandLine root = CommandTree.forArguments(terminal, plugin, List.of(args));
         root.setOut(new PrintWriter(terminal.rawOutput(), true, StandardCharsets.UTF_8))
                 .setColorScheme(CommandLine.Help.defaultColorScheme(
                         terminal.devices().out() == Terminal.Device.TERMINAL

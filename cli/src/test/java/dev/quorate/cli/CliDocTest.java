@@ -38,6 +38,15 @@ class CliDocTest {
     }
 
     @Test
+    void listOfCommandsIsTheSameWithoutTheirOptions() {
+        for (boolean plugin : List.of(false, true)) {
+            CommandLine partial = CommandTree.forArguments(Terminal.system(), plugin, List.of("--help"));
+            assertThat(partial.getUsageMessage())
+                    .isEqualTo(CommandTree.build(Terminal.system(), plugin).getUsageMessage());
+        }
+    }
+
+    @Test
     void everyCommandHasHelpWithExamples() {
         for (boolean plugin : List.of(false, true)) {
             Cli cli = plugin ? new Cli().asPlugin() : new Cli();
