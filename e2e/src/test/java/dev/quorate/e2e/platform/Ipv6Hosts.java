@@ -24,7 +24,9 @@ final class Ipv6Hosts implements AutoCloseable {
     /** Creates the client's host, and the hosts 1 to {@code count}. */
     Ipv6Hosts(int count) throws IOException, InterruptedException {
         var permitted = Programs.run(new ProcessBuilder("unshare", "--map-root-user", "--net", "true"));
-        assumeTrue(permitted.exitCode() == 0, "skipped: no user namespaces: " + permitted.output());
+        assumeTrue(
+                permitted.exitCode() == 0 || Boolean.getBoolean("quorate.test.requireTools"),
+                "skipped: no user namespaces: " + permitted.output());
         hold(new ProcessBuilder("unshare", "--map-root-user", "--net", "cat"));
         configure(CLIENT, "ip link add eth0 type bridge");
         for (int host = 1; host <= count; host++) {

@@ -25,7 +25,9 @@ public final class Sandbox {
     /** Skips the calling test where the system forbids a sandbox. */
     public static void assumeAvailable() throws IOException, InterruptedException {
         var result = Programs.run(inside(List.of("test", "-w", "/dev/net/tun")));
-        assumeTrue(result.exitCode() == 0, "skipped: no user namespaces, or no TUN device: " + result.output());
+        assumeTrue(
+                result.exitCode() == 0 || Boolean.getBoolean("quorate.test.requireTools"),
+                "skipped: no user namespaces, or no TUN device: " + result.output());
     }
 
     public static ProcessBuilder running(Class<?> main, List<String> arguments) {
