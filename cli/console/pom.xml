@@ -17,7 +17,7 @@
     <dependency>
       <groupId>org.webjars.npm</groupId>
       <artifactId>vue</artifactId>
-      <version>3.5.13</version>
+      <version>3.5.26</version>
       <exclusions>
         <!-- The console loads the one file that has the whole runtime. -->
         <exclusion>
