@@ -345,6 +345,12 @@
         <version>${helm.version}</version>
       </dependency>
       <dependency>
+        <!-- helm-java selects this for the architecture "arm64", but a JVM on Linux reports "aarch64". -->
+        <groupId>com.marcnuri.helm-java</groupId>
+        <artifactId>linux-arm64</artifactId>
+        <version>${helm.version}</version>
+      </dependency>
+      <dependency>
         <groupId>com.networknt</groupId>
         <artifactId>json-schema-validator</artifactId>
         <version>${json-schema-validator.version}</version>
@@ -492,6 +498,7 @@
             <systemPropertyVariables>
               <!-- The architecture rules need only the names of the libraries' classes, not their content. -->
               <archunit.resolveMissingDependenciesFromClassPath>false</archunit.resolveMissingDependenciesFromClassPath>
+              <com.marcnuri.jkube-helm.skipRemoteJar>true</com.marcnuri.jkube-helm.skipRemoteJar>
             </systemPropertyVariables>
             <groups>${test.tier}</groups>
             <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>

@@ -16,6 +16,11 @@ final class ChartRelease {
     private static final String NAMESPACE = "quorate-system";
     private static final String KUBERNETES_VERSION = "1.30";
 
+    static {
+        // The library would download missing native code without a checksum, and past Maven's mirror and proxy.
+        System.setProperty("com.marcnuri.jkube-helm.skipRemoteJar", "true");
+    }
+
     private final Helm chart;
 
     private ChartRelease(Path folder) {
