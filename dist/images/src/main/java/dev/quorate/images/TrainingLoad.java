@@ -18,12 +18,15 @@ import org.apache.zookeeper.ZooKeeper;
 final class TrainingLoad {
     private static final int PIPELINED_ZNODES = 125;
     private static final int SEQUENTIAL_ROUNDS = 5;
+    /** Pipelined writes share their batches, so only these make the code hot that runs once for each batch. */
+    private static final int SINGLE_WRITES = 200;
+
     private static final int SESSION_TIMEOUT_MS = 30_000;
     private static final byte[] DATA = new byte[200];
 
     private TrainingLoad() {}
 
-    /** Runs one session for each address, all at once. Each sends about 600 writes and 500 reads. */
+    /** Runs one session for each address, all at once. Each sends about 800 writes and 500 reads. */
     static void run(List<String> addresses) throws InterruptedException, ExecutionException {
         var sessions = new ArrayList<Callable<Boolean>>();
         addresses.forEach(address -> sessions.add(() -> session(address)));
@@ -40,6 +43,9 @@ final class TrainingLoad {
         try {
             String parent = client.create("/session-", DATA, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT_SEQUENTIAL);
             pipelined(client, parent);
+            for (int i = 0; i < SINGLE_WRITES; i++) {
+                client.setData(parent, DATA, -1);
+            }
             client.addWatch(parent, AddWatchMode.PERSISTENT_RECURSIVE);
             for (int round = 0; round < SEQUENTIAL_ROUNDS; round++) {
                 sequential(client, parent);
