@@ -58,7 +58,7 @@ public final class Main {
             var running = new AtomicReference<@Nullable Server>();
             Runtime.getRuntime().addShutdownHook(new Thread(() -> shutDown(running), "shutdown"));
             var server = start(config, running);
-            StartCache.writeLater();
+            StartCache.onStarted();
             if (args[0].equals(DEV)) {
                 log().info(
                                 "Development mode: connect clients to {}. The data stays in {} until you delete it",

@@ -31,6 +31,8 @@ final class StartCache {
     /** Set by bin/quorate-server to the path of a cache that does not exist yet. */
     private static final String FILE_PROPERTY = "quorate.writeCache";
 
+    private static final String USE_FLAG = "-XX:AOTCache=";
+
     /** The member catches up first, and one that lives only for a short test starts no child. */
     private static final Duration DELAY = Duration.ofSeconds(5);
 
@@ -55,11 +57,25 @@ final class StartCache {
 
     private StartCache() {}
 
-    /** Writes the cache in the background, if the start script has asked for it. */
-    static void writeLater() {
+    /** Writes the cache in the background if the start script has asked for it, or reports one that the JVM refused. */
+    static void onStarted() {
         String file = System.getProperty(FILE_PROPERTY);
         if (file != null) {
             Thread.ofPlatform().name("start-cache").daemon().start(() -> writeAfterDelay(Path.of(file)));
+        } else if (!System.getProperty("java.vm.info", "").contains("sharing")) {
+            reportRefusedCache();
+        }
+    }
+
+    private static void reportRefusedCache() {
+        var log = LoggerFactory.getLogger(StartCache.class);
+        for (String flag : ManagementFactory.getRuntimeMXBean().getInputArguments()) {
+            // An image's cache has another name. Its user cannot replace it.
+            if (flag.matches(USE_FLAG + ".*/server-\\d+\\.aot")) {
+                log.info(
+                        "Started without the start cache {}: it is damaged, or does not fit the JVM's flags",
+                        flag.substring(USE_FLAG.length()));
+            }
         }
     }
 

@@ -35,7 +35,7 @@ final class Throwaway {
         var server = Server.start(config, unusedFsyncListener -> new ThrowawayDisk(temporaryDir), fatal);
         await(SERVING_POLL, () -> isServing(server) || parentPid() != parentPid);
         System.out.println(server.clientAddress(config));
-        StartCache.writeLater();
+        StartCache.onStarted();
         // An orphan gets a new parent at once, whereas the old one seems alive until it is reaped.
         await(PARENT_POLL, () -> parentPid() != parentPid);
     }

@@ -75,6 +75,8 @@ class StartCacheTest {
             }
         }
         assertThat(startUsesCache("fourth")).isFalse();
+        await().atMost(LIMIT).until(() -> log("fourth").contains("Started without the start cache " + caches));
+        assertThat(log("third")).doesNotContain("StartCache: ");
     }
 
     @Test
