@@ -48,7 +48,7 @@ public final class Main {
                         terminal.devices().out() == Terminal.Device.TERMINAL
                                 ? CommandLine.Help.Ansi.AUTO
                                 : CommandLine.Help.Ansi.OFF))
-                .setParameterExceptionHandler((failure, unused) -> reportUsage(terminal, failure))
+                .setParameterExceptionHandler((failure, unused) -> reportUsage(terminal, firstMistake(root, failure)))
                 .setExecutionExceptionHandler((failure, command, parsed) -> {
                     if (root.<RootCommand>getCommand().verbose) {
                         printStackTrace(terminal, failure);
@@ -58,6 +58,12 @@ public final class Main {
         int exitCode = root.execute(args.length == 0 ? new String[] {"--help"} : args);
         root.getOut().flush();
         return exitCode;
+    }
+
+    /** picocli skips unknown words before a command, and checks that command's arguments first. */
+    private static ParameterException firstMistake(CommandLine root, ParameterException failure) {
+        List<String> skipped = root.getUnmatchedArguments();
+        return skipped.isEmpty() ? failure : new UnmatchedArgumentException(root, skipped);
     }
 
     private static int reportUsage(Terminal terminal, ParameterException failure) {

@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.UnmatchedArgumentException;
 
@@ -94,6 +95,14 @@ final class Suggestions {
             return Optional.of(other + ", after the command");
         } else if (other != null && command.findOption(other.replaceFirst(" .*", "")) != null) {
             return Optional.of(other);
+        }
+        for (CommandLine subcommand : command.subcommands().values()) {
+            // zkCli takes -server before its command.
+            for (String name : List.of(option, "-" + option)) {
+                if (subcommand.getCommandSpec().optionsMap().containsKey(name) && command.findOption(name) == null) {
+                    return Optional.of(name + ", after the command");
+                }
+            }
         }
         List<String> names = command.optionsMap().keySet().stream()
                 .filter(name -> name.startsWith("--"))

@@ -67,6 +67,9 @@ class MainTest {
             stauts                     | Unknown command 'stauts'. Did you mean status?
             version                    | Did you mean --version, which prints
             snapshot save x            | Did you mean backup?
+            help get                   | Unknown command 'help'. Did you mean --help?
+            -s a get /b                | Unknown option '-s'. Did you mean -s, after the command?
+            -server a get /b           | Unknown option '-server'. Did you mean --server, after the command?
             rm /a                      | Did you mean delete?
             put /a b                   | Did you mean set?
             ls -R /                    | Did you mean the command tree?
