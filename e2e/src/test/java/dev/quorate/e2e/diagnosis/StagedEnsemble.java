@@ -174,13 +174,9 @@ final class StagedEnsemble implements AutoCloseable {
 
     /** Freezes a member for long enough to interrupt its links. */
     void hiccup(int id) throws IOException, InterruptedException {
-        String address = "=" + pod(id).require().getStatus().getPodIP() + "\0";
-        for (ProcessHandle child : ProcessHandle.current().children().toList()) {
-            String pid = Long.toString(child.pid());
-            if (Files.readString(Path.of("/proc", pid, "environ")).contains(address)) {
-                Programs.succeed(new ProcessBuilder("sh", "-c", "kill -STOP $0; sleep 3; kill -CONT $0", pid));
-            }
-        }
+        var container = pod(id).require().getStatus().getContainerStatuses().getFirst();
+        String pid = container.getContainerID().substring("process://".length());
+        Programs.succeed(new ProcessBuilder("sh", "-ec", "kill -STOP $0; sleep 3; kill -CONT $0", pid));
     }
 
     /** Starts a second process with a member's id, on a volume of its own. The operator does not know it. */
