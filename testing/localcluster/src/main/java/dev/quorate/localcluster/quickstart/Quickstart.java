@@ -194,6 +194,7 @@ public final class Quickstart implements Callable<Integer> {
     }
 
     private void shutDown(LocalCluster cluster, Path folder) {
+        screen.close();
         stopRequested.countDown();
         cluster.close();
         if (data == null) {

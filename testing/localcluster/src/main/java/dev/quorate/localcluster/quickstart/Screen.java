@@ -15,6 +15,7 @@ final class Screen {
     private final boolean live;
     private List<Row> shown = List.of();
     private int drawnLines;
+    private boolean closed;
 
     Screen(PrintStream out, boolean live) {
         this.out = out;
@@ -22,15 +23,18 @@ final class Screen {
     }
 
     /** Prints a line that stays, above the table. */
-    void print(String line) {
+    synchronized void print(String line) {
+        if (closed) {
+            return;
+        }
         erase();
         out.println(line);
         draw();
     }
 
     /** Shows the members as they are now. */
-    void show(List<Row> rows) {
-        if (rows.equals(shown)) {
+    synchronized void show(List<Row> rows) {
+        if (closed || rows.equals(shown)) {
             return;
         }
         if (!live) {
@@ -46,13 +50,21 @@ final class Screen {
         draw();
     }
 
+    /** Removes the table, and ignores what follows: members that stop would look like members that start. */
+    synchronized void close() {
+        closed = true;
+        erase();
+        out.flush();
+    }
+
     private static LocalTime now() {
         return LocalTime.now(ZoneId.systemDefault()).truncatedTo(ChronoUnit.MILLIS);
     }
 
     private void erase() {
         if (drawnLines > 0) {
-            out.print("\u001b[" + drawnLines + "A\u001b[J");
+            // The terminal's echo, such as ^C, has moved the cursor out of the first column.
+            out.print("\r\u001b[" + drawnLines + "A\u001b[J");
             drawnLines = 0;
         }
     }
