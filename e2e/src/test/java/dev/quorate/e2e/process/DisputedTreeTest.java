@@ -169,9 +169,12 @@ class DisputedTreeTest {
         assertThat(rootData(Path.of(data(wrong) + "-evidence"))).isEqualTo(WrongTree.ROOT_DATA);
     }
 
-    /** Runs commands as on the host of the wrong member. */
+    /** Runs the page's commands. A folder stands for the host of the wrong member. */
     private String shell(List<String> commands) throws Exception {
+        Files.createDirectories(folder.resolve("host"));
         String script = String.join("\n", commands)
+                .replace("ssh HOST ", "env -C host ")
+                .replace("scp HOST:", "cp host/")
                 .replace("/var/lib/quorate", data(wrong).toString());
         var shell = new ProcessBuilder("sh", "-c", script).directory(folder.toFile());
         shell.environment().putAll(environment());
