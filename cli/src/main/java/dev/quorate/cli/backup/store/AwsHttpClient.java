@@ -12,6 +12,8 @@ import java.net.URI;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
@@ -32,6 +34,8 @@ final class AwsHttpClient implements SdkHttpClient {
 
     private final SdkHttpClient standard;
     private final SSLSocketFactory tls;
+    /** Spares each later request the wait for a proxy that cannot reach the host. */
+    private final Set<String> unproxiedHosts = ConcurrentHashMap.newKeySet();
 
     /** The SDK creates this by its name, for the clients of STS and single sign-on, which take no other configuration. */
     public static final class Service implements SdkHttpService {
@@ -84,10 +88,15 @@ final class AwsHttpClient implements SdkHttpClient {
 
     @Override
     public ExecutableHttpRequest prepareRequest(HttpExecuteRequest request) {
-        SdkHttpClient client = httpsProxy(request.httpRequest().getUri())
-                .map(proxy -> UrlConnectionHttpClient.create(server -> tunnel(server, proxy)))
-                .orElse(standard);
-        return new EarlyRefusalRetry(client, request);
+        var standardRequest = new EarlyRefusalRetry(standard, request);
+        String host = request.httpRequest().host();
+        Optional<URI> proxy = httpsProxy(request.httpRequest().getUri());
+        if (proxy.isEmpty() || unproxiedHosts.contains(host)) {
+            return standardRequest;
+        }
+        SdkHttpClient tunneling = UrlConnectionHttpClient.create(server -> tunnel(server, proxy.get()));
+        return new ProxyFallback(
+                new EarlyRefusalRetry(tunneling, request), standardRequest, () -> unproxiedHosts.add(host));
     }
 
     /** Java's own properties go first, as in the SDK. */

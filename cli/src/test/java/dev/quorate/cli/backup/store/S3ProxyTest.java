@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -73,6 +74,31 @@ class S3ProxyTest {
 
             assertThat(finished.exitCode()).as(finished.output()).isZero();
             assertThat(String.join(" ", tunneledHosts)).isEqualTo(hosts);
+        }
+    }
+
+    @Test
+    void storageThatTheProxyDoesNotServeIsReachedDirectly(@TempDir Path folder) throws Exception {
+        var finished = listWithRefusingProxy(folder);
+
+        assertThat(finished.exitCode()).as(finished.output()).isZero();
+    }
+
+    @Test
+    void errorNamesTheProxyIfThereIsNoOtherRoute(@TempDir Path folder) throws Exception {
+        server.stop(0);
+
+        var finished = listWithRefusingProxy(folder);
+
+        assertThat(finished.exitCode()).isNotZero();
+        assertThat(finished.output()).contains("proxy", "407");
+    }
+
+    private Programs.Finished listWithRefusingProxy(Path folder) throws Exception {
+        try (var proxy = TestProxy.start(port, request -> false)) {
+            ProcessBuilder command = listBackups(folder);
+            command.environment().put("HTTPS_PROXY", "http://" + proxy.address());
+            return Programs.run(command, Duration.ofMinutes(2));
         }
     }
 
