@@ -59,7 +59,11 @@ class Arm64Test {
             assertThat(Path.of("/proc/" + member.handle().pid() + "/maps"))
                     .content()
                     .contains("libnetty_transport_native_epoll_aarch_64");
-            assertThat(admin.diagnostics(address, TOKEN).get().threads()).contains("EpollIoHandler");
+            // The loop's stack names its transport only while it waits or does I/O.
+            whileAlive(member)
+                    .untilAsserted(() -> assertThat(
+                                    admin.diagnostics(address, TOKEN).get().threads())
+                            .contains("EpollIoHandler"));
         }
 
         try (var member = start(javaHome)) {
