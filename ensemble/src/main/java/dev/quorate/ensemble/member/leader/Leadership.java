@@ -332,9 +332,13 @@ public final class Leadership {
             return;
         }
         if (interrupted) {
-            // A long outage disconnects clients, and they need their full timeout to reconnect.
             long outageMs = nowMs - lastFreshMs;
-            sessions.postponeAll(outageMs > settings.linkTimeoutMs() ? Integer.MAX_VALUE : outageMs, nowMs);
+            if (outageMs > settings.linkTimeoutMs()) {
+                // A long outage disconnects clients, and they need their full timeout to reconnect.
+                sessions.renewAll(nowMs);
+            } else {
+                sessions.postponeNearExpiries(outageMs, nowMs);
+            }
         }
         lastFreshMs = nowMs;
         if (closed) {

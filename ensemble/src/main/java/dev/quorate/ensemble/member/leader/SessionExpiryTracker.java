@@ -14,6 +14,9 @@ import java.util.function.LongUnaryOperator;
  * its last known touch.
  */
 final class SessionExpiryTracker {
+    /** Allows two attempts of ZooKeeper's Java client, which waits for up to 2 s before each. */
+    private static final int MIN_RECONNECT_MS = 5_000;
+
     /** When to check a session next. It is at most one timeout ahead, so no touch moves a deadline before it. */
     private record Check(long atMs, long sessionId) {}
 
@@ -68,10 +71,22 @@ final class SessionExpiryTracker {
         }
     }
 
-    /** Makes up for a time in which the leader could not receive touches. No session gets more than its full timeout. */
-    void postponeAll(long byMs, long nowMs) {
+    /**
+     * Makes up for a time in which the leader could not receive touches. A client needs a third of its timeout to
+     * reconnect, so postponing a later expiry would only keep a dead client's locks.
+     */
+    void postponeNearExpiries(long byMs, long nowMs) {
         for (Deadline deadline : deadlines.values()) {
-            deadline.atMs = Math.min(deadline.atMs + byMs, nowMs + deadline.timeoutMs);
+            if (deadline.atMs - nowMs <= Math.max(deadline.timeoutMs / 3, MIN_RECONNECT_MS)) {
+                deadline.atMs = Math.min(deadline.atMs + byMs, nowMs + deadline.timeoutMs);
+            }
+            deadline.overdue = false;
+        }
+    }
+
+    void renewAll(long nowMs) {
+        for (Deadline deadline : deadlines.values()) {
+            deadline.atMs = nowMs + deadline.timeoutMs;
             deadline.overdue = false;
         }
     }

@@ -28,6 +28,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests session expiry and batching on the leader. The test supplies the time and commits the transactions. */
 class LeadershipTest {
@@ -295,6 +297,24 @@ class LeadershipTest {
         tickBetween(leadership, 0, 4000);
         leadership.tick(true, 5500, 0);
         assertThat(leadership.sessionDeadlineMs(id)).hasValue(TIMEOUT_MS + 1500);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "30000, 3000, 9000, 30000",
+        "30000, 11000, 8500, 30000",
+        "30000, 11000, 9000, 39000",
+        "9000, 2000, 2000, 11000",
+        "300000, 3000, 60000, 363000"
+    })
+    void shortOutagePostponesOnlyAnExpiryThatIsNear(int timeoutMs, long startMs, long outageMs, long deadlineMs) {
+        bootstrap(1);
+        commit(payload(MEMBER, 1, new Command.CreateSession(timeoutMs)));
+        Leadership leadership = newLeadership(0);
+        tickBetween(leadership, 0, startMs);
+        leadership.tick(false, startMs + 500, 0);
+        leadership.tick(true, startMs + outageMs, 0);
+        assertThat(leadership.sessionDeadlineMs(lastZxid)).hasValue(deadlineMs);
     }
 
     /** Returns the id of a session of member 2 with a timeout of 90 s, which this member has not heard of for 61 s. */

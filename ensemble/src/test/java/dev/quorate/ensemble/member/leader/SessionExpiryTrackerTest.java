@@ -50,7 +50,7 @@ class SessionExpiryTrackerTest {
     void nothingExpiresForAFullTimeoutAfterALeaderPause() {
         tracker.add(1, 4000, 10_000);
         tracker.add(2, 6000, 10_000);
-        tracker.postponeAll(50_000, 60_000);
+        tracker.postponeNearExpiries(50_000, 60_000);
         assertThat(tracker.pollExpired(63_999)).isEmpty();
         assertThat(tracker.pollExpired(64_000)).containsExactly(1L);
         assertThat(tracker.pollExpired(66_000)).containsExactly(2L);
