@@ -46,7 +46,9 @@ public final class TestS3 implements AutoCloseable {
         String address = host + ":" + FreePorts.next();
         endpoint = (certificate == null ? "http://" : "https://") + address;
         var command = new ArrayList<>(List.of("rclone", "serve", "s3", root.toString(), "--addr", address));
-        command.addAll(List.of("--auth-key", ACCESS_KEY + "," + SECRET_KEY, "--dir-cache-time", "0", "--config", ""));
+        // Tests change the files directly, so nothing may stay cached. With 0, a timer of rclone takes a whole CPU.
+        command.addAll(
+                List.of("--auth-key", ACCESS_KEY + "," + SECRET_KEY, "--dir-cache-time", "100us", "--config", ""));
         if (certificate != null) {
             command.add("--cert=" + Files.writeString(folder.resolve("s3.crt"), certificate.certificatePem()));
             command.add("--key=" + Files.writeString(folder.resolve("s3.key"), certificate.keyPem()));
