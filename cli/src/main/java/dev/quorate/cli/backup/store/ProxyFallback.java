@@ -1,7 +1,10 @@
 package dev.quorate.cli.backup.store;
 
+import dev.quorate.cli.terminal.CliException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.SocketException;
+import java.net.UnknownHostException;
 import software.amazon.awssdk.http.ExecutableHttpRequest;
 import software.amazon.awssdk.http.HttpExecuteResponse;
 
@@ -35,10 +38,15 @@ final class ProxyFallback implements ExecutableHttpRequest {
                 onFallback.run();
                 return response;
             } catch (IOException | UncheckedIOException e) {
-                proxyFailure.addSuppressed(e);
-                throw proxyFailure;
+                // It has no cause, because an error shows only the innermost message.
+                throw new SocketException(
+                        "through HTTPS_PROXY: %s; without it: %s".formatted(describe(proxyFailure), describe(e)));
             }
         }
+    }
+
+    private static String describe(Exception failure) {
+        return (failure instanceof UnknownHostException ? "unknown host " : "") + CliException.describe(failure);
     }
 
     @Override

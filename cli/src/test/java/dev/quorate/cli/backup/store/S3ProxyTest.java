@@ -85,13 +85,14 @@ class S3ProxyTest {
     }
 
     @Test
-    void errorNamesTheProxyIfThereIsNoOtherRoute(@TempDir Path folder) throws Exception {
+    void errorHasTheCausesOfBothRoutes(@TempDir Path folder) throws Exception {
         server.stop(0);
 
         var finished = listWithRefusingProxy(folder);
 
-        assertThat(finished.exitCode()).isNotZero();
-        assertThat(finished.output()).contains("proxy", "407");
+        assertThat(finished.exitCode()).isEqualTo(3);
+        assertThat(finished.output())
+                .containsSubsequence("through HTTPS_PROXY", "407", "without it: Connection refused");
     }
 
     private Programs.Finished listWithRefusingProxy(Path folder) throws Exception {
