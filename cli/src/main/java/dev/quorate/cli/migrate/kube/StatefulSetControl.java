@@ -43,6 +43,9 @@ final class StatefulSetControl implements SourceControl {
     private static final long DELETION_LIMIT_SECONDS = 120;
     private static final Duration RELEASE_LIMIT = Duration.ofMinutes(3);
 
+    /** A Pod on a dead node never goes, and ZooKeeper may need the other Pods for its quorum. */
+    private static final Duration TERMINATION_LIMIT = Duration.ofSeconds(10);
+
     /** Asks Helm, Argo CD and Flux not to prune an object. */
     private static final Map<String, String> KEEP = Map.of(
             "helm.sh/resource-policy", "keep",
@@ -285,6 +288,9 @@ final class StatefulSetControl implements SourceControl {
         if (state.phase() == Phase.UNTOUCHED) {
             return;
         }
+        // A Service would lead to a terminating Pod, at whose dead address a client waits for up to its session
+        // timeout.
+        Waits.until(TERMINATION_LIMIT, () -> !call(this::isAnyPodTerminating));
         run(() -> {
             state.setPhase(Phase.CHANGING);
             for (ZooKeeperPod pod : plan.source().pods()) {
@@ -302,6 +308,12 @@ final class StatefulSetControl implements SourceControl {
                     "ZooKeeper's servers do not form a quorum, so some containers stay stopped. See the Pods' logs");
         }
         run(state::reset);
+    }
+
+    private boolean isAnyPodTerminating() {
+        return plan.source().pods().stream()
+                .map(pod -> resource(pod).get())
+                .anyMatch(pod -> pod != null && pod.isMarkedForDeletion());
     }
 
     /** Starts the next held container again, and returns true when none is left. */

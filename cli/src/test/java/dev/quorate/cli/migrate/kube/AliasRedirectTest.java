@@ -23,10 +23,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests that a migration on Kubernetes continues only when the alias Service of a stopped server leads to a member. */
+/** Tests that the alias Service of a stopped server leads to a member before a migration continues, and never to the dead Pod. */
 class AliasRedirectTest {
     private static final MigrationNames NAMES = new MigrationNames("ns", "zk");
     private static final InetAddress CLUSTER_IP = InetAddress.getLoopbackAddress();
@@ -37,6 +39,7 @@ class AliasRedirectTest {
     private final SourceServer server =
             new SourceServer(1, "zookeeper-0.zookeeper-headless", 2888, 3888, member.getLocalPort(), true);
     private final StubHttpServer api = new StubHttpServer();
+    private final List<String> events = new CopyOnWriteArrayList<>();
     private final KubernetesClient client;
 
     AliasRedirectTest() throws IOException {
@@ -78,6 +81,36 @@ class AliasRedirectTest {
                         failure -> assertThat(failure.exitCode()).isEqualTo(ExitCode.UNREACHABLE));
     }
 
+    @Test
+    void abortGivesTheAliasBackOnlyWhenTheDeletedPodIsGone() throws Exception {
+        serveDeletedPod(3);
+        control(LONG).restore();
+        assertThat(events).containsSubsequence("The Pod is gone", "PATCH zk-alias-0");
+    }
+
+    @Test
+    void podOnADeadNodeDoesNotBlockAnAbort() throws Exception {
+        serveDeletedPod(Integer.MAX_VALUE);
+        control(LONG).restore();
+        assertThat(events).contains("PATCH zk-alias-0");
+    }
+
+    private void serveDeletedPod(int reads) {
+        var remaining = new AtomicInteger(reads);
+        api.on("/api/v1/namespaces/ns/pods/zookeeper-0", exchange -> {
+            boolean exists = remaining.getAndDecrement() > 0;
+            events.add(exists ? "The Pod terminates" : "The Pod is gone");
+            String pod = """
+                    {"metadata": {"name": "zookeeper-0", "deletionTimestamp": "2027-01-01T00:00:00Z"}}""";
+            StubHttpServer.respond(exchange, exists ? 200 : 404, (exists ? pod : "{}").getBytes(UTF_8));
+        });
+        api.on("/apis/apps/v1/namespaces/ns/statefulsets", exchange -> {
+            String listOrObject = """
+                    {"metadata": {"resourceVersion": "1"}, "items": []}""";
+            StubHttpServer.respond(exchange, 200, listOrObject.getBytes(UTF_8));
+        });
+    }
+
     private StatefulSetControl control(Duration redirectLimit) {
         var source = new SourceStatefulSet(
                 "zookeeper",
@@ -101,7 +134,10 @@ class AliasRedirectTest {
         Service alias = new Routes(NAMES, source).alias(new ZooKeeperPod(server));
         alias.getSpec().setClusterIP(CLUSTER_IP.getHostAddress());
         serve(alias);
-        serve(MigrationState.initial(client, NAMES, plan, List.of()));
+        serve(MigrationState.initial(client, NAMES, plan, List.of())
+                .edit()
+                .addToData("phase", "PREPARED")
+                .build());
         var terminal = Cli.pipedTo(output);
         MigrationState state = Objects.requireNonNull(MigrationState.read(client, NAMES));
         return new StatefulSetControl(client, NAMES, state, redirectLimit, terminal);
@@ -112,6 +148,9 @@ class AliasRedirectTest {
         byte[] body = client.getKubernetesSerialization().asJson(object).getBytes(UTF_8);
         String path = "/api/v1/namespaces/ns/" + object.getPlural() + "/"
                 + object.getMetadata().getName();
-        api.on(path, exchange -> StubHttpServer.respond(exchange, 200, body));
+        api.on(path, exchange -> {
+            events.add(exchange.getRequestMethod() + " " + object.getMetadata().getName());
+            StubHttpServer.respond(exchange, 200, body);
+        });
     }
 }
