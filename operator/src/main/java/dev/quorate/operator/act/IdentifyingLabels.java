@@ -3,6 +3,7 @@ package dev.quorate.operator.act;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.quorate.operator.desired.meta.Labels;
+import dev.quorate.operator.plan.state.IdentityResolver;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedState;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -30,16 +31,16 @@ public final class IdentifyingLabels {
         this.client = client;
     }
 
-    /** Returns whether a label was restored, so that the observed state is outdated. */
+    /** Returns whether the observed state is outdated: a label was restored, or the cache does not show that yet. */
     public boolean restore(ObservedState observed) {
-        boolean restored = false;
+        boolean outdated = false;
         for (ObservedPod pod : observed.pods().values()) {
             if (pod.ours() && !pod.terminating()) {
-                restored |= restorePod(observed, pod);
-                restored |= restorePvcs(observed, pod.id());
+                outdated |= restorePod(observed, pod);
+                outdated |= restorePvcs(observed, pod.id());
             }
         }
-        return restored;
+        return outdated;
     }
 
     /** A paused ensemble lets an administrator take a Pod out of its Services. */
@@ -58,8 +59,15 @@ public final class IdentifyingLabels {
         Optional<HasMetadata> log = data.filter(pvc -> ApiCalls.annotation(pvc, Labels.SEPARATE_LOG) != null)
                 .flatMap(pvc -> findPvc(observed, observed.names().logPvc(id)));
         var labels = Map.of(Labels.ENSEMBLE, observed.names().ensemble(), Labels.MEMBER_ID, Integer.toString(id));
-        boolean restored = data.map(pvc -> restore(pvc, labels)).orElse(false);
-        return log.map(pvc -> restore(pvc, labels)).orElse(false) || restored;
+        boolean dataUnseen = !observed.pvcs().containsKey(id);
+        // Log PVCs are observed only once the cluster identity is known.
+        boolean logUnseen = !observed.planningInputs().logPvcs().containsKey(id)
+                && IdentityResolver.of(observed).isPresent();
+        boolean outdated = data.map(pvc -> has(pvc, labels) ? dataUnseen : restore(pvc, labels))
+                .orElse(false);
+        return log.map(pvc -> has(pvc, labels) ? logUnseen : restore(pvc, labels))
+                        .orElse(false)
+                || outdated;
     }
 
     private Optional<HasMetadata> findPvc(ObservedState observed, String name) {
