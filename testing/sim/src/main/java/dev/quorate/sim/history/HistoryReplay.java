@@ -151,24 +151,45 @@ final class HistoryReplay {
         return found;
     }
 
-    /** All positions between two conflicting items are equivalent, so only the last one with a free zxid is added. */
+    /**
+     * Positions between two conflicting items are equivalent, so only the last one with a free zxid is added. A
+     * conflicting write of unknown outcome counts as such an item at its last position, so that either can come first.
+     */
     private void addPositions(PendingWrite write, int at, Deque<Decision> found) {
         int place = at;
         while (place > 0 && items.get(place - 1).zxid() >= write.before()) {
             place--;
         }
         boolean known = false;
+        long deadline = 0;
         for (; place >= 0 && items.get(place).zxid() > write.after(); place--) {
-            known &= !dependencies.conflict(write.op(), items.get(place).op());
+            long slot = zxidBefore(place) + 1;
+            known &= slot >= deadline
+                    && !dependencies.conflict(write.op(), items.get(place).op());
             if (!known && isFreeBefore(place, write)) {
                 known = true;
+                deadline = lastMissedDeadline(write, slot);
                 found.add(new Decision(write, place));
             }
         }
     }
 
+    /** Returns the highest upper bound among the conflicting writes for which the slot is too late, or 0. */
+    private long lastMissedDeadline(PendingWrite write, long slot) {
+        return pending.stream()
+                .filter(other -> other.before() > write.after() && other.before() <= slot)
+                .filter(other -> dependencies.conflict(write.op(), other.op()))
+                .mapToLong(PendingWrite::before)
+                .max()
+                .orElse(0);
+    }
+
+    private long zxidBefore(int place) {
+        return place == 0 ? 0 : items.get(place - 1).zxid();
+    }
+
     private boolean isFreeBefore(int place, PendingWrite write) {
-        long last = place == 0 ? 0 : items.get(place - 1).zxid();
+        long last = zxidBefore(place);
         Placed next = items.get(place);
         return next.zxid() > (next.op().call() instanceof Call.Write ? last + 1 : last) && last + 1 < write.before();
     }

@@ -154,6 +154,16 @@ class HistoryCheckerTest {
         accepted();
     }
 
+    @Test
+    void unknownWriteCanPrecedeAnotherWhoseSessionReturnedFirst() {
+        done(ONE, 0, 1, 10, create("/a", "v0"), new Result.Created("/a"));
+        unknown(ONE, 2, set("/a", "v1", 0));
+        unknown(TWO, 3, set("/a", "v2", -1));
+        done(TWO, 4, 5, 15, create("/b", "v0b"), new Result.Created("/b"));
+        done(ONE, 6, 7, 17, set("/a", "v3", -1), new Result.Stated(new NodeStat(10, 17, 3, 0, 0)));
+        accepted();
+    }
+
     /** Each answered version requires one more write, and most candidates do not match. */
     @Test
     void findsTheFewUnknownWritesThatTookEffect() {
