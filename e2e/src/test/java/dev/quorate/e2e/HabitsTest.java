@@ -122,8 +122,8 @@ class HabitsTest {
     }
 
     @Test
-    void statusIsWrittenWithTheCrdOfTheLastRelease() throws IOException {
-        Path definition = Release.last().folder().resolve("quorate-operator/files/ensembles.quorate.dev.yaml");
+    void statusIsWrittenWithACrdThatLacksTheNewestFields() throws IOException {
+        Path definition = new Release("0.4.0").folder().resolve("quorate-operator/files/ensembles.quorate.dev.yaml");
         cluster.client().resource(Files.readString(definition)).forceConflicts().serverSideApply();
 
         create("zk", ClaimPolicy.Retain);

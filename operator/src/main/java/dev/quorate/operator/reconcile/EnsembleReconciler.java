@@ -331,7 +331,7 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
             if (!Objects.toString(e.getMessage(), "").contains("field not declared in schema")) {
                 throw e;
             }
-            // An installation that manages its own CRDs may still have those of the last release.
+            // An installation that manages its own CRDs may still have those of 0.4.0.
             return write(ensemble, withoutNewestFields(status, context), context);
         }
     }
