@@ -3,8 +3,19 @@
 import asyncio
 import sys
 
-from aiozk import ZKClient
+from aiozk import RetryPolicy, ZKClient
+from aiozk.exc import FailedRetry
 from aiozk.states import States
+
+
+class NoRepeatedWrites(RetryPolicy):
+    """By default aiozk sends a write again after a disconnect, which would look like a server's duplicate."""
+
+    async def enforce(self, request: object = None) -> None:
+        if getattr(request, "writes_data", False) and id(request) in self.timings:
+            self.clear(request)
+            raise FailedRetry
+        await super().enforce(request)
 
 
 async def report_states(client: ZKClient) -> None:
@@ -32,7 +43,7 @@ async def perform(client: ZKClient, line: str) -> None:
 
 
 async def main(hosts: str, timeout_seconds: str) -> None:
-    client = ZKClient(hosts, session_timeout=int(timeout_seconds))
+    client = ZKClient(hosts, session_timeout=int(timeout_seconds), retry_policy=NoRepeatedWrites.forever())
     await client.start()
     # The event loop keeps only weak references to its tasks.
     tasks = [asyncio.create_task(report_states(client))]

@@ -1,11 +1,14 @@
 package dev.quorate.e2e.rig;
 
+import static dev.quorate.e2e.rig.ZooKeeperApiServer.LINK_TIMEOUT_MS;
+
 import dev.quorate.e2e.rig.ClientEvents.DeadLockHolder;
 import dev.quorate.e2e.rig.ClientEvents.Distance;
 import dev.quorate.e2e.rig.ClientEvents.Fate;
 import dev.quorate.e2e.rig.ClientEvents.IdleCrowd;
 import dev.quorate.e2e.rig.ClientEvents.ProbePause;
 import dev.quorate.e2e.rig.ClientEvents.StalledCrowd;
+import dev.quorate.e2e.rig.MemberEvents.ClientsCutOff;
 import dev.quorate.e2e.rig.MemberEvents.Congestion;
 import dev.quorate.e2e.rig.MemberEvents.CpuLimit;
 import dev.quorate.e2e.rig.MemberEvents.CreepingDelay;
@@ -13,7 +16,9 @@ import dev.quorate.e2e.rig.MemberEvents.Distant;
 import dev.quorate.e2e.rig.MemberEvents.Down;
 import dev.quorate.e2e.rig.MemberEvents.LinkFault;
 import dev.quorate.e2e.rig.MemberEvents.Links;
+import dev.quorate.e2e.rig.MemberEvents.LostConnection;
 import dev.quorate.e2e.rig.MemberEvents.Pause;
+import dev.quorate.e2e.rig.MemberEvents.Restart;
 import dev.quorate.e2e.rig.MemberEvents.SlowDisk;
 import dev.quorate.e2e.rig.net.Link;
 import java.util.ArrayList;
@@ -119,19 +124,66 @@ final class DrawnScenario {
             events.add(new DeadLockHolder(anyOf(running), oneOf(10, 20), 0, Fate.LOSES_HOST));
         }
         int victim = chance(50) ? 0 : anyOf(running);
-        boolean hasLinkFault = chance(70);
-        if (hasLinkFault) {
-            events.add(linkFault(victim, running));
-        }
-        if (!hasLinkFault || chance(15)) {
-            events.add(processFault(hasLinkFault ? anyOf(running) : victim));
+        int learner = anyOf(without(0, running));
+        int kind = random.nextInt(100);
+        if (kind < 15) {
+            events.add(sickness(learner, running));
+            events.add(new Restart(0, random.nextInt(10_000, 16_000)));
+        } else {
+            if (kind < 30) {
+                events.add(new LostConnection(0, learner, FAULT_START_MS));
+            } else if (kind < 45) {
+                Links links = oneOf(Links.among(running), Links.between(victim, without(victim, running)));
+                events.add(new LinkFault(links, Link.CUT, outage(FAULT_START_MS)));
+            } else {
+                events.add(kind < 80 ? linkFault(victim, running) : processFault(victim));
+            }
+            if (chance(30)) {
+                events.add(secondFault(events.getLast(), victim, running));
+            }
         }
         return new Scenario(voters, observers, chance(20), 35, probes, events);
     }
 
+    /** Leaves the member in the quorum, but makes it a bad leader. */
+    private Event sickness(int position, List<Integer> running) {
+        Window lasting = Window.from(FAULT_START_MS);
+        return oneOf(
+                new SlowDisk(position, oneOf(700, 3_000), lasting),
+                new LinkFault(
+                        Links.between(position, without(position, running)), Link.ofDelayMs(oneOf(250, 400)), lasting),
+                new CpuLimit(position, 10, FAULT_START_MS));
+    }
+
+    /** Starts while the first is on. It shares no link and no process with the first, so that its end leaves that on. */
+    private Event secondFault(Event first, int victim, List<Integer> running) {
+        int firstLengthMs = switch (first) {
+            case LinkFault fault -> fault.window().lengthMs();
+            case Pause pause -> pause.window().lengthMs();
+            case SlowDisk disk -> disk.window().lengthMs();
+            default -> LINK_TIMEOUT_MS;
+        };
+        int startMs = FAULT_START_MS + random.nextInt(Math.min(firstLengthMs, LINK_TIMEOUT_MS));
+        int other = anyOf(without(victim, running));
+        return oneOf(
+                new ClientsCutOff(victim, Window.once(startMs, 16_000)),
+                new LostConnection(other, anyOf(without(other, running)), startMs),
+                new Pause(other, outage(startMs)),
+                new CpuLimit(other, 10, startMs),
+                new SlowDisk(other, oneOf(100, 700, 3_000), outage(startMs)));
+    }
+
+    /** The length is drawn freely, because TCP retransmits at fixed times, and a few chosen lengths miss the worst. */
+    private Window outage(int startMs) {
+        return Window.once(startMs, random.nextInt(200, LINK_TIMEOUT_MS + 1));
+    }
+
+    private static List<Integer> without(int position, List<Integer> positions) {
+        return positions.stream().filter(other -> other != position).toList();
+    }
+
     private Event linkFault(int victim, List<Integer> running) {
-        List<Integer> others =
-                running.stream().filter(position -> position != victim).toList();
+        List<Integer> others = without(victim, running);
         Links own = oneOf(
                 Links.between(victim, others),
                 Links.outOf(victim, others),
@@ -157,8 +209,7 @@ final class DrawnScenario {
 
     private Window interruption() {
         return oneOf(
-                Window.once(FAULT_START_MS, oneOf(3_000, 6_000)),
-                new Window(FAULT_START_MS, oneOf(700, 1_500, 2_500), oneOf(7_000, 12_000)));
+                outage(FAULT_START_MS), new Window(FAULT_START_MS, oneOf(700, 1_500, 2_500), oneOf(7_000, 12_000)));
     }
 
     private static List<Integer> positions(int count) {

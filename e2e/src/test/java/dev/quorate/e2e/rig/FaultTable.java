@@ -84,6 +84,10 @@ record FaultTable(Stage stage, Product quorate, Product zooKeeper) {
         for (int run = 1; run <= runs; run++) {
             List<Outcome> outcomes =
                     stage.play(name + "/run-" + run, Scenario.of(3, SECONDS_PER_RUN, writers, row.fault()), products);
+            if (outcomes.stream().anyMatch(outcome -> !outcome.violations().isEmpty())) {
+                throw new IllegalStateException(
+                        name + ": " + outcomes.stream().map(Outcome::violations).toList());
+            }
             results.add(outcomes.stream()
                     .map(outcome -> row.healthy().stream()
                             .map(outcome.probes()::get)

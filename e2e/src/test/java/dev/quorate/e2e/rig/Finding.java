@@ -1,28 +1,33 @@
 package dev.quorate.e2e.rig;
 
+import dev.quorate.e2e.rig.Outcome.Milestone;
 import java.util.ArrayList;
 import java.util.List;
 
-/** One way in which Quorate was worse than ZooKeeper in one run. */
-record Finding(Kind kind, String subject) {
-    private static final int WAIT_ALLOWANCE_MS = 1_000;
-    private static final int LOCK_ALLOWANCE_MS = 5_000;
+/**
+ * One way in which a product was worse than another in one run.
+ *
+ * @param probe the probe's number, or {@link #NO_PROBE} for a milestone
+ */
+record Finding(Kind kind, int probe) {
+    static final int NO_PROBE = -1;
+    static final int LOCK_ALLOWANCE_MS = 5_000;
 
     enum Kind {
         ERROR,
         DISCONNECT,
         EXPIRY,
         WAIT,
-        LOCK
+        LOCK,
+        CATCH_UP
     }
 
-    /** Compares each probe with the same probe on ZooKeeper. */
-    static List<Finding> compare(Outcome quorate, Outcome zooKeeper) {
+    /** Returns where the first outcome is worse. Each probe is compared with the same probe of the other. */
+    static List<Finding> compare(Outcome one, Outcome other, Reference reference) {
         List<Finding> findings = new ArrayList<>();
-        for (int i = 0; i < quorate.probes().size(); i++) {
-            Experience ours = quorate.probes().get(i);
-            Experience theirs = zooKeeper.probes().get(i);
-            String probe = "probe " + i;
+        for (int probe = 0; probe < one.probes().size(); probe++) {
+            Experience ours = one.probes().get(probe);
+            Experience theirs = other.probes().get(probe);
             // The number of errors only says how many requests were in flight.
             if (ours.errors() > 0 && theirs.errors() == 0) {
                 findings.add(new Finding(Kind.ERROR, probe));
@@ -33,28 +38,22 @@ record Finding(Kind kind, String subject) {
             if (ours.expiries() > theirs.expiries()) {
                 findings.add(new Finding(Kind.EXPIRY, probe));
             }
-            if (isTooLong(ours.longestWaitMs(), theirs.longestWaitMs())) {
+            if (ours.longestWaitMs() > reference.waitLimitMs(theirs.longestWaitMs())) {
                 findings.add(new Finding(Kind.WAIT, probe));
             }
         }
-        quorate.milestonesMs().forEach((milestone, oursMs) -> {
-            boolean isLock = milestone == Outcome.Milestone.LOCK_FREE;
-            long theirsMs = zooKeeper.ms(milestone);
-            if (isLock
-                    ? oursMs > theirsMs + LOCK_ALLOWANCE_MS
-                    : oursMs == Outcome.NEVER || isTooLong(oursMs, theirsMs)) {
-                findings.add(new Finding(isLock ? Kind.LOCK : Kind.WAIT, milestone.name()));
+        one.milestonesMs().forEach((milestone, oursMs) -> {
+            boolean isLock = milestone == Milestone.LOCK_FREE;
+            long theirsMs = other.ms(milestone);
+            if (oursMs > (isLock ? theirsMs + LOCK_ALLOWANCE_MS : reference.waitLimitMs(theirsMs))) {
+                findings.add(new Finding(isLock ? Kind.LOCK : Kind.CATCH_UP, NO_PROBE));
             }
         });
         return findings;
     }
 
-    private static boolean isTooLong(long oursMs, long theirsMs) {
-        return oursMs > 2 * theirsMs + WAIT_ALLOWANCE_MS;
-    }
-
     @Override
     public String toString() {
-        return kind + " of " + subject;
+        return probe == NO_PROBE ? kind.name() : kind + " of probe " + probe;
     }
 }

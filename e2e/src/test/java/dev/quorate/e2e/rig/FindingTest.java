@@ -27,18 +27,19 @@ class FindingTest {
     void findsWhatZooKeeperDoesNotDo(
             int errors, int disconnects, int expiries, long waitMs, long lockMs, String kinds) {
         var ours = outcome(lockMs, new Experience(10, errors, disconnects, expiries, waitMs));
-        assertThat(Finding.compare(ours, outcome(20_000, CLEAN)).stream()
+        assertThat(Finding.compare(ours, outcome(20_000, CLEAN), Reference.ZOOKEEPER).stream()
                         .map(Finding::kind)
                         .toList())
                 .hasToString(kinds);
-        assertThat(Finding.compare(ours, ours)).isEmpty();
+        assertThat(Finding.compare(ours, ours, Reference.ZOOKEEPER)).isEmpty();
     }
 
     @Test
     void harmToAnotherClientOfZooKeeperIsNoExcuse() {
         var disconnected = new Experience(10, 0, 1, 0, 500);
-        assertThat(Finding.compare(outcome(0, CLEAN, disconnected), outcome(0, disconnected, CLEAN)))
-                .containsExactly(new Finding(Finding.Kind.DISCONNECT, "probe 1"));
+        assertThat(Finding.compare(
+                        outcome(0, CLEAN, disconnected), outcome(0, disconnected, CLEAN), Reference.ZOOKEEPER))
+                .containsExactly(new Finding(Finding.Kind.DISCONNECT, 1));
     }
 
     @Test
@@ -54,6 +55,6 @@ class FindingTest {
     }
 
     private static Outcome outcome(long lockMs, Experience... probes) {
-        return new Outcome(List.of(probes), Map.of(Outcome.Milestone.LOCK_FREE, lockMs));
+        return new Outcome(List.of(probes), Map.of(Outcome.Milestone.LOCK_FREE, lockMs), List.of(), List.of());
     }
 }

@@ -1,44 +1,60 @@
 package dev.quorate.e2e.rig;
 
-import java.util.EnumSet;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
+import java.util.function.Consumer;
 
-/** Decides whether Quorate is worse than ZooKeeper in a scenario. */
-record Judge(Stage stage, Product quorate, Product zooKeeper, int runs) {
-    /** A kind of finding counts if every run shows it. The first run without it proves it to be noise. */
-    boolean passes(String name, Scenario scenario) throws Exception {
-        List<Product> products = List.of(quorate, zooKeeper);
-        Set<Finding.Kind> recurring = EnumSet.allOf(Finding.Kind.class);
-        for (int run = 1; run <= runs; run++) {
-            List<Outcome> outcomes = stage.play(name + "/run-" + run, scenario, products);
-            List<Finding> findings = Finding.compare(outcomes.getFirst(), outcomes.getLast());
-            System.out.println(name + ", run " + run + ": " + report(scenario, outcomes.getFirst(), outcomes.getLast())
-                    + "  Findings: " + findings);
-            recurring.retainAll(findings.stream().map(Finding::kind).toList());
-            if (recurring.isEmpty()) {
-                System.out.println("PASSED " + name + (run == 1 ? "" : " in run " + run));
-                return true;
-            }
-        }
-        System.out.println("WORSE " + name + ": " + recurring);
-        return false;
+/** Repeats a scenario until it knows whether Quorate is worse than a reference. */
+record Judge(Reference reference, String referenceName, int confirmingRuns, Consumer<String> output) {
+    interface Player {
+        /** Returns Quorate's outcome, and then the reference's. */
+        List<Outcome> play(int run) throws Exception;
     }
 
-    private static String report(Scenario scenario, Outcome ours, Outcome theirs) {
+    boolean passes(String name, Scenario scenario, Player player) throws Exception {
+        var tally = new Tally(reference, confirmingRuns);
+        while (tally.verdict() == Tally.Verdict.OPEN) {
+            int run = tally.runs() + 1;
+            List<Outcome> outcomes = player.play(run);
+            Outcome ours = outcomes.getFirst();
+            Outcome theirs = outcomes.getLast();
+            var report = new StringBuilder(name + ", run " + run + ": " + describe(scenario, ours, theirs));
+            if (!ours.violations().isEmpty()) {
+                output.accept(report + "FAILED " + name + ": " + String.join("; ", ours.violations()));
+                return false;
+            }
+            List<Finding> findings = new ArrayList<>();
+            for (Finding finding : Finding.compare(ours, theirs, reference)) {
+                AcceptedDifference.covering(finding, scenario, reference, ours, theirs)
+                        .ifPresentOrElse(
+                                difference -> report.append("  Accepted as " + difference + ": " + finding + "\n"),
+                                () -> findings.add(finding));
+            }
+            List<Finding> reversed = Finding.compare(theirs, ours, reference);
+            output.accept(
+                    report + "  Worse on Quorate: " + findings + "\n  Worse on " + referenceName + ": " + reversed);
+            tally.add(findings, reversed);
+        }
+        output.accept(tally.verdict() + " " + name + " against " + referenceName + ": " + tally);
+        return tally.verdict() == Tally.Verdict.PASSED;
+    }
+
+    private String describe(Scenario scenario, Outcome ours, Outcome theirs) {
         var text = new StringBuilder(scenario + "\n");
         for (int i = 0; i < scenario.probes().size(); i++) {
-            text.append("  Probe %d: %s%n    Quorate:   %s%n    ZooKeeper: %s%n"
+            text.append("  Probe %d: %s%n    Quorate:   %s%n    %-10s %s%n"
                     .formatted(
                             i,
                             scenario.probes().get(i),
                             ours.probes().get(i),
+                            referenceName + ":",
                             theirs.probes().get(i)));
         }
         for (Outcome.Milestone milestone : ours.milestonesMs().keySet()) {
-            text.append("  %s: Quorate %s, ZooKeeper %s%n"
-                    .formatted(milestone, ours.describe(milestone), theirs.describe(milestone)));
+            text.append("  %s: Quorate %s, %s %s%n"
+                    .formatted(milestone, ours.describe(milestone), referenceName, theirs.describe(milestone)));
         }
+        theirs.violations().forEach(violation -> text.append("  On " + referenceName + ": " + violation + "\n"));
         return text.toString();
     }
 }

@@ -18,6 +18,7 @@ import java.util.Set;
 /** A server process on a host of its own. */
 public final class Member extends ServerProcess {
     static final int CLIENT_PORT = 2181;
+    static final int PEER_PORT = 2888;
     static final int SECURE_PORT = 2281;
     static final int ROLE_TIMEOUT_MS = 3_000;
 
@@ -25,6 +26,7 @@ public final class Member extends ServerProcess {
     private final int id;
     private final Host host;
     private final Path folder;
+    private volatile boolean shouldRun;
 
     Member(Ensemble ensemble, int id, Host host, Path folder) throws IOException {
         super(ensemble.product().name() + " " + id, CLIENT_PORT, folder.resolve("member.log"));
@@ -63,6 +65,28 @@ public final class Member extends ServerProcess {
         try (var visit = host.enter()) {
             start();
         }
+        shouldRun = true;
+    }
+
+    void crash() {
+        checkAlive();
+        shouldRun = false;
+        kill();
+    }
+
+    /** Sends SIGTERM, and starts the member again when it has exited. */
+    void restart() throws IOException {
+        checkAlive();
+        shouldRun = false;
+        stop(Ensemble.LIMIT);
+        startOnHost();
+    }
+
+    Optional<String> unplannedExit() {
+        return !isAlive() && shouldRun
+                ? Optional.of("Member %d exited with code %d: see %s"
+                        .formatted(id, process().exitCode(), log()))
+                : Optional.empty();
     }
 
     @Override

@@ -39,6 +39,12 @@ final class MemberEvents {
             return new Links(others, List.of(position), false);
         }
 
+        /** Whether one of them joins these members, in either direction. */
+        boolean connect(int one, int other) {
+            return one != other
+                    && ((from.contains(one) && to.contains(other)) || (from.contains(other) && to.contains(one)));
+        }
+
         /** Returns the source and the target of each. */
         List<List<Host>> hosts(Run run) {
             return from.stream()
@@ -84,6 +90,34 @@ final class MemberEvents {
         }
     }
 
+    /** The path forgets the connection between two members, as a firewall can. New connections work. */
+    record LostConnection(int position, int otherPosition, int atMs) implements Event {
+        @Override
+        public void prepare(Run run) {
+            run.at(atMs, () -> {
+                int count = run.network()
+                        .forgetConnections(
+                                run.member(position).host(),
+                                run.member(otherPosition).host(),
+                                Member.PEER_PORT);
+                run.log(this + " drops " + count + " connections");
+            });
+        }
+    }
+
+    /** The member loses its links to the healthy clients. */
+    record ClientsCutOff(int position, Window window) implements Event {
+        @Override
+        public void prepare(Run run) {
+            Host clients = run.host(Site.NEAR);
+            Host member = run.member(position).host();
+            window.schedule(
+                    run,
+                    on -> run.network()
+                            .shapeBothWays(clients, member, on ? Link.CUT : run.normalLink(clients, member)));
+        }
+    }
+
     /** The delay rises each second, in steps that no timeout notices. */
     record CreepingDelay(Links links, int finalDelayMs, Window window) implements Event {
         private static final int STEP_MS = 200;
@@ -117,7 +151,7 @@ final class MemberEvents {
             Window.from(startMs).schedule(run, on -> {
                 links.shape(run, on ? Link.ofDelayMs(5).withRate(megabitsPerSecond, queueMs) : null);
                 if (on) {
-                    senders.forEach(sender -> run.inBackground(() -> flood(sender)));
+                    senders.forEach(sender -> run.asFault(() -> flood(sender)));
                 }
             });
         }
@@ -183,7 +217,15 @@ final class MemberEvents {
     record Crash(int position, int atMs) implements Event {
         @Override
         public void prepare(Run run) {
-            run.at(atMs, run.member(position)::kill);
+            run.at(atMs, run.member(position)::crash);
+        }
+    }
+
+    /** A planned restart, before which a leader of Quorate hands over. */
+    record Restart(int position, int atMs) implements Event {
+        @Override
+        public void prepare(Run run) {
+            run.at(atMs, run.member(position)::restart);
         }
     }
 
@@ -191,7 +233,7 @@ final class MemberEvents {
     record Down(int position) implements Event {
         @Override
         public void prepare(Run run) {
-            run.member(position).kill();
+            run.member(position).crash();
         }
     }
 
@@ -207,7 +249,7 @@ final class MemberEvents {
         @Override
         public void prepare(Run run) throws Exception {
             Member member = run.member(position);
-            member.kill();
+            member.crash();
             Folders.wipeData(member.data());
             var data = new byte[100_000];
             for (int i = 0; i < megabytes * 10; i++) {

@@ -4,6 +4,6 @@ package dev.quorate.e2e.rig;
 enum Operation {
     READ,
     WRITE,
-    /** Creates a sequential znode, which shows if a library repeats the request. */
+    /** Creates a sequential znode. */
     CREATE
 }

@@ -16,11 +16,17 @@ record Probe(
         int sessions,
         int intervalMs,
         int maxInFlight) {
+    static final int LARGE_BYTES = 100_000;
+
     /** One near client of the leader, with a session of 30 s. It pipelines only small requests. */
     static Probe of(Library library, Operation operation, int bytes) {
-        boolean isLarge = bytes >= 100_000;
+        boolean isLarge = bytes >= LARGE_BYTES;
         return new Probe(
                 library, operation, bytes, 0, Site.NEAR, 30, 1, isLarge ? 2_000 : 200, bytes > 10_000 ? 1 : 50);
+    }
+
+    int timeoutMs() {
+        return timeoutSeconds * 1_000;
     }
 
     Probe on(int member) {

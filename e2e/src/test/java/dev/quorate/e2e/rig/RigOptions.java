@@ -1,6 +1,7 @@
 package dev.quorate.e2e.rig;
 
 import dev.quorate.e2e.process.EnsembleProcesses;
+import dev.quorate.e2e.process.ServerKind;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,7 +20,7 @@ import picocli.CommandLine.Parameters;
         name = "bin/rig",
         sortOptions = false,
         description =
-                "Runs scenarios on Quorate and on ZooKeeper, over a slow or broken network. Exits with 1 if Quorate is worse.")
+                "Runs scenarios on Quorate and on ZooKeeper or a release, over a slow or broken network. Exits with 1 if Quorate is worse.")
 final class RigOptions {
     private static final Pattern SEEDS = Pattern.compile("(clients|members)-(\\d+)(?:\\.\\.(\\d+))?");
 
@@ -34,6 +35,13 @@ final class RigOptions {
             description = "A built checkout, or a release from .ci/build-releases. Default: this build.")
     @Nullable
     Path quorate;
+
+    @Option(
+            names = "--against",
+            paramLabel = "DIR",
+            description = "Compare with this release or checkout instead of ZooKeeper.")
+    @Nullable
+    Path against;
 
     @Option(
             names = "--mixed-with",
@@ -73,7 +81,10 @@ final class RigOptions {
         if (options.runs < 1 || options.parallel < 1) {
             throw new IllegalArgumentException("--runs and --parallel must be at least 1");
         }
-        var unused = options.classPaths();
+        if (options.against != null && (options.table || options.mixedWith != null)) {
+            throw new IllegalArgumentException("--against cannot be combined with --table or --mixed-with");
+        }
+        var unused = List.of(options.classPaths(), options.referenceServer());
         return options;
     }
 
@@ -100,6 +111,23 @@ final class RigOptions {
     List<String> classPaths() {
         String judged = quorate == null ? EnsembleProcesses.ownClassPath() : classPath(quorate);
         return mixedWith == null ? List.of(judged) : List.of(judged, classPath(mixedWith));
+    }
+
+    ZooKeeperApiServer referenceServer() {
+        return against == null
+                ? new ZooKeeperApiServer(ServerKind.ZOOKEEPER)
+                : ZooKeeperApiServer.ofQuorate(
+                        against.toString().matches(".*/[0-9]+[.][0-9.]+")
+                                ? against.getFileName().toString()
+                                : "other-build",
+                        List.of(classPath(against)));
+    }
+
+    Reference reference() {
+        if (against == null) {
+            return Reference.ZOOKEEPER;
+        }
+        return referenceServer().name().matches("0[.][1-5][.].*") ? Reference.RELEASE_BEFORE_0_6 : Reference.RELEASE;
     }
 
     private static String classPath(Path build) {

@@ -32,8 +32,8 @@ final class Run implements AutoCloseable {
     private static final int OVERTIME_MS = 40_000;
 
     private static final int DEFAULT_MAX_REQUEST_BYTES = 0xfffff;
-    /** The exit code of a member that an event has killed. */
-    private static final int KILLED = 137;
+    /** How long a milestone may take after the faults, which may have prevented a quorum. */
+    private static final int RECOVERY_MS = 60_000;
 
     private final Scenario scenario;
     private final Path programs;
@@ -52,6 +52,8 @@ final class Run implements AutoCloseable {
     private final List<AutoCloseable> resources = new CopyOnWriteArrayList<>();
     private final List<Exception> failures = new CopyOnWriteArrayList<>();
     private final ExecutorService threads =
+            Executors.newThreadPerTaskExecutor(Thread.ofPlatform().daemon().factory());
+    private final ExecutorService faults =
             Executors.newThreadPerTaskExecutor(Thread.ofPlatform().daemon().factory());
     private volatile long startNs = System.nanoTime();
 
@@ -109,36 +111,48 @@ final class Run implements AutoCloseable {
         }
     }
 
-    Outcome play() throws Exception {
+    /** @param isJudged whether to wait for the ensemble's recovery, and count its writes */
+    Outcome play(boolean isJudged) throws Exception {
         startNs = System.nanoTime();
         log("The clock starts");
         long endMs = scenario.seconds() * 1_000L;
-        steps.forEach(this::inBackground);
+        steps.forEach(this::asFault);
         probes.forEach(probe -> inBackground(() -> probe.sendUntil(endMs)));
         sleepUntil(endMs);
-        var seen = new ArrayList<>(probes.stream().map(RunningProbe::experience).toList());
+        List<Experience> seen = probes.stream().map(RunningProbe::experience).toList();
         log("The probes stop");
-        for (int i = 0; i < seen.size(); i++) {
-            seen.set(i, seen.get(i).plus(probes.get(i).duplicates()));
-        }
-        Map<Outcome.Milestone, Long> reached = new TreeMap<>();
-        milestones.forEach((milestone, time) -> reached.put(
-                milestone,
-                time.completeOnTimeout(Outcome.NEVER, endMs + OVERTIME_MS - nowMs(), TimeUnit.MILLISECONDS)
-                        .join()));
-        if (!failures.isEmpty()) {
+        awaitMilestones(endMs + OVERTIME_MS);
+        if (!failures.isEmpty() && exits().isEmpty()) {
             throw failures.getFirst();
         }
-        threads.shutdownNow();
-        for (Step check : finalChecks) {
-            check.run();
-        }
-        for (Member member : members) {
-            if (!member.isAlive() && member.process().exitCode() != KILLED) {
-                member.checkAlive();
+        faults.shutdownNow();
+        log("The faults end");
+        awaitMilestones(nowMs() + RECOVERY_MS);
+        Map<Outcome.Milestone, Long> reached = new TreeMap<>();
+        milestones.forEach((milestone, time) -> reached.put(milestone, time.getNow(Outcome.NEVER)));
+        List<Outcome.Writes> writes = new ArrayList<>();
+        if (isJudged && exits().isEmpty()) {
+            for (Step check : finalChecks) {
+                check.run();
             }
+            probes.forEach(probe -> probe.countWrites().ifPresent(writes::add));
         }
-        return new Outcome(seen, reached);
+        return new Outcome(seen, reached, writes, exits());
+    }
+
+    private void awaitMilestones(long untilMs) {
+        for (CompletableFuture<Long> time : milestones.values()) {
+            time.copy()
+                    .completeOnTimeout(Outcome.NEVER, untilMs - nowMs(), TimeUnit.MILLISECONDS)
+                    .join();
+        }
+    }
+
+    /** Describes the members that have exited although no event stopped them. */
+    List<String> exits() {
+        return ensemble.members().stream()
+                .flatMap(member -> member.unplannedExit().stream())
+                .toList();
     }
 
     long nowMs() {
@@ -149,7 +163,7 @@ final class Run implements AutoCloseable {
         Thread.sleep(Math.max(0, timeMs - nowMs()));
     }
 
-    /** Registers a step, which gets its own thread. The end of the run interrupts it. */
+    /** Registers a step, which gets its own thread. The end of the faults interrupts it. */
     void at(long timeMs, Step step) {
         steps.add(() -> {
             sleepUntil(timeMs);
@@ -164,7 +178,16 @@ final class Run implements AutoCloseable {
 
     /** Starts a step now. If it fails before the end, the run fails. */
     void inBackground(Step step) {
-        threads.execute(() -> {
+        execute(threads, step);
+    }
+
+    /** Starts a step now, which the end of the faults interrupts. */
+    void asFault(Step step) {
+        execute(faults, step);
+    }
+
+    private void execute(ExecutorService executor, Step step) {
+        executor.execute(() -> {
             try {
                 step.run();
             } catch (Exception failure) {
@@ -247,6 +270,7 @@ final class Run implements AutoCloseable {
     @Override
     public void close() throws IOException, InterruptedException {
         log.close();
+        faults.shutdownNow();
         threads.shutdownNow();
         ensemble.close();
         try (var closing = Executors.newCachedThreadPool()) {
@@ -257,6 +281,7 @@ final class Run implements AutoCloseable {
                 });
             }
         }
+        faults.close();
         threads.close();
         network.close();
     }

@@ -1,6 +1,7 @@
 package dev.quorate.e2e.rig;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.awaitility.Awaitility.await;
 
 import dev.quorate.e2e.rig.net.Host;
 import java.io.IOException;
@@ -9,13 +10,19 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.ZooDefs.Ids;
+import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.data.Stat;
 
 /** The sessions of one {@link Probe} in one run. */
 final class RunningProbe {
     private final Run run;
     private final Probe probe;
+    private final int number;
     private final String path;
     private final Map<Client, SessionRecord> sessions = new LinkedHashMap<>();
 
@@ -23,6 +30,7 @@ final class RunningProbe {
     RunningProbe(Run run, Probe probe, int number) throws Exception {
         this.run = run;
         this.probe = probe;
+        this.number = number;
         boolean hasSessions = run.ensemble().product().hasSessions();
         this.path =
                 hasSessions ? run.createZnode(probe.operation() == Operation.READ ? probe.bytes() : 0) : "/" + number;
@@ -87,16 +95,41 @@ final class RunningProbe {
                 .orElseThrow();
     }
 
-    /** Counts each znode beyond the requested ones as an error. */
-    Experience duplicates() throws KeeperException, InterruptedException {
-        int surplus = 0;
-        if (probe.operation() == Operation.CREATE) {
-            int requests =
-                    sessions.values().stream().mapToInt(SessionRecord::requests).sum();
-            int znodes = run.admin(probe.position()).getChildren(path, false).size();
-            run.log(requests + " creates of " + probe.library() + " made " + znodes + " znodes");
-            surplus = Math.max(0, znodes - requests);
+    /** Compares the probe's writes with its znode. Returns empty for a probe that reads. */
+    Optional<Outcome.Writes> countWrites() {
+        if (probe.operation() == Operation.READ) {
+            return Optional.empty();
         }
-        return new Experience(0, surplus, 0, 0, 0);
+        // In this order, a request that is still in flight cannot look lost or repeated.
+        int acknowledged = experience().successes();
+        Stat stat = readLatestStat();
+        int sent = sessions.values().stream().mapToInt(SessionRecord::requests).sum();
+        int applied = probe.operation() == Operation.CREATE ? stat.getNumChildren() : stat.getVersion();
+        var writes = new Outcome.Writes(number, sent, acknowledged, applied);
+        run.log(writes.toString());
+        return Optional.of(writes);
+    }
+
+    /** Asks all members, because some may be down or still recovering. */
+    private Stat readLatestStat() {
+        var latest = new CompletableFuture<Stat>();
+        for (int position = 0; position < run.members().size(); position++) {
+            ZooKeeper admin = run.admin(position);
+            run.inBackground(() -> {
+                while (!latest.isDone()) {
+                    try {
+                        // Unlike a sync, a write is ordered after all acknowledged ones on every product.
+                        latest.complete(admin.setACL(path, Ids.OPEN_ACL_UNSAFE, -1));
+                    } catch (KeeperException notServing) {
+                        run.sleepUntil(run.nowMs() + 250);
+                    }
+                }
+            });
+        }
+        await("a write after the faults")
+                .atMost(Ensemble.LIMIT)
+                .dontCatchUncaughtExceptions()
+                .until(latest::isDone);
+        return latest.join();
     }
 }

@@ -3,11 +3,11 @@ package dev.quorate.e2e.rig;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import dev.quorate.e2e.load.Porcupine;
-import dev.quorate.e2e.process.ServerKind;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.LoggerFactory;
 
 /** Runs what the options of {@link Rig} select. */
@@ -18,19 +18,17 @@ public final class SandboxedRig {
     private final RigOptions options;
     private final Stage stage;
     private final Product quorate;
-    private final Product zooKeeper;
+    private final Product reference;
 
     private SandboxedRig(Path folder, RigOptions options) throws Exception {
         this.options = options;
         this.stage = new Stage(folder.resolve(Rig.PROGRAMS), folder);
-        var servers = List.of(
-                new ZooKeeperApiServer(ServerKind.QUORATE, options.classPaths(), List.of()),
-                new ZooKeeperApiServer(ServerKind.ZOOKEEPER));
+        var servers = List.of(ZooKeeperApiServer.ofQuorate("Quorate", options.classPaths()), options.referenceServer());
         if (options.mixedWith == null && (options.table || options.scenarios().size() >= MANY_SCENARIOS)) {
             servers = Parallel.map(servers, servers.size(), server -> StartCache.addTo(server, stage));
         }
         this.quorate = servers.getFirst();
-        this.zooKeeper = servers.getLast();
+        this.reference = servers.getLast();
     }
 
     /** The arguments are the folder and those of the command. */
@@ -43,15 +41,19 @@ public final class SandboxedRig {
 
     private boolean run() throws Exception {
         if (options.table) {
-            System.out.println(new FaultTable(stage, quorate, zooKeeper).measure(options.runs, options.parallel));
+            System.out.println(new FaultTable(stage, quorate, reference).measure(options.runs, options.parallel));
             return true;
         }
-        List<Boolean> passed = Parallel.map(
-                List.copyOf(options.scenarios().entrySet()),
-                options.parallel,
-                each -> passes(each.getKey(), each.getValue()));
-        System.out.println(Collections.frequency(passed, true) + " of " + passed.size() + " scenarios passed");
-        return !passed.contains(false);
+        Map<String, Scenario> scenarios = options.scenarios();
+        List<String> failed = new CopyOnWriteArrayList<>();
+        Parallel.forEach(List.copyOf(scenarios.entrySet()), options.parallel, each -> {
+            if (!passes(each.getKey(), each.getValue())) {
+                failed.add(each.getKey());
+            }
+        });
+        System.out.println((scenarios.size() - failed.size()) + " of " + scenarios.size() + " scenarios passed"
+                + (failed.isEmpty() ? "" : ". Not passed: " + String.join(" ", failed)));
+        return failed.isEmpty();
     }
 
     private boolean passes(String name, Scenario scenario) {
@@ -60,9 +62,13 @@ public final class SandboxedRig {
                 playMixed(name, scenario);
             } else if (scenario.probes().isEmpty()) {
                 // There is nothing to compare, so its events do the checking.
-                stage.play(name, scenario, List.of(quorate));
+                stage.check(name, scenario, quorate);
             } else {
-                return new Judge(stage, quorate, zooKeeper, options.runs).passes(name, scenario);
+                return new Judge(options.reference(), reference.name(), options.runs, System.out::println)
+                        .passes(
+                                name,
+                                scenario,
+                                run -> stage.play(name + "/run-" + run, scenario, List.of(quorate, reference)));
             }
             System.out.println("PASSED " + name);
             return true;
@@ -76,9 +82,9 @@ public final class SandboxedRig {
     /** Each build has the majority once. */
     private void playMixed(String name, Scenario scenario) throws Exception {
         Scenario checked = scenario.with(new CheckedHistory(new Porcupine(stage.programs())));
-        var swapped =
-                new ZooKeeperApiServer(ServerKind.QUORATE, options.classPaths().reversed(), List.of());
-        stage.play(name + "/other-build-has-odd-ids", checked, List.of(quorate));
-        stage.play(name + "/other-build-has-even-ids", checked, List.of(swapped));
+        var swapped = ZooKeeperApiServer.ofQuorate(
+                quorate.name(), options.classPaths().reversed());
+        stage.check(name + "/other-build-has-odd-ids", checked, quorate);
+        stage.check(name + "/other-build-has-even-ids", checked, swapped);
     }
 }

@@ -10,7 +10,7 @@ import java.util.concurrent.ExecutionException;
 record Stage(Path programs, Path folder) {
     private static final int SET_UP_ATTEMPTS = 3;
 
-    /** Returns the outcomes in the order of the products. The logs stay in a folder of this name. */
+    /** Returns the outcomes in the order of the products, of which the first is judged. The logs stay in a folder of this name. */
     List<Outcome> play(String name, Scenario scenario, List<Product> products) throws Exception {
         for (int attempt = 1; ; attempt++) {
             List<Run> runs = new ArrayList<>();
@@ -22,16 +22,25 @@ record Stage(Path programs, Path folder) {
                 try {
                     setUp(runs);
                 } catch (ExecutionException failed) {
-                    if (attempt == SET_UP_ATTEMPTS) {
+                    if (attempt == SET_UP_ATTEMPTS || !runs.getFirst().exits().isEmpty()) {
                         throw failed;
                     }
                     System.out.println(name + ": repeating the set-up after " + failed.getCause());
                     continue;
                 }
-                return Parallel.map(runs, runs.size(), Run::play);
+                return Parallel.map(runs, runs.size(), run -> run.play(run.equals(runs.getFirst())));
             } finally {
                 Parallel.forEach(runs, products.size(), Run::close);
             }
+        }
+    }
+
+    /** Plays a scenario on one product, and throws if the outcome has a violation. */
+    void check(String name, Scenario scenario, Product product) throws Exception {
+        List<String> violations =
+                play(name, scenario, List.of(product)).getFirst().violations();
+        if (!violations.isEmpty()) {
+            throw new IllegalStateException(String.join("; ", violations));
         }
     }
 

@@ -25,11 +25,12 @@ final class StartCache {
         stage.play(
                 "start-cache",
                 TRAINING,
-                List.of(new ZooKeeperApiServer(server.kind(), jars, List.of("-XX:DumpLoadedClassList=" + CLASS_LIST))));
+                List.of(new ZooKeeperApiServer(
+                        server.name(), server.kind(), jars, List.of("-XX:DumpLoadedClassList=" + CLASS_LIST))));
         String archive = "-XX:SharedArchiveFile=" + folder.resolve("classes.jsa");
         String list = "-XX:SharedClassListFile=" + folder.resolve("3").resolve(CLASS_LIST);
         Programs.succeed(new ProcessBuilder(Jvm.command("-Xshare:dump", list, archive, "-cp", jars.getFirst())));
-        return new ZooKeeperApiServer(server.kind(), jars, List.of(archive));
+        return new ZooKeeperApiServer(server.name(), server.kind(), jars, List.of(archive));
     }
 
     /** An archive covers only jars. */

@@ -19,7 +19,11 @@ import java.util.stream.Stream;
  *
  * @param classPaths the members use them in turn
  */
-public record ZooKeeperApiServer(ServerKind kind, List<String> classPaths, List<String> jvmFlags) implements Product {
+public record ZooKeeperApiServer(String name, ServerKind kind, List<String> classPaths, List<String> jvmFlags)
+        implements Product {
+    /** {@code syncLimit} times {@code tickTime}. */
+    static final int LINK_TIMEOUT_MS = 10_000;
+
     private static final long POD_BYTES = 1 << 30;
     private static final String LOGGING = """
             <configuration>
@@ -33,7 +37,11 @@ public record ZooKeeperApiServer(ServerKind kind, List<String> classPaths, List<
 
     /** Runs the server on this JVM's class path. */
     public ZooKeeperApiServer(ServerKind kind) {
-        this(kind, List.of(kind == ServerKind.QUORATE ? EnsembleProcesses.ownClassPath() : zooKeeperJars()), List.of());
+        this(
+                kind == ServerKind.QUORATE ? "Quorate" : "ZooKeeper",
+                kind,
+                List.of(kind == ServerKind.QUORATE ? EnsembleProcesses.ownClassPath() : zooKeeperJars()),
+                List.of());
     }
 
     /** The tests' other jars would only slow its start. */
@@ -44,9 +52,8 @@ public record ZooKeeperApiServer(ServerKind kind, List<String> classPaths, List<
                 .collect(Collectors.joining(":"));
     }
 
-    @Override
-    public String name() {
-        return kind == ServerKind.QUORATE ? "Quorate" : "ZooKeeper";
+    static ZooKeeperApiServer ofQuorate(String name, List<String> classPaths) {
+        return new ZooKeeperApiServer(name, ServerKind.QUORATE, classPaths, List.of());
     }
 
     @Override
@@ -86,8 +93,8 @@ public record ZooKeeperApiServer(ServerKind kind, List<String> classPaths, List<
         if (ensemble.members().size() > 1) {
             for (Member each : ensemble.members()) {
                 String role = each.id() > ensemble.options().voters() ? "observer" : "participant";
-                lines.add("server.%d=%s:2888:3888:%s"
-                        .formatted(each.id(), each.host().address(), role));
+                lines.add("server.%d=%s:%d:3888:%s"
+                        .formatted(each.id(), each.host().address(), Member.PEER_PORT, role));
             }
         }
         Certificates tls = ensemble.certificates();

@@ -9,6 +9,9 @@ interface Fabric {
 
     void shape(Host from, Host to, Link link) throws IOException, InterruptedException;
 
+    /** Drops all further packets between these ports, in this direction. */
+    void drop(Host from, int fromPort, Host to, int toPort) throws IOException, InterruptedException;
+
     /** Follows the detaching of all hosts. */
     void close() throws InterruptedException;
 }

@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.List;
@@ -49,8 +51,31 @@ public class FabricTest {
                     .isGreaterThan(Duration.ofMillis(300));
             assertThat(Durations.time(() -> forth.arrivals(Link.PERFECT.withRate(1, 1_000), 40, LARGE_BYTES)))
                     .isGreaterThan(Duration.ofMillis(390));
+            checkForgottenConnection(network, one, other);
         }
         System.out.println(fabric.getClass().getSimpleName() + " works");
+    }
+
+    private static void checkForgottenConnection(Network network, Host one, Host other) throws Exception {
+        network.shapeBothWays(one, other, Link.PERFECT);
+        try (var atTarget = other.enter();
+                var listener = new ServerSocket(0);
+                var atSource = one.enter();
+                var old = new Socket(other.address(), listener.getLocalPort());
+                var oldPeer = listener.accept()) {
+            assertThat(network.forgetConnections(one, other, listener.getLocalPort()))
+                    .isOne();
+            old.getOutputStream().write(1);
+            oldPeer.getOutputStream().write(1);
+            try (var fresh = new Socket(other.address(), listener.getLocalPort());
+                    var freshPeer = listener.accept()) {
+                fresh.getOutputStream().write(2);
+                assertThat(freshPeer.getInputStream().read()).isEqualTo(2);
+            }
+            // A link keeps its order, so the earlier bytes would have arrived.
+            assertThat(oldPeer.getInputStream().available()).isZero();
+            assertThat(old.getInputStream().available()).isZero();
+        }
     }
 
     private record Direction(Network network, Host from, Host to) {

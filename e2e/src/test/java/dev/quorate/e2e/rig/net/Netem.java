@@ -77,6 +77,13 @@ final class Netem implements Fabric {
         }
     }
 
+    @Override
+    public void drop(Host from, int fromPort, Host to, int toPort) throws IOException, InterruptedException {
+        tc(
+                "filter add dev to%d parent 1: protocol ip prio 50 u32 match ip src %s match ip sport %d 0xffff match ip dport %d 0xffff flowid 1:10"
+                        .formatted(to.number(), from.subnet(), fromPort, toPort));
+    }
+
     private void tc(String arguments) throws IOException, InterruptedException {
         gateway.run("tc " + arguments).requireSuccess();
     }

@@ -3,6 +3,8 @@ package dev.quorate.e2e.rig.net;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 
 /**
  * Hosts with a {@link Link} for each pair and direction, which is perfect at first. It works on IP packets, because a
@@ -11,6 +13,7 @@ import java.util.List;
 public final class Network implements AutoCloseable {
     static final int MAX_HOSTS = 14;
     static final String GATEWAY = "10.88.0.1";
+    private static final Pattern PORTS = Pattern.compile("(?m):(\\d+) +\\S+:(\\d+) *$");
 
     private final Fabric fabric;
     private final List<Host> hosts = new ArrayList<>();
@@ -48,6 +51,22 @@ public final class Network implements AutoCloseable {
     public void shapeBothWays(Host one, Host other, Link link) throws IOException, InterruptedException {
         shape(one, other, link);
         shape(other, one, link);
+    }
+
+    /** Silently drops the packets of the hosts' present TCP connections to a port of either. Returns their number. */
+    public int forgetConnections(Host one, Host other, int port) throws IOException, InterruptedException {
+        var listing = one.run("ss -Htn state established 'dst %s and ( sport = :%d or dport = :%<d )'"
+                .formatted(other.address(), port));
+        listing.requireSuccess();
+        List<MatchResult> connections =
+                PORTS.matcher(listing.output()).results().toList();
+        for (MatchResult ports : connections) {
+            int onePort = Integer.parseInt(ports.group(1));
+            int otherPort = Integer.parseInt(ports.group(2));
+            fabric.drop(one, onePort, other, otherPort);
+            fabric.drop(other, otherPort, one, onePort);
+        }
+        return connections.size();
     }
 
     @Override

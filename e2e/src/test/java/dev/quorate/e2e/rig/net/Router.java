@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.DelayQueue;
 import java.util.concurrent.Delayed;
@@ -23,6 +24,8 @@ final class Router implements Fabric {
     private static final short IFF_TUN_NO_PI = 0x1001;
     /** The offset of the third byte of an IPv4 packet's destination, which is the host's number. */
     private static final int TARGET_OFFSET = 18;
+    /** The offset of the source port and the destination port. No host sends IP options. */
+    private static final int PORTS_OFFSET = 20;
 
     private final Map<Integer, Integer> deviceByHost = new ConcurrentHashMap<>();
     private final Map<Integer, Direction> directions = new ConcurrentHashMap<>();
@@ -63,6 +66,11 @@ final class Router implements Fabric {
         direction(from.number(), to.number()).link = link;
     }
 
+    @Override
+    public void drop(Host from, int fromPort, Host to, int toPort) {
+        direction(from.number(), to.number()).droppedPorts.add((fromPort << 16) | toPort);
+    }
+
     private Direction direction(int from, int to) {
         return directions.computeIfAbsent(from * Network.MAX_HOSTS + to, pair -> new Direction());
     }
@@ -74,7 +82,9 @@ final class Router implements Fabric {
         for (int length = Libc.read(device, buffer); length >= 0; length = Libc.read(device, buffer)) {
             int to = packet.get(TARGET_OFFSET);
             Integer target = deviceByHost.get(to);
-            if (packet.get(0) >> 4 == 4 && target != null) {
+            if (packet.get(0) >> 4 == 4
+                    && target != null
+                    && !direction(from, to).droppedPorts.contains(packet.getInt(PORTS_OFFSET))) {
                 direction(from, to).pass(buffer, length, target);
             }
         }
@@ -98,6 +108,7 @@ final class Router implements Fabric {
     /** Only the thread of the source host passes packets. */
     private final class Direction {
         private final AtomicInteger waiting = new AtomicInteger();
+        private final Set<Integer> droppedPorts = ConcurrentHashMap.newKeySet();
         private volatile Link link = Link.PERFECT;
         private long freeAtNs = System.nanoTime();
         private long lastDueNs = freeAtNs;
