@@ -6,6 +6,7 @@ import java.lang.management.ManagementFactory;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /** Aggregates the results of runs from several threads and prints progress every few seconds. */
 final class RunStatistics {
@@ -14,7 +15,7 @@ final class RunStatistics {
     private final PrintStream out;
     private long reportedNs = System.nanoTime();
     private int seeds;
-    private int failed;
+    private final Set<Long> failedSeeds = new TreeSet<>();
     private double virtualSeconds;
     private double cpuSeconds;
     private long events;
@@ -38,7 +39,9 @@ final class RunStatistics {
 
     private synchronized void add(Simulation.Result result, long cpuNs) {
         seeds++;
-        failed += result.failure() == null ? 0 : 1;
+        if (result.failure() != null) {
+            failedSeeds.add(result.schedule().seed());
+        }
         virtualSeconds += result.virtualNs() / 1e9;
         cpuSeconds += cpuNs / 1e9;
         events += result.events();
@@ -53,14 +56,18 @@ final class RunStatistics {
         }
     }
 
-    /** Records a failure that was detected after the run had passed. */
-    synchronized void failed(String what) {
-        failed++;
-        out.println("seed " + what);
+    /** Records a failure that is not in a run's result. */
+    synchronized void failed(long seed, String what) {
+        failedSeeds.add(seed);
+        out.println("seed " + seed + " " + what);
     }
 
     synchronized int failed() {
-        return failed;
+        return failedSeeds.size();
+    }
+
+    synchronized String failedSeedsText() {
+        return "failed seeds: " + failedSeeds.stream().map(String::valueOf).collect(Collectors.joining(" "));
     }
 
     synchronized int seeds() {
@@ -84,7 +91,7 @@ final class RunStatistics {
 
     synchronized String text() {
         return "%d seeds, %d failed, %.0f virtual s, %d events, %d operations, %d commits, %.0f virtual s per CPU s"
-                .formatted(seeds, failed, virtualSeconds, events, operations, commits, rate());
+                .formatted(seeds, failed(), virtualSeconds, events, operations, commits, rate());
     }
 
     /** Formats the totals as a table. */
@@ -92,7 +99,7 @@ final class RunStatistics {
         StringBuilder text = new StringBuilder();
         line(text, "seeds", range);
         line(text, "schedules", Integer.toString(seeds));
-        line(text, "failed", Integer.toString(failed));
+        line(text, "failed", Integer.toString(failed()));
         line(text, "virtual hours", "%.1f".formatted(virtualSeconds / 3600));
         line(text, "core hours", "%.2f".formatted(cpuSeconds / 3600));
         line(text, "virtual s per CPU s", "%.0f".formatted(rate()));

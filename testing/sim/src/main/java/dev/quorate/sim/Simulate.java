@@ -151,7 +151,11 @@ public final class Simulate implements Callable<Integer> {
             each.join();
         }
         out.println(report ? progress.report(seeds.from() + ".." + seeds.to()) : progress.text());
-        return progress.failed() == 0 ? 0 : 1;
+        if (progress.failed() == 0) {
+            return 0;
+        }
+        out.println(progress.failedSeedsText());
+        return 1;
     }
 
     private Restriction restriction() {
@@ -169,10 +173,21 @@ public final class Simulate implements Callable<Integer> {
         return failure == null ? 0 : 1;
     }
 
+    /** A thread that died would leave its seeds out of a run that then looks successful. */
     private boolean passes(RunStatistics progress, Schedule schedule) {
+        try {
+            return runAndReport(progress, schedule);
+        } catch (RuntimeException | Error thrown) {
+            progress.failed(schedule.seed(), "stopped the simulator:");
+            thrown.printStackTrace(out);
+            return false;
+        }
+    }
+
+    private boolean runAndReport(RunStatistics progress, Schedule schedule) {
         Simulation.Result result = progress.run(schedule);
         if (twice && result.traceHash() != Simulation.run(schedule, null).traceHash()) {
-            progress.failed(schedule.seed() + " is not deterministic: two runs had different traces");
+            progress.failed(schedule.seed(), "is not deterministic: two runs had different traces");
             return false;
         }
         Failure failure = result.failure();
