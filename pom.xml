@@ -37,6 +37,9 @@
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
     <quorate.commit.folder>${maven.multiModuleProjectDirectory}/target/commit</quorate.commit.folder>
     <maven.compiler.release>25</maven.compiler.release>
+    <!-- A toolchain supplies the JDK, and each compilation starts a JVM, unless the profile "own-jdk" is active. -->
+    <jdk.reuse>Never</jdk.reuse>
+    <jdk.java>java</jdk.java>
     <!-- Runtime libraries -->
     <netty.version>4.2.21.Final</netty.version>
     <simpleclient.version>0.16.0</simpleclient.version>
@@ -104,6 +107,8 @@
     <quorate.test.requireTools>false</quorate.test.requireTools>
     <!-- Most test code runs briefly, so the optimizing compiler would cost more CPU than it saves. -->
     <test.jit.level>1</test.jit.level>
+    <!-- For the modules that run many seeds from .ci/run on. -->
+    <test.seeds.jit.level>1</test.seeds.jit.level>
     <!-- For the modules whose tests start servers. While one test waits for a timeout, another can use the CPU. -->
     <test.forks>1</test.forks>
     <test.jvm.args></test.jvm.args>
@@ -542,6 +547,10 @@
             <configuration>
               <excludeDefaultDirectories>true</excludeDefaultDirectories>
               <filesets>
+                <fileset>
+                  <directory>${project.build.directory}</directory>
+                  <includes><include>lib.complete</include></includes>
+                </fileset>
                 <fileset><directory>${project.build.directory}/lib</directory></fileset>
               </filesets>
             </configuration>
@@ -599,8 +608,7 @@
             <goals><goal>select-jdk-toolchain</goal></goals>
             <configuration>
               <version>[25,)</version>
-              <!-- Also when Maven itself runs on JDK 25. Without a toolchain, exec:exec starts the java on PATH. -->
-              <useJdk>Never</useJdk>
+              <useJdk>${jdk.reuse}</useJdk>
             </configuration>
           </execution>
         </executions>
@@ -631,7 +639,6 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <version>3.16.0</version>
         <configuration>
-          <fork>true</fork>
           <showWarnings>true</showWarnings>
           <compilerArgs>
             <arg>-Xlint:all,-processing,-serial,-classfile,-options,-try</arg>
@@ -648,6 +655,19 @@
     </plugins>
   </build>
   <profiles>
+    <profile>
+      <!-- Maven itself runs on JDK 25, as in bin/maven, so one warm compiler serves all modules.
+           Without a toolchain, exec:exec would start the java on PATH. .mvn/jvm.config opens javac to Error Prone. -->
+      <id>own-jdk</id>
+      <activation>
+        <jdk>[25,)</jdk>
+        <file><exists>${java.home}/bin/javac</exists></file>
+      </activation>
+      <properties>
+        <jdk.reuse>IfMatch</jdk.reuse>
+        <jdk.java>${java.home}/bin/java</jdk.java>
+      </properties>
+    </profile>
     <profile>
       <!-- -DskipTests also skips test compilation. -->
       <id>product</id>
@@ -697,16 +717,6 @@
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-Xplugin:ErrorProne ${errorprone.options}</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path>
@@ -731,6 +741,7 @@
       <properties>
         <test.tier>!full</test.tier>
         <test.forks>2</test.forks>
+        <test.seeds.jit.level>4</test.seeds.jit.level>
         <quorate.test.requireTools>true</quorate.test.requireTools>
       </properties>
     </profile>
@@ -750,6 +761,7 @@
       <properties>
         <test.tier>any() | none()</test.tier>
         <test.jit.level>4</test.jit.level>
+        <test.seeds.jit.level>4</test.seeds.jit.level>
         <test.forks>1</test.forks>
         <quorate.full>true</quorate.full>
       </properties>

@@ -131,7 +131,7 @@
             <goals><goal>exec</goal></goals>
             <configuration>
               <skip>${quorate.images.skip}</skip>
-              <executable>java</executable>
+              <executable>${jdk.java}</executable>
               <arguments>
                 <argument>-classpath</argument>
                 <classpath/>

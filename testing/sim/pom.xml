@@ -14,7 +14,7 @@
 
   <properties>
     <!-- The simulations run long enough to gain from the optimizing compiler. -->
-    <test.jit.level>4</test.jit.level>
+    <test.jit.level>${test.seeds.jit.level}</test.jit.level>
   </properties>
   <dependencies>
     <dependency>

@@ -16,6 +16,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,6 +54,7 @@ class BadRepliesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"HTTP/1.1 200 OK\r\n\r\n", "HTTP/1.1 500 Error\r\n\r\n", "HTTP/1.1 200 OK\r\nSlow: "})
+    @Tag("integration")
     void responseThatNeverEndsTimesOutAndIsDisconnected(String start) throws Exception {
         try (var server = BadServer.trickling(start)) {
             assertThat(failure(hasty.status(uri(server)))).isInstanceOf(HttpTimeoutException.class);
@@ -61,6 +63,7 @@ class BadRepliesTest {
     }
 
     @Test
+    @Tag("integration")
     void refusalOfTheHistoryThatNeverEndsTimesOut() throws Exception {
         try (var server = BadServer.trickling(head(409))) {
             assertThat(failure(hasty.history(uri(server), "t", HISTORY))).isInstanceOf(HttpTimeoutException.class);
@@ -68,6 +71,7 @@ class BadRepliesTest {
     }
 
     @Test
+    @Tag("integration")
     void historyThatTricklesOrStallsFails() throws Exception {
         try (var client = new AdminClient(SHORT, LONG);
                 var trickling = BadServer.trickling(head(200));

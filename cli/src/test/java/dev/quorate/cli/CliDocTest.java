@@ -89,7 +89,7 @@ class CliDocTest {
                     .results()
                     .map(word -> word.group().replaceAll("['\"]", "").replace("$zxid", "0x1"))
                     .toArray(String[]::new);
-            CommandLine parser = CommandTree.build(Terminal.system(), line.group(1) != null);
+            CommandLine parser = CommandTree.forArguments(Terminal.system(), line.group(1) != null, List.of(words));
             assertThatCode(() -> parser.parseArgs(words))
                     .as("%s: %s", source, line.group())
                     .doesNotThrowAnyException();

@@ -18,9 +18,11 @@ import dev.quorate.ensemble.tree.ZnodePaths;
 import dev.quorate.ensemble.wire.ImportCodec;
 import dev.quorate.ensemble.zab.Zxid;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Lists the classes of the server that the CLI may use. For anything else, extend the package {@code offline}. */
+@Tag("integration")
 class ServerBoundaryTest {
     private static final String SERVER = "dev.quorate.ensemble";
     private static final String[] DATA_COMMANDS = {"dev.quorate.cli.backup..", "dev.quorate.cli.migrate.."};

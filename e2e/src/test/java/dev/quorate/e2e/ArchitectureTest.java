@@ -5,12 +5,10 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import com.tngtech.archunit.ArchConfiguration;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks the dependencies between packages, in the modules that have no such test of their own. */
-@Tag("smoke")
 class ArchitectureTest {
     @ParameterizedTest
     @ValueSource(strings = {"admin-api", "cli", "testing/sim", "testing/localcluster", "e2e"})

@@ -39,7 +39,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("cluster")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("smoke")
 class EnsembleScenarioTest extends ClusterTestBase {
     private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final String NAME = "zk";
@@ -83,6 +82,7 @@ class EnsembleScenarioTest extends ClusterTestBase {
 
     @Test
     @Order(2)
+    @Tag("smoke")
     void ensembleBecomesReadyAndServesClientsBehindANetworkPolicy() throws Exception {
         var policy = Files.readString(Path.of("../docs/examples/network-policy.yaml"));
         client.resource(policy.replace("quorate-system", cluster.namespace()))
@@ -122,6 +122,7 @@ class EnsembleScenarioTest extends ClusterTestBase {
 
     @Test
     @Order(4)
+    @Tag("smoke")
     void killedProcessRestartsWithItsData() throws Exception {
         cluster.killProcess("zk-2");
         awaitChange(() -> cluster.pod("zk-2")

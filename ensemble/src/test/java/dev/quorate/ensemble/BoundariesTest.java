@@ -12,12 +12,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Checks the architecture of the server with ArchUnit: packages are layered and have no cycles, {@code zab} and
  * {@code tree} use no I/O, clock, thread or randomness, and only network code uses Netty channels.
  */
+@Tag("integration")
 class BoundariesTest {
     private static final String ROOT = "dev.quorate.ensemble";
     private static final String CLIENT = ROOT + ".member.client";

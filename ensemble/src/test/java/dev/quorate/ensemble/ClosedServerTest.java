@@ -11,10 +11,12 @@ import dev.quorate.testkit.RawClient;
 import java.lang.ref.WeakReference;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests what a server releases when it closes. */
+@Tag("integration")
 class ClosedServerTest {
     /** A client on a silent connection moves to another member only after two thirds of its session timeout. */
     @Test

@@ -34,12 +34,14 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests start, shutdown and leader election. An operator that is closed or fails to start must leave no thread, so that
  * a program can start it repeatedly.
  */
+@Tag("integration")
 class OperatorStartTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final Settings SETTINGS = Settings.forNamespaces("default");

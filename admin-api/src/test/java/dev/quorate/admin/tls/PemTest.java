@@ -12,6 +12,7 @@ import javax.crypto.Cipher;
 import javax.crypto.EncryptedPrivateKeyInfo;
 import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,6 +25,7 @@ class PemTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"EC", "RSA", "Ed25519"})
+    @Tag("integration")
     void keyIsReadInEveryFormatAndMustBelongToTheCertificate(String algorithm) throws Exception {
         var own = ca.request("CN=own").key(algorithm).issue();
         byte[] chain = bytes(own.certificatePem() + ca.pem());

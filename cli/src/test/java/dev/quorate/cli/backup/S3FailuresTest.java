@@ -22,6 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -126,6 +127,7 @@ class S3FailuresTest {
     }
 
     @Test
+    @Tag("integration")
     void hugeOrEndlessListingFails() throws IOException {
         listsForever = true;
         assertThat(cli.fails(ExitCode.FAILED, s3("backups", PLACE))).contains("more than 1000 pages");

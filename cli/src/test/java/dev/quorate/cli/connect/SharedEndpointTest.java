@@ -15,10 +15,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests an endpoint that stands for all members, as a headless Service does. */
+@Tag("integration")
 class SharedEndpointTest {
     @Test
     void memberIsShownByItsOwnNameIfThatResponds(@TempDir Path folder) throws Exception {

@@ -6,9 +6,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the tests of the znode commands against Quorate. */
+@Tag("integration")
 class QuorateZnodeCommandsTest extends ZnodeCommandsContract {
     @AutoClose
     private @Nullable InProcessEnsemble ensemble;

@@ -28,12 +28,10 @@ import org.apache.zookeeper.cli.DelQuotaCommand;
 import org.apache.zookeeper.cli.ListQuotaCommand;
 import org.apache.zookeeper.cli.SetQuotaCommand;
 import org.apache.zookeeper.data.Stat;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests TTL znodes and quotas with ZooKeeper's client and zkCli's commands. */
-@Tag("smoke")
 class TtlAndQuotaTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final byte[] DATA = "data".getBytes(UTF_8);

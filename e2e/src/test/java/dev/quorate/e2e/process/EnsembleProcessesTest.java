@@ -7,12 +7,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The process harness really kills, pauses and restarts members, and the ensemble elects a new leader. */
-@Tag("smoke")
 class EnsembleProcessesTest {
     @TempDir
     Path folder;

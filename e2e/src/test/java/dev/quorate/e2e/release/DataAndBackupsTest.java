@@ -26,7 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.zookeeper.ZooKeeper;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,7 +41,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * that the feature level adds, and the log after it every command. The writer for level 2 is
  * {@code LevelTwoFixtureWriter} in release 0.2.0, and that for level 3 is {@link DataFixtureWriter}.
  */
-@Tag("smoke")
 @ParameterizedClass(name = "feature level {0}")
 @ValueSource(ints = {2, 3})
 class DataAndBackupsTest {

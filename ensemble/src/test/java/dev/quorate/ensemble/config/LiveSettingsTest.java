@@ -16,10 +16,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooDefs;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests changes of settings at run time. */
+@Tag("integration")
 class LiveSettingsTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
 

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -101,6 +102,7 @@ class DamageTest {
     }
 
     @Test
+    @Tag("integration")
     void everyBitFlipIsHarmlessOrLeavesARepairableHole() {
         FakeDisk disk = written();
         assertThat(segments(disk)).hasSizeGreaterThan(2);
@@ -122,6 +124,7 @@ class DamageTest {
     }
 
     @Test
+    @Tag("integration")
     void everyFileTruncationIsHarmlessOrDetected() {
         FakeDisk disk = written();
         for (String path : segments(disk)) {

@@ -9,6 +9,7 @@ import dev.quorate.ensemble.zab.InitialMember;
 import java.io.IOException;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -220,6 +221,7 @@ class EpochFileTest {
     }
 
     @Test
+    @Tag("integration")
     void killedFirstStartsFollowedByPowerLossAreNotADataLoss() {
         Random random = new Random(7);
         for (long first = 0; first < 12; first++) {

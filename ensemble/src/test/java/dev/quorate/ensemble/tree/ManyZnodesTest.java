@@ -18,6 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -97,6 +98,7 @@ class ManyZnodesTest {
     }
 
     @Test
+    @Tag("integration")
     void znodeWithAHundredBytesOfDataUsesLessThanTwoHundredBytesOfHeap() {
         int count = 200_000;
         byte[] data = new byte[100];

@@ -31,6 +31,7 @@ import org.apache.zookeeper.proto.ReplyHeader;
 import org.apache.zookeeper.proto.SetACLRequest;
 import org.apache.zookeeper.proto.SetWatches;
 import org.apache.zookeeper.proto.WatcherEvent;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares the client protocol's bytes with those that ZooKeeper's own classes produce. */
@@ -155,6 +156,7 @@ class ClientCodecTest {
     }
 
     @Test
+    @Tag("integration")
     void randomAndDamagedPacketsFailCleanly() throws Exception {
         Random random = new Random(1);
         RandomRequests requests = new RandomRequests(1);

@@ -13,6 +13,7 @@ import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Peer messages survive encoding and decoding, and malformed bytes are rejected. */
@@ -132,6 +133,7 @@ class PeerCodecTest {
     }
 
     @Test
+    @Tag("integration")
     void randomBytesAreReadOrRefused() {
         Random random = new Random(7);
         for (int i = 0; i < 200_000; i++) {

@@ -2,6 +2,7 @@ package dev.quorate.ensemble.zab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -150,6 +151,7 @@ class PeersTest {
 
     /** The leader reaches one voter with a stalled disk, and one that can form a quorum with the other two. */
     @Test
+    @Tag("integration")
     void leaderWithStalledCommitsYieldsToAWorkingQuorum() {
         for (int seed = 0; seed < 10; seed++) {
             TestNetwork network = settled(seed, 5, 0);

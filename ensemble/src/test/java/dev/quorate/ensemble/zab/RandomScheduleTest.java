@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.Test;
  * leader must be elected within a bounded time and all logs must converge. A failure reports its seed, which {@code
  * -Dquorate.seed=N} replays.
  */
+@Tag("integration")
 class RandomScheduleTest {
     private static final long SETTLE_MS = 6_000;
 

@@ -24,6 +24,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -201,6 +202,7 @@ class MemberPollerTest {
     }
 
     @Test
+    @Tag("integration")
     void memberWhoseResponseStallsLosesItsReportAndIsAskedAgain() {
         member(1).stalling = true;
         await().atMost(LIMIT).until(() -> poller.latestReports(ENSEMBLE, pods()).get(1) == null);

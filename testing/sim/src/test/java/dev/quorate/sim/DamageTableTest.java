@@ -37,12 +37,14 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Enumerates disk corruptions in a simulated ensemble of three. In each case the damaged members must recover every
  * acknowledged write or report why they cannot, and members at the same zxid must have the same tree.
  */
+@Tag("integration")
 class DamageTableTest {
     private static final boolean FULL = Boolean.getBoolean("quorate.full");
     private static final long SECOND_NS = 1_000_000_000L;

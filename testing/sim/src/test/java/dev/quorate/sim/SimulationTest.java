@@ -52,6 +52,7 @@ class SimulationTest {
     private static final int THREADS = Math.clamp(Runtime.getRuntime().availableProcessors(), 1, 4);
 
     @Test
+    @Tag("integration")
     void firstSeedsPass() throws InterruptedException {
         assertThat(assertSeedsPass(1, 20).followerCommitShare()).isGreaterThan(0.1);
     }
@@ -97,7 +98,7 @@ class SimulationTest {
     @Test
     void sameSeedProducesTheSameRun() {
         for (long seed = 1; seed <= 3; seed++) {
-            Simulation.Result one = Simulation.run(Schedule.of(seed, 20), null);
+            Simulation.Result one = assertPasses(Schedule.of(seed, 20), null);
             Simulation.Result other = Simulation.run(Schedule.of(seed, 20), null);
             assertThat(other.traceHash()).isEqualTo(one.traceHash());
             assertThat(other.operations()).isEqualTo(one.operations()).isPositive();
@@ -108,6 +109,7 @@ class SimulationTest {
 
     /** The first fault phase must end before the migration has raised the feature level. */
     @Test
+    @Tag("integration")
     void migrationThatNeedsAllMembersBeginsAfterTheMinimalQuorum() {
         var profile = Profile.named("late-migration");
         assertThat(LongStream.rangeClosed(1, MAX_SEED)
@@ -142,6 +144,7 @@ class SimulationTest {
     }
 
     @Test
+    @Tag("integration")
     void writesAreRefusedOnlyWhileNoQuorumHasFreeSpace() {
         runUntil("a write succeeds after a refused one", schedules(30, Fault.FILLING_DISK), schedule -> {
             List<Boolean> refused = new ArrayList<>();
@@ -155,6 +158,7 @@ class SimulationTest {
     }
 
     @Test
+    @Tag("integration")
     void forcedRecoveryOnAnIntactSurvivorKeepsAllCommittedWrites() {
         List<String> recoveries = new ArrayList<>();
         runUntil("three recoveries", schedules(10, Fault.RUIN), schedule -> {
@@ -168,6 +172,7 @@ class SimulationTest {
     }
 
     @Test
+    @Tag("integration")
     void counterRolloverStartsANewEpochWithoutDisconnectingClients() {
         var rollovers = new AtomicLong();
         runUntil("five rollovers", schedules(30, Fault.COUNTER_END), schedule -> {
@@ -194,6 +199,7 @@ class SimulationTest {
 
     /** The runs fail if a read on the leader is stale, or if a cut-off member costs a healthy client its session. */
     @Test
+    @Tag("integration")
     void runsReadBehindAFollowerAndCutMembersOff() {
         var reads = new AtomicLong();
         runUntil(
@@ -204,11 +210,13 @@ class SimulationTest {
     }
 
     @Test
+    @Tag("integration")
     void majorityMakesProgressUnderLastingFaults() {
         runUntilInjected(schedules(10, Fault.LASTING), Fault.LASTING, 6);
     }
 
     @Test
+    @Tag("integration")
     void twinsAreRefusedAndReported() {
         runUntilInjected(schedules(10, Fault.TWIN), Fault.TWIN, 6);
     }
@@ -238,6 +246,7 @@ class SimulationTest {
     }
 
     @Test
+    @Tag("integration")
     void quietClientIsServedBesideFloodsUnderTinyLimits() {
         Restriction others = only(Fault.FLOOD, Fault.TINY_LIMITS, Fault.GREEDY_CLIENT);
         runUntilInjected(schedules(10, others, Fault.FLOOD, Fault.TINY_LIMITS), Fault.FLOOD, 3);
@@ -245,6 +254,7 @@ class SimulationTest {
 
     /** Each rollback fails its run unless the member is detected, quarantines its data and is readmitted. */
     @Test
+    @Tag("integration")
     void rolledBackDiskIsQuarantinedAndItsMemberReadmitted() {
         runUntilInjected(schedules(90, Fault.DISK_ROLLBACK), Fault.DISK_ROLLBACK, 10);
     }
@@ -260,6 +270,7 @@ class SimulationTest {
 
     /** A run fails if a level is committed that a member lacks, or is refused although all members support it. */
     @Test
+    @Tag("integration")
     void featureLevelRisesOneAtATimeAndABuildThatLacksItExits() {
         Stream<Schedule> frequent = schedules(SECONDS, only(Fault.UPGRADE).withClients(1), Fault.UPGRADE)
                 .filter(each -> options(each).faults().intervalMs(Fault.UPGRADE) <= 2_000);
@@ -279,6 +290,7 @@ class SimulationTest {
     }
 
     @Test
+    @Tag("integration")
     void migratingRunsSupersedeAnAttemptAdoptAndFence() {
         Set<String> committed = new HashSet<>();
         Set<String> wanted = Set.of("BeginImport[attempt=2]", "AdoptImport", "Fence", "Reopen");
@@ -293,6 +305,7 @@ class SimulationTest {
     }
 
     @Test
+    @Tag("integration")
     void commandRunsSeedsAndRejectsInvalidArguments() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(bytes, true, StandardCharsets.UTF_8);

@@ -26,6 +26,7 @@ import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that the alias Service of a stopped server leads to a member before a migration continues, and never to the dead Pod. */
@@ -89,6 +90,7 @@ class AliasRedirectTest {
     }
 
     @Test
+    @Tag("integration")
     void podOnADeadNodeDoesNotBlockAnAbort() throws Exception {
         serveDeletedPod(Integer.MAX_VALUE);
         control(LONG).restore();

@@ -23,10 +23,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a TLS port that shares its thread with the loop, as on a member with few CPUs. */
+@Tag("integration")
 class EncryptionTurnsTest {
     private static final int EXISTS = 3;
     private static final int READERS = 60;

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.atomic.LongAdder;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -266,6 +267,7 @@ class BalanceRulesTest {
      * Afterwards the leader reaches the best zone, and stays there.
      */
     @Test
+    @Tag("integration")
     void leaderNeverMovesBackAndForth() {
         var moves = new LongAdder();
         Seeds.playAll(0, SEEDS, seed -> play(new Random(seed), moves));

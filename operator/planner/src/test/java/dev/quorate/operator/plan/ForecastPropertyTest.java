@@ -19,9 +19,11 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Changes random fields, and compares each forecast with what the planner then does on the {@link ClusterModel}. */
+@Tag("integration")
 class ForecastPropertyTest {
     private static final int SEEDS = Integer.getInteger("quorate.seeds", 30);
     private static final int CHANGES = 4;

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -83,6 +84,7 @@ class ForecastTest {
             auth                  | {usersSecret: users}                         | {usersSecret: users, required: true}       | authenticate
             auth                  | {usersSecret: users}                         | ''                                         | usersSecret
             """)
+    @Tag("integration")
     void narrowerAccessIsDisruptiveAndWiderAccessShutsNoClientOut(
             String field, String wide, String narrow, String lockout) {
         apply(field, wide);

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the loss of Pods and PVCs while another problem or change is in progress. */
@@ -236,6 +237,7 @@ class LostMemberRulesTest {
     }
 
     @Test
+    @Tag("integration")
     void rejectedPodIsRecreatedWithBackoff() {
         cluster.reconcile();
         cluster.rejected.add(2);
@@ -330,6 +332,7 @@ class LostMemberRulesTest {
     }
 
     @Test
+    @Tag("integration")
     void cutOffMemberWithNewSpecHaltsRollingUpdate() {
         cluster.spec = Specs.with(cluster.spec, 3600, new HealSpec(60), null);
         cluster.reconcile();

@@ -34,6 +34,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -65,6 +66,7 @@ class PlannerPropertyTest {
     private final LongAdder recoveries = new LongAdder();
 
     @Test
+    @Tag("integration")
     void stepsAreSafeAndConverge() {
         Seeds.playAll(FIRST_SEED, SEEDS, seed -> play(new Random(seed)));
         assertThat(observations.sum()).isGreaterThan(MIN_OBSERVATIONS);
@@ -73,6 +75,7 @@ class PlannerPropertyTest {
 
     /** Three members in three zones leave no place for a fourth Pod. Half of the seeds start from an older operator. */
     @Test
+    @Tag("integration")
     void replacementsFinishUnderRequiredAntiAffinity() {
         Seeds.playAll(0, VARIANT_SEEDS / 5, seed -> playOnePerZone(new Random(seed)));
     }
@@ -137,6 +140,7 @@ class PlannerPropertyTest {
 
     /** Users also orphan the ensemble's objects, and other controllers take some of them. */
     @Test
+    @Tag("integration")
     void followingTheAdviceCostsNeitherTheQuorumNorTheData() {
         var followed = new ConcurrentSkipListSet<Reason>();
         Seeds.playAll(0, VARIANT_SEEDS, seed -> playAdvice(new Random(seed), followed));

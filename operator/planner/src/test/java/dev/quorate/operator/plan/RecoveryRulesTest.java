@@ -25,6 +25,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests permanent quorum loss: the messages, the required authorization, and the recovery itself. */
@@ -101,6 +102,7 @@ class RecoveryRulesTest {
      * Covers every set of members whose loss costs the quorum and leaves a survivor, cycling through the kinds of loss.
      */
     @Test
+    @Tag("integration")
     void suggestedCommandRestoresFullEnsemble() {
         int cases = 0;
         for (int replicas = 3; replicas <= 5; replicas++) {

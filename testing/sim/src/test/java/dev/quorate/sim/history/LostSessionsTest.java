@@ -8,12 +8,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Generates valid histories in which all clients are cut off at once. Their last requests may or may not take effect,
  * and their sessions expire unobserved. The checker must accept each history.
  */
+@Tag("integration")
 class LostSessionsTest {
     private static final int SEEDS = 1_000;
     private static final int CLIENTS = 4;

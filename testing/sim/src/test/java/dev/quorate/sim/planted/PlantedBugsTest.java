@@ -59,7 +59,7 @@ class PlantedBugsTest {
                 Matcher found = detection.matcher(line);
                 if (found.find()) {
                     seeds.add(Integer.valueOf(found.group(1)));
-                } else if (line.matches("(seed \\d+ failed|Exception|Error).*")) {
+                } else if (line.matches("(seed \\d+ (failed|stopped)|Exception|Error).*")) {
                     otherFailures.add(line);
                 }
             }
@@ -91,10 +91,12 @@ class PlantedBugsTest {
     }
 
     @Test
+    @Tag("integration")
     void failingSeedIsShrunkToACommandThatReproducesIt(@TempDir Path folder) throws IOException {
         var server = new PlantedServer("read-before-own-write", folder);
         String printed = server.simulate("--profile", "crashes", "--seeds", "1..50", "--seconds", "60");
         assertThat(printed).contains(" before shrinking: ").contains("came before reply");
+        assertThat(printed.lines().toList().getLast()).matches("failed seeds: \\d+");
         Matcher replay = REPLAY.matcher(printed);
         assertThat(replay.find()).isTrue();
         assertThat(Integer.parseInt(replay.group(1))).isLessThan(60);

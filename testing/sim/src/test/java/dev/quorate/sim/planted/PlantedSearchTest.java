@@ -34,6 +34,7 @@ class PlantedSearchTest {
     }
 
     @Test
+    @Tag("integration")
     void traceHasOnlyTheStepsThatTheBugNeeds(@TempDir Path folder) throws IOException {
         assertThat(new PlantedServer("follower-commits-before-fsync", folder).explore("broadcast"))
                 .endsWith("""

@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The search is complete only if the states that it takes for equal behave equally. */
@@ -27,6 +28,7 @@ class StateIdentityTest {
 
     /** The reused transitions may stem from another trace to an equal fingerprint. The live members reuse nothing. */
     @Test
+    @Tag("integration")
     void reusedTransitionsMatchMembersThatRunEveryStep() {
         Setup setup = Setup.THREE_VOTERS.withBallots();
         StateSpace space = new StateSpace(setup);

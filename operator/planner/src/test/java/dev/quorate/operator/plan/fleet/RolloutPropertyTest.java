@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
  * Plays random edits, faults, operator restarts and lagging caches against {@link FleetModel}, which checks that no wave
  * starts early, no limit is exceeded and no feature level rises early. Afterwards the rollout must be able to finish.
  */
+@Tag("integration")
 class RolloutPropertyTest {
     private static final List<String> TIERS = List.of("canary", "prod", "other");
     private static final List<String> NAMES = List.of("a", "b", "c", "d", "e", "f");
