@@ -240,6 +240,16 @@
             </configuration>
           </execution>
           <execution>
+            <!-- Tells bin/lib/class-path that the build was not interrupted. -->
+            <id>lib-complete</id>
+            <phase>package</phase>
+            <goals><goal>build-classpath</goal></goals>
+            <configuration>
+              <includeScope>runtime</includeScope>
+              <outputFile>${project.build.directory}/lib.complete</outputFile>
+            </configuration>
+          </execution>
+          <execution>
             <!-- The other releases, whose files ZooKeeperReleasesTest imports. -->
             <id>zookeeper-releases</id>
             <phase>generate-test-resources</phase>

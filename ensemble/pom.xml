@@ -129,6 +129,16 @@
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
             </configuration>
           </execution>
+          <execution>
+            <!-- Tells bin/lib/class-path that the build was not interrupted. -->
+            <id>lib-complete</id>
+            <phase>package</phase>
+            <goals><goal>build-classpath</goal></goals>
+            <configuration>
+              <includeScope>runtime</includeScope>
+              <outputFile>${project.build.directory}/lib.complete</outputFile>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
     </plugins>
