@@ -35,6 +35,9 @@ jobs:
       - name: Allow the user namespaces without which some tests are skipped
         run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0 && unshare --map-root-user --net true
       - run: .ci/run --phase ${{ matrix.phase }}
+      - name: Collect the logs of failed tests
+        if: failure() || cancelled()
+        run: sudo .ci/pack-logs
       - if: failure() || cancelled()
         uses: actions/upload-artifact@v4
         with:
@@ -42,3 +45,4 @@ jobs:
           path: |
             **/target/surefire-reports
             /tmp/quorate-ci.*
+            target/logs.tar.gz

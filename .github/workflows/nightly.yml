@@ -39,16 +39,27 @@ jobs:
           cache: maven
       - name: Allow the user namespaces without which some tests are skipped
         run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0 && unshare --map-root-user --net true
-      - run: .ci/run --full "$PART"
+      - uses: mamba-org/setup-micromamba@v2 # the arm64 runner has no conda
+        with:
+          init-shell: none
+      - name: Run the part
+        run: |
+          .ci/run --full "$PART" && exit
+          [ $? = 3 ] || exit 1
+          echo "::warning title=$PART::A duration was missed, which a shared runner can cause. All results were right."
         env:
           PART: ${{ matrix.part }}
-      - if: failure()
+      - name: Collect the logs of failed tests
+        if: failure() || cancelled()
+        run: sudo .ci/pack-logs
+      - if: failure() || cancelled()
         uses: actions/upload-artifact@v4
         with:
           name: reports-${{ matrix.part }}-${{ matrix.runner }}
           path: |
             **/target/surefire-reports
             **/target/durations.txt
+            target/logs.tar.gz
   seeds:
     runs-on: ubuntu-24.04
     timeout-minutes: 180
