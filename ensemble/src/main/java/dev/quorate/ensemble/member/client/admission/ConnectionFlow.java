@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The lock of the {@link AdmissionControl} guards all state. It is taken for each batch, and not for each request.
  */
 public final class ConnectionFlow {
-    /** After this time at a limit on the number of requests, the socket is read ahead for the client's pings. */
+    /** After this time at a limit on requests, the socket is read ahead for the client's pings. */
     private static final int READ_AHEAD_AFTER_MS = 500;
 
     /** After this time without progress, a client loses the memory that others wait for. */
@@ -413,7 +413,8 @@ public final class ConnectionFlow {
         }
         boolean hasRoom = switch (next) {
             case UNREAD_OUTPUT -> input.hasRoomToPark(); // kazoo reads nothing while it sends
-            case OWN_REQUESTS, SHARED_REQUESTS -> pausedMs >= READ_AHEAD_AFTER_MS && input.hasRoomToReadAhead();
+            case OWN_REQUESTS, SHARED_REQUESTS, SHARED_REQUEST_BYTES ->
+                pausedMs >= READ_AHEAD_AFTER_MS && input.hasRoomToReadAhead();
             default -> false;
         };
         readsAhead = hasRoom && tryReservePartial();

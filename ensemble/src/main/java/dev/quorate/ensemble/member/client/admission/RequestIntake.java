@@ -175,10 +175,16 @@ final class RequestIntake {
         return room(bytes, shared.requestBytes, limits.totalBytes()) <= 0 ? Pause.SHARED_REQUEST_BYTES : Pause.NONE;
     }
 
-    /** Whether memory is so plentiful that the backlog may grow in search of a ping. */
+    /**
+     * Whether the backlog may grow in search of a ping. A busy connection needs plentiful memory for that. A quiet one
+     * needs only half of the pool and its loan to be free, or a flood and a slow disk would make its client time out.
+     */
     boolean hasRoomToReadAhead() {
-        return bytes.held() < limits.totalBytes() / READ_AHEAD_DIVISOR
-                && shared.requestBytes.total() < limits.totalBytes() / 2;
+        Pool pool = shared.requestBytes;
+        boolean isQuiet = unanswered.held() + backlog.size() <= 1
+                || bytes.held() < shared.limits.sockets().smallBytes();
+        return (isQuiet && bytes.hasRoom() && pool.total() < -pool.excess())
+                || (bytes.held() < limits.totalBytes() / READ_AHEAD_DIVISOR && pool.total() < limits.totalBytes() / 2);
     }
 
     void close() {

@@ -162,6 +162,38 @@ class AdmissionControlTest {
     }
 
     @Test
+    void quietClientsPingIsReadWhileOthersHoldAllRequests() {
+        freeTreeBytes = 100 * REQUEST_BYTES;
+        while (admission.usage().requests() < 2 * REQUESTS) {
+            open().send(OWN_REQUESTS, READ, 1_000);
+        }
+        assertPingIsAnsweredBehindARequest(Pause.SHARED_REQUESTS);
+    }
+
+    @Test
+    void quietClientsPingIsReadWhileOthersBorrowMemoryForRequests() {
+        freeTreeBytes = 100 * REQUEST_BYTES;
+        open().send(2, READ, REQUEST_BYTES);
+        assertPingIsAnsweredBehindARequest(Pause.SHARED_REQUEST_BYTES);
+    }
+
+    /** No request is answered meanwhile, as during a slow fsync. */
+    private void assertPingIsAnsweredBehindARequest(Pause pause) {
+        Socket quiet = open().send(1, READ, 1_000);
+        assertThat(quiet.flow.pause()).isEqualTo(pause);
+        pass(500);
+        assertThat(sockets).filteredOn(each -> each.poll(0).flow.mayRead()).containsExactly(quiet);
+
+        quiet.send(1, PING, 8);
+        pass(250);
+        assertThat(quiet.poll(0).passed).endsWith(PING);
+        assertThat(quiet.poll(1).flow.mayRead()).as("for the next ping").isTrue();
+
+        freeTreeBytes = 0;
+        assertThat(quiet.poll(0).flow.mayRead()).as("without memory").isFalse();
+    }
+
+    @Test
     void pingOvertakesNoLoginAndNoClose() {
         for (Request first : List.of(
                 new Request.Auth(0, "digest", null), new Request.Sasl(Bytes.EMPTY), new Request.CloseSession())) {
