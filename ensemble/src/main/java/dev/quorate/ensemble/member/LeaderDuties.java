@@ -83,7 +83,7 @@ final class LeaderDuties implements RoleDuties {
 
     @Override
     public void reportSessions(long nowMs) {
-        leadership.touch(clients.takeLocalReport(nowMs, leadership::isExpiring), nowMs);
+        leadership.sessions().touch(clients.takeLocalReport(nowMs, leadership.sessions()::isExpiring), nowMs);
     }
 
     @Override
@@ -96,12 +96,15 @@ final class LeaderDuties implements RoleDuties {
         PeerView view = peer.view();
         catchUp.releaseSyncedLearners(view.learners());
         health.pressure().updateAsLeader(view);
-        leadership.acknowledge(
-                peer.quorumHeardMs(),
-                (learner, link, round) -> transport.send(
-                        learner,
-                        link,
-                        new MemberMessage.TouchAck(round, health.pressure().isRejectingWrites())));
+        leadership
+                .sessions()
+                .acknowledge(
+                        peer.quorumHeardMs(),
+                        (learner, link, round) -> transport.send(
+                                learner,
+                                link,
+                                new MemberMessage.TouchAck(
+                                        round, health.pressure().isRejectingWrites())));
         health.handOverIfUnfit(view, catchUp.isSending(), nowMs);
         // The hand-over may have ended this leadership. The peer then has no fresh quorum.
         if (peer.hasFreshQuorum() && leadership.mayReconfigure(nowMs) && leadership.reconfigure(peer.view(), nowMs)) {
@@ -125,22 +128,23 @@ final class LeaderDuties implements RoleDuties {
 
     @Override
     public void onTouch(int peer, long link, MemberMessage.Touch touch) {
-        leadership.onTouch(peer, link, touch, clock.monotonicMs());
-        driver.step(new Event.LearnerServes(peer));
+        leadership.sessions().onTouch(peer, link, touch, clock.monotonicMs());
+        driver.step(new Event.LearnerHasTree(peer));
     }
 
     @Override
     public void onSilentSessions(int peer, long incarnation, MemberMessage.SilentSessions report) {
         PeerView view = driver.view();
         if (report.epoch() == view.epoch()) {
-            leadership.onSilentSessions(
-                    peer, incarnation, report.sessions(), view.configuration(), clock.monotonicMs());
+            leadership
+                    .sessions()
+                    .onSilentSessions(peer, incarnation, report.sessions(), view.configuration(), clock.monotonicMs());
         }
     }
 
     @Override
     public void beforeHeartbeat(int peer, long link) {
-        List<Long> active = leadership.takeActiveSessions(peer, link);
+        List<Long> active = leadership.sessions().takeActiveSessions(peer, link);
         if (!active.isEmpty()) {
             transport.send(peer, link, new MemberMessage.ActiveSessions(active));
         }
@@ -179,6 +183,6 @@ final class LeaderDuties implements RoleDuties {
 
     @Override
     public OptionalLong sessionDeadlineMs(long sessionId) {
-        return leadership.sessionDeadlineMs(sessionId);
+        return leadership.sessions().deadlineMs(sessionId);
     }
 }

@@ -4,13 +4,14 @@ import dev.quorate.ensemble.member.catchup.CatchUpSender;
 import dev.quorate.ensemble.member.client.ClientTable;
 import dev.quorate.ensemble.member.health.DiskHealth;
 import dev.quorate.ensemble.member.leader.Leadership;
-import dev.quorate.ensemble.member.leader.SessionExpiryLog;
-import dev.quorate.ensemble.member.leader.SessionSilence;
 import dev.quorate.ensemble.member.membership.LocalMembership;
 import dev.quorate.ensemble.member.port.MemberContext;
 import dev.quorate.ensemble.member.port.MemberSettings;
 import dev.quorate.ensemble.member.replica.PeerDriver;
 import dev.quorate.ensemble.member.replica.Replica;
+import dev.quorate.ensemble.member.session.QuorumContact;
+import dev.quorate.ensemble.member.session.SessionExpiryLog;
+import dev.quorate.ensemble.member.session.SessionSilence;
 import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.ensemble.zab.Deadline;
 import dev.quorate.ensemble.zab.Effect;
@@ -119,11 +120,11 @@ final class RoleManager {
     }
 
     void onTouchAck(MemberMessage.TouchAck ack) {
-        if (view.serving() || driver.peer().hasCaughtUp()) {
+        if (view.joined() || driver.peer().hasCaughtUp()) {
             clients.lease().onAcknowledged(ack.round());
             reportDelayMs = clients.lease().ageMs(context.clock().monotonicMs());
         }
-        if (!view.serving()) {
+        if (!view.joined()) {
             roundAckedWhileJoining = ack.round();
             clients.onQuorumHeardWhileJoining();
         }
@@ -190,14 +191,14 @@ final class RoleManager {
                 .setHasNewLeader(next.leader() != 0
                         && (next.leader() != lastInSync.leader() || next.epoch() != lastInSync.epoch()));
         silence.setInSync(next.inSync(), context.clock().monotonicMs());
-        if (next.serving()) {
+        if (next.joined()) {
             lastInSync = next;
             nextReportMs = Long.MIN_VALUE; // the leader learns from the first report that this member has a tree
             requests.skipCommitted();
         }
         if (!hasSamePathToLeader(previous, next)) {
             requests.rewind();
-            if (previous.serving() || next.leaderLink() == 0 || next.leaderLink() != previous.leaderLink()) {
+            if (previous.joined() || next.leaderLink() == 0 || next.leaderLink() != previous.leaderLink()) {
                 clients.onLeaderLinkChanged();
             } else {
                 onJoinAdvanced(next);
@@ -211,16 +212,11 @@ final class RoleManager {
             }
         }
         membership.setInSync(next.inSync());
-        if (next.inSync() || !next.serving()) {
-            clients.setServing(next.inSync());
-        }
-        if (awaitsSlowQuorum(previous, next)) {
-            clients.awaitSlowQuorum();
-        }
+        clients.onContactChanged(contactOf(previous, next));
     }
 
     private void onJoinAdvanced(PeerView next) {
-        if (next.serving()) {
+        if (next.joined()) {
             clients.lease().onAcknowledged(roundAckedWhileJoining);
         }
         clients.reportAllUnconfirmed();
@@ -242,22 +238,24 @@ final class RoleManager {
         requests.rewind();
     }
 
-    /** Whether a quorum probably exists: the peers are only silent or slow, or this member joins, is elected or has handed over. */
-    private boolean awaitsSlowQuorum(PeerView previous, PeerView next) {
+    private QuorumContact.State contactOf(PeerView previous, PeerView next) {
+        if (next.joined()) {
+            return next.inSync() ? QuorumContact.State.IN_SYNC : QuorumContact.State.SUSPECTING;
+        }
         boolean led = previous.role() == RoleName.LEADING;
         boolean leads = next.role() == RoleName.LEADING;
-        return !next.inSync()
-                && (next.serving()
-                        || next.leaderLink() != 0
-                        || (leads && !led)
-                        || driver.peer().patienceMs() > context.settings().peerTimeoutMs()
-                        || (led && !leads && previous.inSync()));
+        boolean isElected = leads && !led;
+        boolean hasHandedOver = led && !leads && previous.inSync();
+        boolean isNetworkSlow = driver.peer().patienceMs() > context.settings().peerTimeoutMs();
+        return next.leaderLink() != 0 || isElected || hasHandedOver || isNetworkSlow
+                ? QuorumContact.State.JOINING
+                : QuorumContact.State.CUT_OFF;
     }
 
     private static boolean hasSamePathToLeader(PeerView a, PeerView b) {
         return a.leader() == b.leader()
                 && a.leaderLink() == b.leaderLink()
                 && a.epoch() == b.epoch()
-                && a.serving() == b.serving();
+                && a.joined() == b.joined();
     }
 }

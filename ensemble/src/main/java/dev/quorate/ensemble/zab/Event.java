@@ -120,8 +120,8 @@ public sealed interface Event {
     /** A quorum has lately answered this member within this time. It only affects timeouts. */
     record RoundTripMeasured(long roundTripMs) implements Event {}
 
-    /** A learner has reported its sessions. It does so only while it serves clients, so it has loaded its tree. */
-    record LearnerServes(int peer) implements Event {}
+    /** A learner has reported its sessions. It does so only when it has loaded its tree. */
+    record LearnerHasTree(int peer) implements Event {}
 
     /**
      * Forces a recovery with this member as the only voter. Allowed only directly after {@link

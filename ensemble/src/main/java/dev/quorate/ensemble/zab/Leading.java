@@ -479,10 +479,10 @@ final class Leading implements Role {
     }
 
     @Override
-    public Next onLearnerServes(int peer) {
+    public Next onLearnerHasTree(int peer) {
         Learner learner = learners.get(peer);
         if (learner != null && learner.isSynced()) {
-            learner.markServing();
+            learner.markTreeLoaded();
         }
         return completeHandOverIfReady();
     }

@@ -37,7 +37,7 @@ final class Learner {
     private int diskRounds;
     private long syncedMs;
     /** A learner drops its tree only while it synchronizes, so this holds until it joins again. */
-    private boolean serving;
+    private boolean hasTree;
 
     private long electableMs = Long.MIN_VALUE / 2;
 
@@ -96,18 +96,18 @@ final class Learner {
         syncedMs = nowMs;
     }
 
-    void markServing() {
-        serving = true;
+    void markTreeLoaded() {
+        hasTree = true;
     }
 
     /** Returns whether it is known to have loaded its tree. */
-    boolean isServing() {
-        return serving;
+    boolean hasTree() {
+        return hasTree;
     }
 
-    /** Returns whether it has been synchronized since before this time, and still does not serve clients. */
+    /** Returns whether it has been synchronized since before this time, and still has no tree. */
     boolean isLoadingSince(long timeMs) {
-        return !serving && syncedMs < timeMs;
+        return !hasTree && syncedMs < timeMs;
     }
 
     /** Returns whether it is sent commits, which requires that its history is a prefix of the leader's. */

@@ -164,7 +164,7 @@ final class Learners {
                     learner.isSynced(),
                     learner.countsIn(epoch),
                     learner.ackedZxid(),
-                    learner.isServing()));
+                    learner.hasTree()));
         }
         return views;
     }

@@ -30,7 +30,7 @@ public final class Peer {
             int leader,
             long leaderLink,
             boolean inSync,
-            boolean serving,
+            boolean joined,
             long epoch,
             @Nullable Exclusion exclusion) {
 
@@ -41,7 +41,7 @@ public final class Peer {
                     && leader == other.leader
                     && leaderLink == other.leaderLink
                     && inSync == other.inSync
-                    && serving == other.serving
+                    && joined == other.joined
                     && epoch == other.epoch
                     && Objects.equals(exclusion, other.exclusion);
         }
@@ -107,13 +107,13 @@ public final class Peer {
             context.emit(new Effect.ConfigurationChanged(configuration));
         }
         Exclusion exclusion = exclusion();
-        boolean serving = isServing();
+        boolean joined = hasJoined();
         Announced now = new Announced(
                 role.name(),
                 role.leader(),
                 role.leaderLink(),
-                serving && !role.isOutOfContact(),
-                serving,
+                joined && !role.isOutOfContact(),
+                joined,
                 context.epochs().current(),
                 exclusion);
         if (!now.isSameAs(announced)) {
@@ -148,14 +148,14 @@ public final class Peer {
     public PeerView view() {
         PeerView view = cachedView;
         if (view == null) {
-            boolean serving = isServing();
+            boolean joined = hasJoined();
             view = new PeerView(
                     role.name(),
                     context.epochs().current(),
                     role.leader(),
                     role.leaderLink(),
-                    serving && !role.isOutOfContact(),
-                    serving,
+                    joined && !role.isOutOfContact(),
+                    joined,
                     context.history().reportedZxid(),
                     context.history().committedZxid(),
                     context.history().durableZxid(),
@@ -169,7 +169,7 @@ public final class Peer {
     }
 
     /** A removed member keeps replicating, which is how it learns of its removal, but it serves no clients. */
-    private boolean isServing() {
+    private boolean hasJoined() {
         return role.isInSync() && context.membership().removal() == null && !isOutvoted();
     }
 
@@ -244,7 +244,7 @@ public final class Peer {
         if (role.isOutOfContact()) {
             return new ForcedRecoveryResult.Undecided();
         }
-        return !isServing() || lost.stream().anyMatch(id -> present.member(id) != null)
+        return !hasJoined() || lost.stream().anyMatch(id -> present.member(id) != null)
                 ? new ForcedRecoveryResult.Refused(
                         ForcedRecoveryResult.Reason.QUORUM_LEFT,
                         "Recovery is not needed: a quorum is left, and member " + MemberIds.number(role.leader())
@@ -319,7 +319,7 @@ public final class Peer {
             case Event.Submitted e -> role.onSubmitted(e.payloads(), e.timeMs());
             case Event.SyncRequested e -> role.onSyncRequested(e.token());
             case Event.HandOver e -> role.onHandOverRequested(e.exceptTo());
-            case Event.LearnerServes e -> role.onLearnerServes(e.peer());
+            case Event.LearnerHasTree e -> role.onLearnerHasTree(e.peer());
             case Event.Outvoted e -> {
                 context.candidacy().setOutvoted(e.members());
                 yield isOutvoted() ? role.onOutvoted() : Next.STAY;

@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
  * @param epoch the current epoch of its history
  * @param leader the id of the known leader, or 0
  * @param leaderLink the link to that leader; 0 if this member leads or has no leader
- * @param inSync whether it serves clients, and has heard its leader, or as leader a quorum, within the peer timeout
- * @param serving whether it can serve clients, as an activated leader or as an up-to-date learner
+ * @param inSync whether it has joined, and has heard its leader, or as leader a quorum, within the peer timeout. Only
+ *     then is it <em>serving</em>
+ * @param joined whether it is an activated leader or an up-to-date learner, even if its peers are silent
  * @param lastLoggedZxid the end of its history
  * @param committedZxid the highest zxid that it knows to be committed
  * @param durableZxid the highest zxid that is durable on its own disk
@@ -26,7 +27,7 @@ public record PeerView(
         int leader,
         long leaderLink,
         boolean inSync,
-        boolean serving,
+        boolean joined,
         long lastLoggedZxid,
         long committedZxid,
         long durableZxid,
@@ -58,9 +59,9 @@ public record PeerView(
                 .anyMatch(each -> each.id() == voter && each.incarnation() == disk && each.inSync() && each.counts()));
     }
 
-    /** Returns whether this member is a follower or observer that serves clients. */
+    /** Returns whether this member is a follower or observer that has joined its leader. */
     public boolean isSyncedLearner() {
-        return serving && (role == RoleName.FOLLOWING || role == RoleName.OBSERVING);
+        return joined && (role == RoleName.FOLLOWING || role == RoleName.OBSERVING);
     }
 
     /** The role as reported outside the protocol. */
@@ -82,7 +83,7 @@ public record PeerView(
      * @param inSync whether it has acknowledged NEWLEADER and takes part in the broadcast
      * @param counts whether its acknowledgments would count as a voter's; false if it has promised a later epoch
      * @param ackedZxid the last zxid that it has acknowledged
-     * @param serving whether it is known to have loaded its tree
+     * @param hasTree whether it is known to have loaded its tree
      */
     public record LearnerView(
             int id,
@@ -92,7 +93,7 @@ public record PeerView(
             boolean inSync,
             boolean counts,
             long ackedZxid,
-            boolean serving) {
+            boolean hasTree) {
         /** Describes a learner that has its tree as soon as it is in sync. */
         public LearnerView(
                 int id, long incarnation, int level, boolean voter, boolean inSync, boolean counts, long ackedZxid) {

@@ -141,7 +141,7 @@ interface Role {
         return Zxid.NONE;
     }
 
-    default Next onLearnerServes(int peer) {
+    default Next onLearnerHasTree(int peer) {
         return Next.STAY;
     }
 

@@ -28,7 +28,7 @@ class SilenceRulesTest {
         assertThat(rig.pass(1000).sentTo(3)).isEmpty();
         assertThat(rig.pass(10).sentTo(3)).containsExactly(SUSPICION);
         assertThat(rig.peer.view().inSync()).isFalse();
-        assertThat(rig.pass(8990).peer.view().serving()).isTrue();
+        assertThat(rig.pass(8990).peer.view().joined()).isTrue();
         assertThat(rig.pass(10).role()).isEqualTo(RoleName.LOOKING);
     }
 
@@ -129,7 +129,7 @@ class SilenceRulesTest {
         Rig rig = Rig.bootstrapped(3, 1, 1, E1).activate(2).pass(1010);
         assertThat(rig.pass(3000).sentTo(2)).isEmpty();
         assertThat(rig.peer.view().inSync()).isFalse();
-        assertThat(rig.peer.view().serving()).isTrue();
+        assertThat(rig.peer.view().joined()).isTrue();
         assertThat(rig.receive(2, new Message.HeartbeatAck(2, 0)).pass(100).sentTo(2))
                 .singleElement()
                 .isInstanceOf(Message.Heartbeat.class);

@@ -119,7 +119,7 @@ final class TestMember {
         }
         // A load takes no time here, so a learner has its tree whenever it answers.
         if (event instanceof Event.Received received && received.message() instanceof Message.HeartbeatAck) {
-            step(new Event.LearnerServes(received.peer()));
+            step(new Event.LearnerHasTree(received.peer()));
         }
     }
 

@@ -5,6 +5,7 @@ import dev.quorate.ensemble.member.client.diagnostics.Requester;
 import dev.quorate.ensemble.member.client.order.ClientOutput;
 import dev.quorate.ensemble.member.client.order.RequestPipeline;
 import dev.quorate.ensemble.member.port.ClientConnection;
+import dev.quorate.ensemble.member.session.SessionLease;
 import dev.quorate.ensemble.tree.model.Caller;
 import java.util.ArrayList;
 import java.util.List;

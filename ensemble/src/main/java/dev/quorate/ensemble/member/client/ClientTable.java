@@ -25,6 +25,8 @@ import dev.quorate.ensemble.member.refusal.LimitReport;
 import dev.quorate.ensemble.member.replica.Forwarder;
 import dev.quorate.ensemble.member.replica.LogTail;
 import dev.quorate.ensemble.member.replica.Replica;
+import dev.quorate.ensemble.member.session.Lease;
+import dev.quorate.ensemble.member.session.QuorumContact;
 import dev.quorate.ensemble.metrics.SessionMetrics;
 import dev.quorate.ensemble.tree.model.Migration;
 import dev.quorate.ensemble.tree.model.QuotaViolation;
@@ -79,7 +81,7 @@ public final class ClientTable implements ClientListener {
     private final WatchMeter watchMeter = new WatchMeter(metrics);
     private final RefusalLog refusals;
     private final SlowRequests slow;
-    private final ServingState serving;
+    private final QuorumContact contact;
     private final ReadOnlyMode readOnly;
     private final BatchTime time = new BatchTime();
     private final RequestPipeline.Stages stages;
@@ -133,7 +135,7 @@ public final class ClientTable implements ClientListener {
         this.authentication = new Authentication(settings);
         this.refusals = new RefusalLog(settings, clock, log);
         this.slow = new SlowRequests(settings, clock, appends, log);
-        this.serving = new ServingState(settings, clock.monotonicMs());
+        this.contact = new QuorumContact(settings, clock.monotonicMs());
         this.readOnly = new ReadOnlyMode(settings, replica);
         this.stages = new RequestPipeline.Stages(
                 new RateScheduler(),
@@ -146,7 +148,7 @@ public final class ClientTable implements ClientListener {
         this.handshake = new SessionHandshake(settings, forwarder, syncs, replica, new EstablishedSessions(), refusals);
         var audit = new WriteAudit(settings.security().audit(), replica);
         var context = new ClientContext(settings, clock, replica, forwarder, refusals, audit, this::close);
-        this.executor = new RequestExecutor(context, stages, time, diskPressure, serving, slow);
+        this.executor = new RequestExecutor(context, stages, time, diskPressure, contact, slow);
         this.tenants = new TenantClients(context, byConnection::size);
         this.authGate = new AuthGate(context, authentication, metrics, tenants, this::process);
     }
@@ -356,7 +358,7 @@ public final class ClientTable implements ClientListener {
 
     /** The leader that this member is joining has acknowledged a report, so it has a quorum. */
     public void onQuorumHeardWhileJoining() {
-        serving.onQuorumHeard(clock.monotonicMs());
+        contact.onQuorumHeard(clock.monotonicMs());
     }
 
     /** Whether the next report should not wait for the heartbeat. */
@@ -379,9 +381,9 @@ public final class ClientTable implements ClientListener {
         return liveness.takeLocalReport(nowMs, isExpiring);
     }
 
-    /** Sets whether this member is in sync with a quorum. Reads wait while it is not. */
-    public void setServing(boolean inSync) {
-        if (inSync) {
+    /** See {@link QuorumContact#update}. */
+    public void onContactChanged(QuorumContact.State observed) {
+        if (observed == QuorumContact.State.IN_SYNC) {
             if (readOnly.isActive()) {
                 log.info(
                         "Leaving read-only mode: this member is in sync with a quorum. Disconnecting {} read-only"
@@ -391,21 +393,18 @@ public final class ClientTable implements ClientListener {
             }
             readOnly.onInSync();
         }
-        if (serving.update(inSync, clock.monotonicMs())) {
+        boolean answeredReads = contact.answersReads();
+        contact.update(observed, clock.monotonicMs());
+        if (!contact.answersReads()) {
+            stages.freshReads().onQuorumLost();
+        } else if (!answeredReads) {
             drainAll();
-        } else if (!inSync) {
-            stages.freshReads().onStoppedServing();
         }
-    }
-
-    /** This member waits for silent peers, or joins a leader. It keeps answering reads if it has done so until now. */
-    public void awaitSlowQuorum() {
-        serving.awaitSlowQuorum(clock.monotonicMs());
     }
 
     /** Whether clients wait for more than an ordinary hand-over, and the tree may answer their writes. */
     public boolean hasWaitedForSlowJoin() {
-        return readOnly.isSafe() && serving.awaitsSlowJoin(clock.monotonicMs());
+        return readOnly.isSafe() && contact.awaitsSlowJoin(clock.monotonicMs());
     }
 
     /** Sets whether this member is excluded from the quorum. Becoming excluded disconnects all clients. */
@@ -428,13 +427,13 @@ public final class ClientTable implements ClientListener {
         stages.writes().tick(nowMs);
         stages.freshReads().tick(nowMs);
         liveness.retryDeferredPings();
-        serving.tick(nowMs);
+        contact.tick(nowMs);
         if (readOnly.isActive()) {
             expireReadOnlySessions(nowMs);
             return;
         }
-        if (!serving.mayHaveClients(nowMs)) {
-            int limitMs = serving.limitMs();
+        if (!contact.mayHaveClients(nowMs)) {
+            int limitMs = contact.limitMs();
             byConnection.values().forEach(client -> refusals.onNoQuorumLimit(client, limitMs));
             disconnectAll();
             if (readOnly.tryStart()) {
@@ -449,14 +448,14 @@ public final class ClientTable implements ClientListener {
             refusals.onLeaseLapsed(client);
             close(client);
         }
-        if (!serving.isInSync()) {
+        if (!contact.isInSync()) {
             closeOverdueHandshakes(nowMs);
-            if (readOnly.isSafe() && serving.resumeIfOverdue(nowMs)) {
+            if (readOnly.isSafe() && contact.resumeIfOverdue(nowMs)) {
                 drainAll();
             }
         }
         if (replica.tree().migration().phase() == Migration.Phase.EXPORTING
-                && serving.isInSync()
+                && contact.isInSync()
                 && nowMs - lastExportRoundMs >= EXPORT_ROUND_MS) {
             lastExportRoundMs = nowMs;
             disconnectForExport();
@@ -465,7 +464,7 @@ public final class ClientTable implements ClientListener {
 
     /** Returns when {@link #tick} or the end of a batch next has work. */
     public long nextTickMs() {
-        boolean inProgress = !serving.isInSync()
+        boolean inProgress = !contact.isInSync()
                 || forwarder.size() > 0
                 || stages.syncs().hasUnsent()
                 || stages.rates().hasWaiters()
@@ -481,20 +480,12 @@ public final class ClientTable implements ClientListener {
 
     private void closeOverdueHandshakes(long nowMs) {
         for (Client client : byConnection.values().stream()
-                .filter(each -> each.sessionId() == 0 && isHandshakeOverdue(each, nowMs))
+                .filter(each ->
+                        each.sessionId() == 0 && lease().isHandshakeOverdue(each.lease(), each.isResuming(), nowMs))
                 .toList()) {
             refusals.onHandshakeWithoutQuorum(client);
             close(client);
         }
-    }
-
-    /** A handshake may outlast an election. A session that is being resumed is already running out of time. */
-    private boolean isHandshakeOverdue(Client client, long nowMs) {
-        long waitedMs = nowMs - client.lease().connectedMs();
-        int timeoutMs = client.lease().timeoutMs();
-        return client.isResuming()
-                ? waitedMs > timeoutMs / 3 || lease().isCutOff(nowMs)
-                : waitedMs > timeoutMs * 2L / 3;
     }
 
     /** A client gets ZooKeeper's password when it resumes its session, so it is disconnected only once. */
@@ -546,7 +537,7 @@ public final class ClientTable implements ClientListener {
     }
 
     private void disconnectAll() {
-        serving.stop();
+        contact.stop();
         List.copyOf(byConnection.values()).forEach(this::close);
     }
 
@@ -581,7 +572,7 @@ public final class ClientTable implements ClientListener {
         if (readOnly.isActive()) {
             return true;
         }
-        if (!serving.mayHaveClients(clock.monotonicMs())) {
+        if (!contact.mayHaveClients(clock.monotonicMs())) {
             if (readOnly.isEnabled() && connection.acceptsReadOnly() && !readOnly.isSafe()) {
                 refusals.onReadOnlyUnavailable(connection, sessionId);
             } else {
@@ -589,7 +580,7 @@ public final class ClientTable implements ClientListener {
             }
             return false;
         }
-        if (sessionId != 0 && !serving.isInSync() && lease().isCutOff(clock.monotonicMs())) {
+        if (sessionId != 0 && !contact.isInSync() && lease().isCutOff(clock.monotonicMs())) {
             refusals.onHandshakeWithoutQuorum(connection, sessionId);
             return false;
         }

@@ -13,6 +13,7 @@ import dev.quorate.ensemble.member.port.MemberSettings;
 import dev.quorate.ensemble.member.replica.Forwarder;
 import dev.quorate.ensemble.member.replica.OutcomeCallback;
 import dev.quorate.ensemble.member.replica.Replica;
+import dev.quorate.ensemble.member.session.QuorumContact;
 import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.ErrorCode;
@@ -58,7 +59,7 @@ final class RequestExecutor {
     private final RequestPipeline.Stages stages;
     private final BatchTime time;
     private final DiskPressure diskPressure;
-    private final ServingState serving;
+    private final QuorumContact contact;
     private final SlowRequests slow;
     private final ReadLimits readLimits;
     private final KeeperZnodes keeperZnodes;
@@ -68,7 +69,7 @@ final class RequestExecutor {
             RequestPipeline.Stages stages,
             BatchTime time,
             DiskPressure diskPressure,
-            ServingState serving,
+            QuorumContact contact,
             SlowRequests slow) {
         this.settings = context.settings();
         this.clock = context.clock();
@@ -80,7 +81,7 @@ final class RequestExecutor {
         this.stages = stages;
         this.time = time;
         this.diskPressure = diskPressure;
-        this.serving = serving;
+        this.contact = contact;
         this.slow = slow;
         this.readLimits = settings.reads();
         this.keeperZnodes = new KeeperZnodes(settings::zone);
@@ -172,7 +173,7 @@ final class RequestExecutor {
 
         @Override
         public boolean mayRead() {
-            return serving.isServing() || client.isReadOnly();
+            return contact.answersReads() || client.isReadOnly();
         }
 
         @Override

@@ -2,6 +2,8 @@ package dev.quorate.ensemble.member.client;
 
 import dev.quorate.ensemble.member.port.Clock;
 import dev.quorate.ensemble.member.replica.Replica;
+import dev.quorate.ensemble.member.session.Lease;
+import dev.quorate.ensemble.member.session.SessionLease;
 import dev.quorate.ensemble.tree.model.Response;
 import dev.quorate.ensemble.zab.MemberMessage;
 import java.util.ArrayList;
@@ -53,8 +55,7 @@ final class SessionLiveness {
     }
 
     private boolean hasLapsed(Client client) {
-        return !client.isReadOnly()
-                && lease.hasLapsed(client.lease(), client.lease().timeoutMs(), clock.monotonicMs());
+        return !client.isReadOnly() && client.lease().hasLapsed(clock.monotonicMs());
     }
 
     /**

@@ -137,7 +137,7 @@ public final class LinkHealth {
     }
 
     private boolean hasBacklog(PeerView view) {
-        if (!view.serving()) {
+        if (!view.joined()) {
             return true;
         }
         long bytes = 0;
@@ -164,7 +164,7 @@ public final class LinkHealth {
         long bestMs = ownMs / SUCCESSOR_SPEEDUP;
         for (PeerView.LearnerView learner : view.learners()) {
             LinkMeter meter = meters.get(learner.id());
-            if (learner.voter() && learner.serving() && meter != null && meter.offeredRoundTripMs(nowMs) <= bestMs) {
+            if (learner.voter() && learner.hasTree() && meter != null && meter.offeredRoundTripMs(nowMs) <= bestMs) {
                 successor = learner.id();
                 bestMs = meter.offeredRoundTripMs(nowMs);
             }

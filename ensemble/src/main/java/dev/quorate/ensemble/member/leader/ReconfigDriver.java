@@ -177,7 +177,7 @@ final class ReconfigDriver {
     /** A voter that is loading its tree counts in a quorum, but no client is served unless another one leads. */
     private boolean canLead(PeerView view, int voter) {
         LearnerView learner = findInSync(view, voter);
-        return voter == id || (learner != null && learner.serving());
+        return voter == id || (learner != null && learner.hasTree());
     }
 
     private boolean isInSync(PeerView view, int voter, long disk) {

@@ -245,11 +245,6 @@ public final class MemberSettings {
         return noQuorumLimitIsSet;
     }
 
-    /** Replaces {@link #noQuorumLimitMs} while the peers are only silent or slow. */
-    public int slowQuorumLimitMs() {
-        return noQuorumLimitIsSet ? noQuorumLimitMs() : Math.max(noQuorumLimitMs(), linkTimeoutMs());
-    }
-
     public IntSupplier snapCount() {
         return () -> get(Settings.SNAP_COUNT);
     }

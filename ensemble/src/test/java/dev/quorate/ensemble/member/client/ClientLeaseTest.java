@@ -2,6 +2,7 @@ package dev.quorate.ensemble.member.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.ensemble.member.session.QuorumContact;
 import dev.quorate.ensemble.tree.model.Request;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,7 +39,7 @@ class ClientLeaseTest extends ClientRig {
     @Test
     void clientIsDisconnectedWhenItsSessionMayHaveExpired() {
         RecordedConnection connection = connect();
-        clients.setServing(false);
+        clients.onContactChanged(QuorumContact.State.CUT_OFF);
         clock.nowMs += TIMEOUT_MS * 2 / 3;
         clients.tick();
         assertThat(connection.closed).isFalse();
@@ -55,7 +56,7 @@ class ClientLeaseTest extends ClientRig {
         clients.lease().onAcknowledged(clients.takeReport(clock.nowMs).round());
         clock.nowMs += timeoutMs / 3;
         clients.lease().onAcknowledged(clients.takeReport(clock.nowMs).round());
-        clients.setServing(false);
+        clients.onContactChanged(QuorumContact.State.CUT_OFF);
         return connection;
     }
 
@@ -116,7 +117,7 @@ class ClientLeaseTest extends ClientRig {
     @Test
     void resumeWaitsOnlyAsLongAsAnElectionTakes() {
         RecordedConnection first = connect();
-        clients.setServing(false);
+        clients.onContactChanged(QuorumContact.State.CUT_OFF);
         clock.nowMs += 1_500;
 
         RecordedConnection waiting = beginHandshake(first.sessionId, first.password);
@@ -132,7 +133,7 @@ class ClientLeaseTest extends ClientRig {
     @Test
     void noHandshakeWaitsForAsLongAsItsSessionLasts() {
         RecordedConnection first = connect();
-        clients.setServing(false);
+        clients.onContactChanged(QuorumContact.State.CUT_OFF);
         clients.lease().setHasNewLeader(true);
         RecordedConnection resuming = beginHandshake(first.sessionId, first.password);
         RecordedConnection fresh = beginHandshake(0, new byte[16]);

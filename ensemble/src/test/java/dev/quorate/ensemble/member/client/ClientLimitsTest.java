@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.ensemble.member.client.order.Wait;
 import dev.quorate.ensemble.member.port.ClientListener;
+import dev.quorate.ensemble.member.session.QuorumContact;
 import dev.quorate.ensemble.tree.model.Acl;
 import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Bytes;
@@ -107,7 +108,7 @@ class ClientLimitsTest extends ClientRig {
     void writeBehindAReconfigWaitsForIt() {
         ClientTable reconfigurable =
                 new ClientTable(settings(true), clock, forwarder, syncs, replica, tail, diskPressure, appends);
-        reconfigurable.setServing(true);
+        reconfigurable.onContactChanged(QuorumContact.State.IN_SYNC);
         RecordedConnection connection = new RecordedConnection();
         reconfigurable.onConnect(connection, 0, TIMEOUT_MS, 0, new byte[16]);
         commitNext();
@@ -135,9 +136,9 @@ class ClientLimitsTest extends ClientRig {
     @Test
     void watchEventUsesTheCurrentIdentities() {
         RecordedConnection connection = connect();
-        clients.setServing(false);
+        clients.onContactChanged(QuorumContact.State.CUT_OFF);
         send(connection, new Request.Exists("/s", true), new Request.Auth(0, "digest", Bytes.utf8("joe:secret")));
-        clients.setServing(true);
+        clients.onContactChanged(QuorumContact.State.IN_SYNC);
         AuthIdentity joe = new AuthIdentity("digest", "joe:oesAybBun9icKJjQSTRN8OBueSc=");
         RecordedConnection other = connect();
         send(

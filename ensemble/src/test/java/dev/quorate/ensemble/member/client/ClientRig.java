@@ -10,6 +10,7 @@ import dev.quorate.ensemble.member.port.ClientSecurity;
 import dev.quorate.ensemble.member.port.MemberSettings;
 import dev.quorate.ensemble.member.replica.Forwarder;
 import dev.quorate.ensemble.member.replica.Replica;
+import dev.quorate.ensemble.member.session.QuorumContact;
 import dev.quorate.ensemble.settings.SettingValues;
 import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.tree.FeatureLevels;
@@ -102,7 +103,7 @@ abstract class ClientRig {
                         new Bytes(new byte[32]),
                         List.of(new ConfigMember(1, 1, true, "127.0.0.1:2888:3888:participant"))));
         commit(TxnCodec.encode(bootstrap));
-        clients.setServing(true);
+        clients.onContactChanged(QuorumContact.State.IN_SYNC);
     }
 
     void commit(Payload payload) {

@@ -3,6 +3,7 @@ package dev.quorate.ensemble.member.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.ensemble.member.client.order.Wait;
+import dev.quorate.ensemble.member.session.QuorumContact;
 import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Caller;
@@ -113,10 +114,10 @@ class ClientTableTest extends ClientRig {
     @Test
     void readsWaitForAQuorumAndKeepTheirOrder() {
         RecordedConnection connection = connect();
-        clients.setServing(false);
+        clients.onContactChanged(QuorumContact.State.CUT_OFF);
         send(connection, new Request.Exists("/", false), new Request.Exists("/none", false));
         assertThat(connection.sent).isEmpty();
-        clients.setServing(true);
+        clients.onContactChanged(QuorumContact.State.IN_SYNC);
         assertThat(connection.replies())
                 .extracting(RecordedConnection.Reply::xid)
                 .containsExactly(1, 2);
@@ -125,8 +126,8 @@ class ClientTableTest extends ClientRig {
     @Test
     void readsDoNotWaitThroughASlowChangeOfTheLeader() {
         RecordedConnection connection = connect();
-        clients.setServing(false);
-        clients.awaitSlowQuorum();
+        clients.onContactChanged(QuorumContact.State.CUT_OFF);
+        clients.onContactChanged(QuorumContact.State.JOINING);
         send(connection, new Request.Exists("/", false));
         clock.nowMs += 500;
         clients.tick();
@@ -139,7 +140,7 @@ class ClientTableTest extends ClientRig {
     @Test
     void clientsAreDisconnectedAfterTheNoQuorumLimit() {
         RecordedConnection connection = connect();
-        clients.setServing(false);
+        clients.onContactChanged(QuorumContact.State.CUT_OFF);
         clock.nowMs += 3_900;
         clients.tick();
         assertThat(connection.closed).isFalse();
@@ -155,12 +156,12 @@ class ClientTableTest extends ClientRig {
     void closeAllRefusesNewClientsUntilTheMemberServesAgain() {
         RecordedConnection connection = connect();
         clients.closeAll("a test");
-        clients.setServing(false);
+        clients.onContactChanged(QuorumContact.State.CUT_OFF);
         assertThat(connection.closed).isTrue();
         RecordedConnection early = new RecordedConnection();
         clients.onConnect(early, 0, TIMEOUT_MS, 0, new byte[16]);
         assertThat(early.closed).isTrue();
-        clients.setServing(true);
+        clients.onContactChanged(QuorumContact.State.IN_SYNC);
         assertThat(connect().closed).isFalse();
     }
 
@@ -272,11 +273,11 @@ class ClientTableTest extends ClientRig {
     @Test
     void writeIsHeldBehindAReadThatWaitsForAQuorum() {
         RecordedConnection connection = connect();
-        clients.setServing(false);
+        clients.onContactChanged(QuorumContact.State.CUT_OFF);
         send(connection, new Request.Exists("/a", false), create("/a"));
         forwarder.takeUnsent((firstSeq, payloads) -> submitted.addAll(payloads));
         assertThat(submitted).isEmpty();
-        clients.setServing(true);
+        clients.onContactChanged(QuorumContact.State.IN_SYNC);
         commitNext();
         assertThat(connection.replies().get(0).response()).isEqualTo(new Response.Failed(ErrorCode.NO_NODE));
         assertThat(connection.replies().get(1).response()).isEqualTo(new Response.Created("/a"));
@@ -286,7 +287,7 @@ class ClientTableTest extends ClientRig {
     void readBehindAnAppliedWriteIsAnsweredWithoutAQuorum() {
         RecordedConnection connection = connect();
         send(connection, create("/a"), new Request.Exists("/b", false), create("/b"));
-        clients.setServing(false);
+        clients.onContactChanged(QuorumContact.State.CUT_OFF);
         commitNext();
         commitNext();
         assertThat(connection.replies())

@@ -2,6 +2,7 @@ package dev.quorate.ensemble.member.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.ensemble.member.session.QuorumContact;
 import dev.quorate.ensemble.tree.model.Acl;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Caller;
@@ -142,7 +143,7 @@ class FreshReadsTest extends ClientRig {
         logCreate("/b");
         send(connection, exists("/a"), exists("/b"), create("/a"));
 
-        clients.setServing(false);
+        clients.onContactChanged(QuorumContact.State.CUT_OFF);
 
         assertThat(responses(connection)).containsExactly(NO_NODE, NO_NODE);
     }
@@ -153,9 +154,9 @@ class FreshReadsTest extends ClientRig {
         logCreate("/a");
         connection.full = true;
         send(connection, exists("/a"), create("/a"));
-        clients.setServing(false);
+        clients.onContactChanged(QuorumContact.State.CUT_OFF);
         tail.entries.clear();
-        clients.setServing(true);
+        clients.onContactChanged(QuorumContact.State.IN_SYNC);
 
         connection.full = false;
         clients.onDrained(connection);

@@ -2,6 +2,7 @@ package dev.quorate.ensemble.member.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.ensemble.member.session.QuorumContact;
 import dev.quorate.ensemble.settings.SettingValues;
 import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.tree.ZooKeeperPassword;
@@ -57,7 +58,7 @@ class MigrationClientsTest extends ClientRig {
     }
 
     private void loseQuorum() {
-        clients.setServing(false);
+        clients.onContactChanged(QuorumContact.State.CUT_OFF);
         clock.nowMs += 10_001;
         clients.tick();
     }

@@ -2,6 +2,7 @@ package dev.quorate.ensemble.member.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.ensemble.member.session.QuorumContact;
 import dev.quorate.ensemble.settings.SettingValues;
 import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.tree.model.ErrorCode;
@@ -21,7 +22,7 @@ class ReadOnlyModeTest extends ClientRig {
     }
 
     private void loseQuorum() {
-        clients.setServing(false);
+        clients.onContactChanged(QuorumContact.State.CUT_OFF);
         clock.nowMs += 10_001;
         clients.tick();
     }
@@ -121,7 +122,7 @@ class ReadOnlyModeTest extends ClientRig {
     void sessionEndsWhenTheQuorumIsBack() {
         loseQuorum();
         RecordedConnection connection = connectReadOnly();
-        clients.setServing(true);
+        clients.onContactChanged(QuorumContact.State.IN_SYNC);
         assertThat(connection.closed).isTrue();
         assertThat(clients.isReadOnly()).isFalse();
         assertThat(connectReadOnly(0, connection.sessionId, connection.password).timeoutMs)
@@ -160,7 +161,7 @@ class ReadOnlyModeTest extends ClientRig {
     @Test
     void excludedMemberDoesNotServeEvenIfItWasInSync() {
         clients.setExcluded(true);
-        clients.setServing(true);
+        clients.onContactChanged(QuorumContact.State.IN_SYNC);
         loseQuorum();
         assertRefused(connectReadOnly(), "excluded from the quorum");
     }

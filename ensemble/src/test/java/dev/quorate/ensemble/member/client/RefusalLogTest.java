@@ -2,6 +2,7 @@ package dev.quorate.ensemble.member.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.ensemble.member.session.QuorumContact;
 import dev.quorate.ensemble.tree.model.Acl;
 import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Bytes;
@@ -92,7 +93,7 @@ class RefusalLogTest extends ClientRig {
     @Test
     void lossOfQuorumIsLoggedForOpenAndNewConnections() {
         RecordedConnection connection = connect();
-        clients.setServing(false);
+        clients.onContactChanged(QuorumContact.State.CUT_OFF);
         clock.nowMs += 10_001;
         clients.tick();
         assertWarned(connection, "Disconnected", "10000 ms (quorate.noQuorumLimitMs)");

@@ -2,6 +2,7 @@ package dev.quorate.ensemble.member.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.ensemble.member.session.QuorumContact;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.Command;
@@ -26,7 +27,7 @@ class SizeLimitRefusalTest extends ClientRig {
                 "test",
                 new Bytes(new byte[32]),
                 List.of(new ConfigMember(1, 1, true, "127.0.0.1:2888:3888:participant"))));
-        clients.setServing(true);
+        clients.onContactChanged(QuorumContact.State.IN_SYNC);
         forwarder.submit(Caller.ENSEMBLE, new Command.AnnounceCapacity(100), (zxid, outcome) -> {});
         commitNext();
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.ensemble.member.client.diagnostics.SlowRequests;
 import dev.quorate.ensemble.member.port.ClientListener.ClientRequest;
+import dev.quorate.ensemble.member.session.QuorumContact;
 import dev.quorate.ensemble.settings.SettingValues;
 import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.tree.model.Request;
@@ -77,7 +78,7 @@ class SlowRequestsTest extends ClientRig {
     @Test
     void readWithoutAQuorumIsKeptWhenItsClientGivesUp() {
         RecordedConnection client = connect();
-        clients.setServing(false);
+        clients.onContactChanged(QuorumContact.State.CUT_OFF);
         send(client, READ);
         pass(900);
         clients.onDisconnected(client);

@@ -2,6 +2,7 @@ package dev.quorate.ensemble.member.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.ensemble.member.session.QuorumContact;
 import dev.quorate.ensemble.settings.SettingValues;
 import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.tree.model.Acl;
@@ -322,7 +323,7 @@ class TenantClientsTest extends TenantRig {
         skipsAcl = true;
         var table =
                 new ClientTable(settings(false), clock, forwarder, syncs, replica, tail, diskPressure, appends, log);
-        table.setServing(true);
+        table.onContactChanged(QuorumContact.State.IN_SYNC);
         var before = new RecordedConnection();
         table.onConnect(before, 0, TIMEOUT_MS, 0, new byte[16]);
         commitAll();

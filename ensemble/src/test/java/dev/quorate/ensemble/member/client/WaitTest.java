@@ -3,6 +3,7 @@ package dev.quorate.ensemble.member.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.ensemble.member.client.order.Wait;
+import dev.quorate.ensemble.member.session.QuorumContact;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.Request;
@@ -26,7 +27,7 @@ class WaitTest extends ClientRig {
         connection.full = true;
         assertThat(waitsAfter(connection, READ, create("/a"))).containsExactly(Wait.OWN_OUTPUT, Wait.EARLIER_READ);
         connection.full = false;
-        clients.setServing(false);
+        clients.onContactChanged(QuorumContact.State.CUT_OFF);
         assertThat(waitsAfter(connection)).containsExactly(Wait.QUORUM, Wait.EARLIER_READ);
     }
 

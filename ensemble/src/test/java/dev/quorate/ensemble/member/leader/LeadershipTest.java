@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.ensemble.logging.RecordingLogger;
 import dev.quorate.ensemble.member.port.MemberSettings;
 import dev.quorate.ensemble.member.replica.Replica;
+import dev.quorate.ensemble.member.session.SessionExpiryLog;
+import dev.quorate.ensemble.member.session.SessionSilence;
 import dev.quorate.ensemble.settings.SettingValues;
 import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.tree.FeatureLevels;
@@ -133,7 +135,7 @@ class LeadershipTest {
         Outcome.SessionCreated session = session();
         Leadership leadership = newLeadership(0);
         tickBetween(leadership, 0, TIMEOUT_MS);
-        leadership.touch(new long[] {session.sessionId()}, TIMEOUT_MS);
+        leadership.sessions().touch(new long[] {session.sessionId()}, TIMEOUT_MS);
         assertThat(commands(leadership)).isEmpty();
         tickBetween(leadership, TIMEOUT_MS, 2 * TIMEOUT_MS);
         assertThat(commands(leadership)).hasSize(1);
@@ -191,7 +193,7 @@ class LeadershipTest {
 
     @Test
     void graceOfALongSessionIsBounded() {
-        assertThat(adopt(3_600_000).sessionDeadlineMs(IMPORTED)).hasValue(3_600_000 + 520_000);
+        assertThat(adopt(3_600_000).sessions().deadlineMs(IMPORTED)).hasValue(3_600_000 + 520_000);
     }
 
     @Test
@@ -279,14 +281,14 @@ class LeadershipTest {
     @Test
     void reportIsAcknowledgedOnlyAfterAQuorumAnswersALaterHeartbeat() {
         Leadership leadership = newLeadership(0);
-        leadership.onTouch(2, 20, new MemberMessage.Touch(1, false, new long[0]), 100);
-        leadership.onTouch(3, 30, new MemberMessage.Touch(5, false, new long[0]), 200);
+        leadership.sessions().onTouch(2, 20, new MemberMessage.Touch(1, false, new long[0]), 100);
+        leadership.sessions().onTouch(3, 30, new MemberMessage.Touch(5, false, new long[0]), 200);
         List<Long> acknowledged = new ArrayList<>();
-        leadership.acknowledge(99, (peer, link, round) -> acknowledged.add(round));
+        leadership.sessions().acknowledge(99, (peer, link, round) -> acknowledged.add(round));
         assertThat(acknowledged).as("the leader may have been deposed").isEmpty();
-        leadership.acknowledge(150, (peer, link, round) -> acknowledged.add(round));
+        leadership.sessions().acknowledge(150, (peer, link, round) -> acknowledged.add(round));
         assertThat(acknowledged).containsExactly(1L);
-        leadership.acknowledge(200, (peer, link, round) -> acknowledged.add(round));
+        leadership.sessions().acknowledge(200, (peer, link, round) -> acknowledged.add(round));
         assertThat(acknowledged).containsExactly(1L, 5L);
     }
 
@@ -296,7 +298,7 @@ class LeadershipTest {
         Leadership leadership = newLeadership(0);
         tickBetween(leadership, 0, 4000);
         leadership.tick(true, 5500, 0);
-        assertThat(leadership.sessionDeadlineMs(id)).hasValue(TIMEOUT_MS + 1500);
+        assertThat(leadership.sessions().deadlineMs(id)).hasValue(TIMEOUT_MS + 1500);
     }
 
     @ParameterizedTest
@@ -314,7 +316,7 @@ class LeadershipTest {
         tickBetween(leadership, 0, startMs);
         leadership.tick(false, startMs + 500, 0);
         leadership.tick(true, startMs + outageMs, 0);
-        assertThat(leadership.sessionDeadlineMs(lastZxid)).hasValue(deadlineMs);
+        assertThat(leadership.sessions().deadlineMs(lastZxid)).hasValue(deadlineMs);
     }
 
     /** Returns the id of a session of member 2 with a timeout of 90 s, which this member has not heard of for 61 s. */
@@ -333,8 +335,10 @@ class LeadershipTest {
         var five = Configuration.initial(Stream.of(1, 2, 3, 4, 5)
                 .map(voter -> new ConfigMember(voter, 7, true, ""))
                 .toList());
-        leadership.onSilentSessions(learner, 7, List.of(new MemberMessage.Silence(id, silentMs)), five, 61_000);
-        return leadership.sessionDeadlineMs(id).orElseThrow() - 61_000;
+        leadership
+                .sessions()
+                .onSilentSessions(learner, 7, List.of(new MemberMessage.Silence(id, silentMs)), five, 61_000);
+        return leadership.sessions().deadlineMs(id).orElseThrow() - 61_000;
     }
 
     @Test
@@ -358,7 +362,7 @@ class LeadershipTest {
     void lateReportOfSilenceDoesNotUndoATouch() {
         long id = silentSession();
         Leadership leadership = newLeadership(61_000);
-        leadership.touch(new long[] {id}, 61_000);
+        leadership.sessions().touch(new long[] {id}, 61_000);
         reportSilence(leadership, 2, id, 60_000);
         assertThat(reportSilence(leadership, 3, id, 60_000)).isEqualTo(90_000);
     }
@@ -379,19 +383,19 @@ class LeadershipTest {
         long id = session().sessionId();
         Leadership leadership = newLeadership(0);
         var acknowledged = new ArrayList<Long>();
-        leadership.onTouch(2, 1, new MemberMessage.Touch(9, false, new long[] {id}), 100);
-        assertThat(leadership.takeActiveSessions(3, 1)).containsExactly(id);
-        assertThat(leadership.takeActiveSessions(3, 1)).isEmpty();
+        leadership.sessions().onTouch(2, 1, new MemberMessage.Touch(9, false, new long[] {id}), 100);
+        assertThat(leadership.sessions().takeActiveSessions(3, 1)).containsExactly(id);
+        assertThat(leadership.sessions().takeActiveSessions(3, 1)).isEmpty();
 
-        leadership.acknowledge(100, (_, _, round) -> acknowledged.add(round));
+        leadership.sessions().acknowledge(100, (_, _, round) -> acknowledged.add(round));
         assertThat(acknowledged).as("by a heartbeat of the same millisecond").isEmpty();
-        assertThat(leadership.takeActiveSessions(3, 2)).containsExactly(id);
+        assertThat(leadership.sessions().takeActiveSessions(3, 2)).containsExactly(id);
 
-        leadership.acknowledge(101, (_, _, round) -> acknowledged.add(round));
+        leadership.sessions().acknowledge(101, (_, _, round) -> acknowledged.add(round));
         assertThat(acknowledged).containsExactly(9L);
-        leadership.touch(new long[] {id}, 1099);
-        assertThat(leadership.takeActiveSessions(3, 3)).isEmpty();
-        leadership.touch(new long[] {id}, 1100);
-        assertThat(leadership.takeActiveSessions(3, 3)).containsExactly(id);
+        leadership.sessions().touch(new long[] {id}, 1099);
+        assertThat(leadership.sessions().takeActiveSessions(3, 3)).isEmpty();
+        leadership.sessions().touch(new long[] {id}, 1100);
+        assertThat(leadership.sessions().takeActiveSessions(3, 3)).containsExactly(id);
     }
 }

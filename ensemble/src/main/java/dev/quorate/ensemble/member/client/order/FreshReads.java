@@ -101,7 +101,7 @@ public final class FreshReads {
     }
 
     /** The awaited transactions may never commit. */
-    public void onStoppedServing() {
+    public void onQuorumLost() {
         term++;
         release(waiter -> true);
     }

@@ -1,4 +1,4 @@
-package dev.quorate.ensemble.member.leader;
+package dev.quorate.ensemble.member.session;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -14,9 +14,6 @@ import java.util.function.LongUnaryOperator;
  * its last known touch.
  */
 final class SessionExpiryTracker {
-    /** Allows two attempts of ZooKeeper's Java client, which waits for up to 2 s before each. */
-    private static final int MIN_RECONNECT_MS = 5_000;
-
     /** When to check a session next. It is at most one timeout ahead, so no touch moves a deadline before it. */
     private record Check(long atMs, long sessionId) {}
 
@@ -77,7 +74,7 @@ final class SessionExpiryTracker {
      */
     void postponeNearExpiries(long byMs, long nowMs) {
         for (Deadline deadline : deadlines.values()) {
-            if (deadline.atMs - nowMs <= Math.max(deadline.timeoutMs / 3, MIN_RECONNECT_MS)) {
+            if (deadline.atMs - nowMs <= SessionTimes.reconnectMs(deadline.timeoutMs)) {
                 deadline.atMs = Math.min(deadline.atMs + byMs, nowMs + deadline.timeoutMs);
             }
             deadline.overdue = false;

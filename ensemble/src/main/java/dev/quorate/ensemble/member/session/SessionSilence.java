@@ -1,4 +1,4 @@
-package dev.quorate.ensemble.member.leader;
+package dev.quorate.ensemble.member.session;
 
 import dev.quorate.ensemble.member.port.Clock;
 import dev.quorate.ensemble.member.port.MemberSettings;
@@ -19,9 +19,6 @@ import java.util.Map;
  * heartbeat confirmed which this member answered. Understating it is always safe.
  */
 public final class SessionSilence {
-    /** A leader names an active session once in this time. It is part of the protocol, so it must never grow. */
-    static final long RELAY_INTERVAL_MS = 1_000;
-
     private final MemberSettings settings;
     private final Replica replica;
     /** The last activity of sessions in the tree, in {@link #inSyncMs}. The others count from {@link #resetMs}. */
@@ -57,7 +54,7 @@ public final class SessionSilence {
     private void advance(long nowMs) {
         long elapsedMs = Math.max(0, nowMs - advancedMs);
         advancedMs += elapsedMs;
-        if (elapsedMs > settings.linkTimeoutMs() || treeLoads != replica.loads()) {
+        if (elapsedMs > SessionTimes.longOutageMs(settings) || treeLoads != replica.loads()) {
             treeLoads = replica.loads();
             reset();
         } else if (inSync && elapsedMs <= settings.peerTimeoutMs()) {
@@ -113,6 +110,8 @@ public final class SessionSilence {
         return treeLoads != replica.loads()
                 ? 0
                 : Math.clamp(
-                        inSyncMs - activeMs.getOrDefault(sessionId, resetMs) - RELAY_INTERVAL_MS, 0, Integer.MAX_VALUE);
+                        inSyncMs - activeMs.getOrDefault(sessionId, resetMs) - SessionTimes.RELAY_INTERVAL_MS,
+                        0,
+                        Integer.MAX_VALUE);
     }
 }

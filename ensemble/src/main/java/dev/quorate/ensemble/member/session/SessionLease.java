@@ -1,10 +1,10 @@
-package dev.quorate.ensemble.member.client;
+package dev.quorate.ensemble.member.session;
 
 /**
  * Records when one session was last active on this member, and up to what time the leader knows of its activity.
- * {@link Lease} uses the latter to decide whether the session's pings may be answered.
+ * The latter decides whether the session's pings may be answered.
  */
-final class SessionLease {
+public final class SessionLease {
     /** When the client connected. The handshake reaches the leader later, and it touches the session. */
     private final long connectedMs;
 
@@ -15,36 +15,41 @@ final class SessionLease {
     /** Whether the session is listed for the next report to the leader. */
     private boolean awaitingReport;
 
-    SessionLease(long connectedMs) {
+    public SessionLease(long connectedMs) {
         this.connectedMs = connectedMs;
         this.confirmedMs = connectedMs;
     }
 
-    long connectedMs() {
+    public long connectedMs() {
         return connectedMs;
     }
 
-    long confirmedMs() {
+    public long confirmedMs() {
         return confirmedMs;
     }
 
-    int timeoutMs() {
+    public int timeoutMs() {
         return timeoutMs;
     }
 
-    void setTimeoutMs(int timeoutMs) {
+    public void setTimeoutMs(int timeoutMs) {
         this.timeoutMs = timeoutMs;
     }
 
-    void recordActivity(long nowMs) {
+    public void recordActivity(long nowMs) {
         lastActiveMs = nowMs;
     }
 
-    boolean hasTimedOut(long nowMs) {
+    /** Whether the session may soon expire without this member's knowledge. */
+    public boolean hasLapsed(long nowMs) {
+        return nowMs - confirmedMs > SessionTimes.leaseMs(timeoutMs);
+    }
+
+    public boolean hasTimedOut(long nowMs) {
         return nowMs - lastActiveMs > timeoutMs;
     }
 
-    boolean hasUnconfirmedActivity() {
+    public boolean hasUnconfirmedActivity() {
         return lastActiveMs >= confirmedMs;
     }
 
@@ -54,13 +59,13 @@ final class SessionLease {
     }
 
     /** Returns false if the session is already listed for the next report. */
-    boolean markAwaitingReport() {
+    public boolean markAwaitingReport() {
         boolean added = !awaitingReport;
         awaitingReport = true;
         return added;
     }
 
-    void markReported() {
+    public void markReported() {
         awaitingReport = false;
     }
 }

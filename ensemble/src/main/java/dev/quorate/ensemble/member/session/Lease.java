@@ -1,4 +1,4 @@
-package dev.quorate.ensemble.member.client;
+package dev.quorate.ensemble.member.session;
 
 import java.util.ArrayDeque;
 import java.util.List;
@@ -15,9 +15,6 @@ import java.util.List;
  * client still has time to resume its session on another member: see {@link #mustDisconnect}.
  */
 public final class Lease {
-    /** The time within which a member normally finds the next leader, including the default peer timeout. */
-    private static final long ELECTION_MS = 2_000;
-
     private record Report(long round, long sentAtMs, List<SessionLease> sessions) {}
 
     /** Reports that the leader has not acknowledged yet, oldest first. */
@@ -32,12 +29,12 @@ public final class Lease {
 
     private long extraDelayMs;
 
-    Lease(long nowMs) {
+    public Lease(long nowMs) {
         this.renewedMs = nowMs;
     }
 
     /** Records that a report of these sessions is sent now, and returns its round number. */
-    long addReport(long nowMs, List<SessionLease> sessions) {
+    public long addReport(long nowMs, List<SessionLease> sessions) {
         reports.add(new Report(++lastRound, nowMs, sessions));
         return lastRound;
     }
@@ -55,7 +52,7 @@ public final class Lease {
     }
 
     /** Discards the reports in flight. They will not be acknowledged after the link to the leader has changed. */
-    void discardReports() {
+    public void discardReports() {
         reports.clear();
     }
 
@@ -88,46 +85,42 @@ public final class Lease {
     }
 
     /** Whether this member has been without a leader for longer than an election takes. */
-    boolean isCutOff(long nowMs) {
-        return !hasNewLeader && nowMs - renewedMs > ELECTION_MS + extraDelayMs;
+    public boolean isCutOff(long nowMs) {
+        return !hasNewLeader && nowMs - renewedMs > SessionTimes.ELECTION_MS + extraDelayMs;
     }
 
     /** Whether acknowledgments are so late that a session with this timeout may have to be disconnected. */
-    boolean isLate(int timeoutMs, long nowMs) {
+    public boolean isLate(int timeoutMs, long nowMs) {
         return nowMs >= lateFromMs(timeoutMs);
     }
 
-    long lateFromMs(int timeoutMs) {
-        return renewedMs + timeoutMs / 6 + 1;
+    public long lateFromMs(int timeoutMs) {
+        return renewedMs + SessionTimes.lateMs(timeoutMs) + 1;
     }
 
     /**
-     * Whether the client must look for another member. The old leader counts from the session's own confirmed activity,
-     * which for an idle client is up to a third of the timeout older than the last acknowledgment. The client keeps a
-     * third of its timeout to reconnect. A short timeout keeps at least a sixth, so that it outlasts an election.
+     * Whether the client must look for another member. The leader counts from the session's own confirmed activity,
+     * which for an idle client is up to a ping interval older than the last acknowledgment.
      */
-    boolean mustDisconnect(SessionLease session, long nowMs) {
+    public boolean mustDisconnect(SessionLease session, long nowMs) {
         int timeoutMs = session.timeoutMs();
-        long extraMs = Math.min(extraDelayMs, timeoutMs / 6);
-        // A new leader does not count the time of the election.
-        long limitMs = hasNewLeader
-                ? timeoutMs
-                : Math.clamp(timeoutMs / 3 + ELECTION_MS, timeoutMs * 2L / 3 + extraMs, timeoutMs * 5L / 6);
-        return (!hasNewLeader && hasLapsed(session.connectedMs(), timeoutMs, nowMs - extraMs))
-                || (isLate(timeoutMs, nowMs) && nowMs - session.confirmedMs() > limitMs);
+        long unacknowledgedMs = nowMs - Math.max(renewedMs, session.connectedMs());
+        if (!hasNewLeader && unacknowledgedMs > SessionTimes.keepMs(timeoutMs, extraDelayMs)) {
+            return true;
+        }
+        // What is left of an idle client's lease may be shorter than an election. A new leader does not count that.
+        long neededMs = Math.max(
+                extraDelayMs,
+                SessionTimes.ELECTION_MS + SessionTimes.pingIntervalMs(timeoutMs) - SessionTimes.leaseMs(timeoutMs));
+        long limitMs = hasNewLeader ? timeoutMs : SessionTimes.keepMs(timeoutMs, neededMs);
+        return isLate(timeoutMs, nowMs) && nowMs - session.confirmedMs() > limitMs;
     }
 
-    /** Whether leader contact is so old that any session with this connect time and timeout may have expired. */
-    boolean hasLapsed(long connectedMs, int timeoutMs, long nowMs) {
-        return isTooOld(Math.max(renewedMs, connectedMs), timeoutMs, nowMs);
-    }
-
-    /** Whether this session may have expired without this member's knowledge. */
-    boolean hasLapsed(SessionLease session, int timeoutMs, long nowMs) {
-        return isTooOld(session.confirmedMs(), timeoutMs, nowMs);
-    }
-
-    private static boolean isTooOld(long confirmedMs, int timeoutMs, long nowMs) {
-        return nowMs - confirmedMs > timeoutMs * 2L / 3;
+    /** A handshake may outlast an election. A session that is being resumed is already running out of time. */
+    public boolean isHandshakeOverdue(SessionLease session, boolean resumes, long nowMs) {
+        long waitedMs = nowMs - session.connectedMs();
+        return resumes
+                ? waitedMs > SessionTimes.pingIntervalMs(session.timeoutMs()) || isCutOff(nowMs)
+                : waitedMs > SessionTimes.readTimeoutMs(session.timeoutMs());
     }
 }

@@ -1,4 +1,4 @@
-package dev.quorate.ensemble.member.leader;
+package dev.quorate.ensemble.member.session;
 
 import dev.quorate.ensemble.tree.model.Session;
 import dev.quorate.ensemble.zab.Configuration;
@@ -50,6 +50,8 @@ final class SilenceReports {
         // The session's member may have answered one more ping before it failed.
         Report owner = reports.get(session.owner());
         return Math.clamp(
-                owner == null ? 0 : owner.silentMs(session.id()), quorumMs - session.timeoutMs() / 3, quorumMs);
+                owner == null ? 0 : owner.silentMs(session.id()),
+                quorumMs - SessionTimes.pingIntervalMs(session.timeoutMs()),
+                quorumMs);
     }
 }

@@ -1,4 +1,4 @@
-package dev.quorate.ensemble.member.leader;
+package dev.quorate.ensemble.member.session;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -12,7 +12,7 @@ import java.util.Set;
  * Selects the active sessions that a leader names to a learner before a heartbeat.
  *
  * <p>Invariant: once a quorum has answered a heartbeat, a quorum knows of all earlier activity, to within {@link
- * SessionSilence#RELAY_INTERVAL_MS}.
+ * SessionTimes#RELAY_INTERVAL_MS}.
  */
 final class ActivityRelay {
     private record Activity(long number, long atMs, long sessionId) {}
@@ -27,7 +27,7 @@ final class ActivityRelay {
 
     void onActive(long sessionId, long nowMs) {
         if (nowMs >= intervalEndMs) {
-            intervalEndMs = nowMs + SessionSilence.RELAY_INTERVAL_MS;
+            intervalEndMs = nowMs + SessionTimes.RELAY_INTERVAL_MS;
             namedInInterval.clear();
         }
         if (namedInInterval.add(sessionId)) {

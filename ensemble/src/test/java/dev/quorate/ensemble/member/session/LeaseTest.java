@@ -1,4 +1,4 @@
-package dev.quorate.ensemble.member.client;
+package dev.quorate.ensemble.member.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,8 +14,8 @@ class LeaseTest {
 
     @Test
     void lapsesAfterTwoThirdsOfTheTimeout() {
-        assertThat(lease.hasLapsed(0, 3000, 2000)).isFalse();
-        assertThat(lease.hasLapsed(0, 3000, 2001)).isTrue();
+        assertThat(lease.mustDisconnect(busySession(0), 2000)).isFalse();
+        assertThat(lease.mustDisconnect(busySession(0), 2001)).isTrue();
     }
 
     @Test
@@ -23,8 +23,8 @@ class LeaseTest {
         long round = lease.addReport(1000, List.of());
         lease.addReport(1900, List.of());
         lease.onAcknowledged(round);
-        assertThat(lease.hasLapsed(0, 3000, 3000)).isFalse();
-        assertThat(lease.hasLapsed(0, 3000, 3001)).isTrue();
+        assertThat(lease.mustDisconnect(busySession(0), 3000)).isFalse();
+        assertThat(lease.mustDisconnect(busySession(0), 3001)).isTrue();
     }
 
     @Test
@@ -42,7 +42,7 @@ class LeaseTest {
         var session = new SessionLease(0);
         session.setTimeoutMs(12_000);
         lease.setHasNewLeader(true);
-        assertThat(lease.hasLapsed(session, 12_000, 8_001)).as("its pings wait").isTrue();
+        assertThat(session.hasLapsed(8_001)).as("its pings wait").isTrue();
         assertThat(lease.mustDisconnect(session, 12_000)).isFalse();
         assertThat(lease.mustDisconnect(session, 12_001)).isTrue();
     }
@@ -50,7 +50,7 @@ class LeaseTest {
     @Test
     void unacknowledgedReportDoesNotExtendTheLease() {
         lease.addReport(1000, List.of());
-        assertThat(lease.hasLapsed(0, 3000, 2001)).isTrue();
+        assertThat(lease.mustDisconnect(busySession(0), 2001)).isTrue();
     }
 
     @Test
@@ -58,44 +58,53 @@ class LeaseTest {
         long round = lease.addReport(1000, List.of());
         lease.discardReports();
         lease.onAcknowledged(round);
-        assertThat(lease.hasLapsed(0, 3000, 2001)).isTrue();
+        assertThat(lease.mustDisconnect(busySession(0), 2001)).isTrue();
     }
 
     @Test
     void newSessionStartsWithAFullLease() {
-        assertThat(lease.hasLapsed(9000, 3000, 10_000)).isFalse();
+        assertThat(lease.mustDisconnect(busySession(9000), 10_000)).isFalse();
     }
 
     @Test
     void leadersLeaseCountsFromTheLastHeartbeatThatAQuorumAnswered() {
         lease.renew(1000);
         lease.renew(500);
-        assertThat(lease.hasLapsed(0, 3000, 3000)).isFalse();
-        assertThat(lease.hasLapsed(0, 3000, 3001)).isTrue();
+        assertThat(lease.mustDisconnect(busySession(0), 3000)).isFalse();
+        assertThat(lease.mustDisconnect(busySession(0), 3001)).isTrue();
     }
 
     /** A partitioned leader keeps recording touches while the other members elect a new leader. */
     @Test
     void touchRecordedWithoutAQuorumDoesNotCountUnderTheNextLeader() {
         SessionLease session = new SessionLease(0);
+        session.setTimeoutMs(3000);
         lease.addReport(1000, List.of(session));
         lease.addReport(1500, List.of(session));
         lease.renew(1500);
         lease.discardReports();
         lease.onAcknowledged(lease.addReport(1700, List.of()));
-        assertThat(lease.hasLapsed(session, 3000, 3000)).isFalse();
-        assertThat(lease.hasLapsed(session, 3000, 3001)).isTrue();
+        assertThat(session.hasLapsed(3000)).isFalse();
+        assertThat(session.hasLapsed(3001)).isTrue();
     }
 
     @Test
     void sessionCountsFromTheLastReportThatIncludedIt() {
         SessionLease touched = new SessionLease(0);
+        touched.setTimeoutMs(3000);
         SessionLease silent = new SessionLease(0);
+        silent.setTimeoutMs(3000);
         lease.onAcknowledged(lease.addReport(1000, List.of(touched)));
-        assertThat(lease.hasLapsed(touched, 3000, 3000)).isFalse();
-        assertThat(lease.hasLapsed(touched, 3000, 3001)).isTrue();
-        assertThat(lease.hasLapsed(silent, 3000, 2001))
-                .as("session that was not reported")
-                .isTrue();
+        assertThat(touched.hasLapsed(3000)).isFalse();
+        assertThat(touched.hasLapsed(3001)).isTrue();
+        assertThat(silent.hasLapsed(2001)).as("session that was not reported").isTrue();
+    }
+
+    /** Returns a session of 3 s whose own activity is always confirmed. */
+    private static SessionLease busySession(long connectedMs) {
+        var session = new SessionLease(connectedMs);
+        session.setTimeoutMs(3000);
+        session.confirm(Integer.MAX_VALUE);
+        return session;
     }
 }

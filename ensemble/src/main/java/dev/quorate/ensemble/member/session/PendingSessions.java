@@ -1,4 +1,4 @@
-package dev.quorate.ensemble.member.leader;
+package dev.quorate.ensemble.member.session;
 
 import java.util.ArrayDeque;
 import java.util.HashMap;

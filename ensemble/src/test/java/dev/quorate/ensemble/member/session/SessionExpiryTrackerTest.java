@@ -1,4 +1,4 @@
-package dev.quorate.ensemble.member.leader;
+package dev.quorate.ensemble.member.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

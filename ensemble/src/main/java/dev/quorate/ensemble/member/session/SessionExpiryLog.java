@@ -1,4 +1,4 @@
-package dev.quorate.ensemble.member.leader;
+package dev.quorate.ensemble.member.session;
 
 import dev.quorate.ensemble.zab.Deadline;
 import org.slf4j.Logger;
