@@ -2,7 +2,7 @@ package dev.quorate.ensemble.member;
 
 import dev.quorate.ensemble.member.catchup.CatchUpSender;
 import dev.quorate.ensemble.member.client.ClientTable;
-import dev.quorate.ensemble.member.health.DiskHealth;
+import dev.quorate.ensemble.member.health.MemberHealth;
 import dev.quorate.ensemble.member.leader.Leadership;
 import dev.quorate.ensemble.member.port.Clock;
 import dev.quorate.ensemble.member.port.MemberContext;
@@ -35,7 +35,7 @@ final class LeaderDuties implements RoleDuties {
     private final PendingRequests requests;
     private final ClientTable clients;
     private final CatchUpSender catchUp;
-    private final DiskHealth health;
+    private final MemberHealth health;
     private final ProposalMetrics proposals;
 
     LeaderDuties(
@@ -45,7 +45,7 @@ final class LeaderDuties implements RoleDuties {
             PendingRequests requests,
             ClientTable clients,
             CatchUpSender catchUp,
-            DiskHealth health,
+            MemberHealth health,
             ProposalMetrics proposals) {
         this.leadership = leadership;
         this.driver = driver;

@@ -8,9 +8,9 @@ import dev.quorate.ensemble.member.client.diagnostics.RequestSampler;
 import dev.quorate.ensemble.member.client.order.SyncRequests;
 import dev.quorate.ensemble.member.client.order.Wait;
 import dev.quorate.ensemble.member.divergence.DigestMonitor;
-import dev.quorate.ensemble.member.health.DiskHealth;
 import dev.quorate.ensemble.member.health.DiskPressure;
-import dev.quorate.ensemble.member.health.LinkHealth;
+import dev.quorate.ensemble.member.health.Fitness;
+import dev.quorate.ensemble.member.health.MemberHealth;
 import dev.quorate.ensemble.member.health.TreeCapacity;
 import dev.quorate.ensemble.member.history.LocalHistory;
 import dev.quorate.ensemble.member.membership.LocalMembership;
@@ -58,8 +58,7 @@ public final class Member implements Loop.Handler {
     private final PeerDriver driver;
     private final Replica replica;
     private final LocalMembership membership;
-    private final DiskHealth health;
-    private final LinkHealth links;
+    private final MemberHealth health;
     private final CatchUpSender catchUp;
     private final TreeCapacity capacity;
     private final DigestMonitor digests;
@@ -90,8 +89,7 @@ public final class Member implements Loop.Handler {
         driver = new PeerDriver(initial, clock, this::execute);
         replica = new Replica(this::onWatchEvent, settings.levels());
         membership = new LocalMembership(context, initial);
-        health = new DiskHealth(context, driver);
-        links = new LinkHealth(context, driver, health);
+        health = new MemberHealth(context, driver);
         forcedRecovery = new ForcedRecoveryRequests(storage);
 
         forwarder = new Forwarder(new Origin(settings.id(), disk.incarnation(), disk.boot()));
@@ -123,7 +121,7 @@ public final class Member implements Loop.Handler {
         commits = new CommitProcessor(context, replica, history, requests, roles);
         effects = new EffectExecutor(transport, history, commits, roles, catchUp, catchUpLog, membership);
         peerMessages = new PeerMessageHandler(
-                driver, roles, membership, history, catchUp, catchUpLog, capacity, digests, links);
+                driver, roles, membership, history, catchUp, catchUpLog, capacity, digests, health.links());
     }
 
     /** Starts loading the data from disk. The member connects to its peers when that is done. */
@@ -154,8 +152,7 @@ public final class Member implements Loop.Handler {
         long nowMs = context.clock().monotonicMs();
         driver.step(new Event.Tick());
         history.tick(nowMs);
-        health.tick(nowMs);
-        links.tick(catchUp.isSending(), nowMs);
+        health.tick(catchUp.isSending(), nowMs);
         digests.tick();
         roles.duties().tick(nowMs);
         if (roles.view().inSync()) {
@@ -177,7 +174,6 @@ public final class Member implements Loop.Handler {
                 protocolMs,
                 history.nextTickMs(),
                 health.nextTickMs(),
-                links.nextTickMs(),
                 digests.nextTickMs(),
                 roles.nextTickMs(),
                 capacity.nextTickMs(),
@@ -281,10 +277,11 @@ public final class Member implements Loop.Handler {
                 context.settings().zone(),
                 context.clock().monotonicMs() - startedMs);
         DiskPressure pressure = health.pressure();
+        Fitness fitness = health.fitness(context.clock().monotonicMs());
         var disk = new Status.Disk(
                 pressure.usableBytes(),
-                pressure.isLow(),
-                health.slowDisk().isSuspect(context.clock().monotonicMs()),
+                fitness.lowOnSpace(),
+                fitness.slowDisk(),
                 pressure.isRejectingWrites(),
                 context.storage().queuedBytes());
         return new Status(
@@ -298,7 +295,7 @@ public final class Member implements Loop.Handler {
                 clients.isReadOnly(),
                 digests.verdict(),
                 context.storage().standing(),
-                links.links(context.clock().monotonicMs()),
+                health.links().links(context.clock().monotonicMs()),
                 twins.twins());
     }
 

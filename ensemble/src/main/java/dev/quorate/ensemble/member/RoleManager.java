@@ -2,7 +2,7 @@ package dev.quorate.ensemble.member;
 
 import dev.quorate.ensemble.member.catchup.CatchUpSender;
 import dev.quorate.ensemble.member.client.ClientTable;
-import dev.quorate.ensemble.member.health.DiskHealth;
+import dev.quorate.ensemble.member.health.MemberHealth;
 import dev.quorate.ensemble.member.leader.Leadership;
 import dev.quorate.ensemble.member.membership.LocalMembership;
 import dev.quorate.ensemble.member.port.MemberContext;
@@ -28,7 +28,7 @@ final class RoleManager {
     private final PendingRequests requests;
     private final ClientTable clients;
     private final CatchUpSender catchUp;
-    private final DiskHealth health;
+    private final MemberHealth health;
     private final LocalMembership membership;
     private final LearnerDuties learnerDuties;
     private final RoleLog roleLog;
@@ -54,7 +54,7 @@ final class RoleManager {
             PendingRequests requests,
             ClientTable clients,
             CatchUpSender catchUp,
-            DiskHealth health,
+            MemberHealth health,
             LocalMembership membership) {
         this.context = context;
         this.driver = driver;

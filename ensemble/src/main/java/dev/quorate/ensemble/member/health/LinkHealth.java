@@ -32,7 +32,7 @@ public final class LinkHealth {
 
     private final MemberContext context;
     private final PeerDriver driver;
-    private final DiskHealth handOvers;
+    private final MemberHealth handOvers;
     private final RateLimitedLog log;
     private final long slowMs;
     private final Map<Integer, LinkMeter> meters = new TreeMap<>();
@@ -40,8 +40,10 @@ public final class LinkHealth {
     private long offersFromMs = Long.MIN_VALUE;
     /** The probes in a row that this member has sent as a leader without a backlog. */
     private long unloadedProbes;
+    /** As of the last probe that this member has sent. */
+    private boolean isQuorumSlow;
 
-    public LinkHealth(MemberContext context, PeerDriver driver, DiskHealth handOvers) {
+    LinkHealth(MemberContext context, PeerDriver driver, MemberHealth handOvers) {
         this.context = context;
         this.driver = driver;
         this.handOvers = handOvers;
@@ -95,7 +97,7 @@ public final class LinkHealth {
         }
     }
 
-    public void tick(boolean sendsCatchUp, long nowMs) {
+    void tick(boolean sendsCatchUp, long nowMs) {
         if (nowMs < nextProbeMs || meters.isEmpty()) {
             return;
         }
@@ -104,6 +106,11 @@ public final class LinkHealth {
         meters.entrySet()
                 .removeIf(each ->
                         each.getValue().link() == 0 && view.configuration().member(each.getKey()) == null);
+        long ownMs = quorumRoundTripMs(view, voter -> {
+            LinkMeter meter = meters.get(voter);
+            return meter == null || meter.link() == 0 ? Probe.NONE : meter.roundTripMs();
+        });
+        isQuorumSlow = ownMs > slowMs && ownMs != Probe.NONE;
         long offerMs = hasHandedOver(nowMs)
                 ? Probe.NONE
                 : quorumRoundTripMs(view, voter -> {
@@ -119,7 +126,7 @@ public final class LinkHealth {
     }
 
     /** A probe may wait for the tick of a heartbeat, unless a hand-over may follow it. */
-    public long nextTickMs() {
+    long nextTickMs() {
         if (meters.isEmpty()) {
             return Deadline.NEVER;
         }
@@ -129,6 +136,11 @@ public final class LinkHealth {
             }
         }
         return nextProbeMs + LinkMeter.PROBE_INTERVAL_MS / 4;
+    }
+
+    /** Whether this member needs a slow link to reach a quorum, or has recently handed over for that reason. */
+    boolean areSlow(long nowMs) {
+        return isQuorumSlow || hasHandedOver(nowMs);
     }
 
     /** Whether this member has recently handed over because of its links. */

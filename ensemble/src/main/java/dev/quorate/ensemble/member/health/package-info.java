@@ -1,3 +1,3 @@
-/** Watches a member's resources: a slow disk, low disk space, and the size of the data tree that it can hold. */
+/** Watches a member's resources: its disk, its links, and the size of the data tree that it can hold. */
 @org.jspecify.annotations.NullMarked
 package dev.quorate.ensemble.member.health;

@@ -2,7 +2,7 @@ package dev.quorate.ensemble.member.history;
 
 import dev.quorate.ensemble.member.catchup.CatchUpSender;
 import dev.quorate.ensemble.member.client.ClientTable;
-import dev.quorate.ensemble.member.health.DiskHealth;
+import dev.quorate.ensemble.member.health.MemberHealth;
 import dev.quorate.ensemble.member.membership.LocalMembership;
 import dev.quorate.ensemble.member.port.Clock;
 import dev.quorate.ensemble.member.port.MemberContext;
@@ -32,7 +32,7 @@ public final class LocalHistory implements Storage.Listener {
     private final Replica replica;
     private final ClientTable clients;
     private final CatchUpSender catchUp;
-    private final DiskHealth health;
+    private final MemberHealth health;
     private final LocalMembership membership;
     private final SnapshotTaker snapshots;
     private final SnapshotReceiver snapshotReceiver;
@@ -45,7 +45,7 @@ public final class LocalHistory implements Storage.Listener {
             Replica replica,
             ClientTable clients,
             CatchUpSender catchUp,
-            DiskHealth health,
+            MemberHealth health,
             LocalMembership membership,
             ReplicationMetrics metrics) {
         this.context = context;

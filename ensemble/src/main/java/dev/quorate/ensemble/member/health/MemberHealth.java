@@ -9,10 +9,10 @@ import dev.quorate.ensemble.zab.PeerView;
 import dev.quorate.ensemble.zab.Zxid;
 
 /**
- * Watches the disks of this member and its learners. It starts a hand-over (Raft's leadership transfer) on request, or
- * when the leader's disk is slow or low on space, and keeps members that are low on space from taking over.
+ * Combines the detectors for disk space, disk speed and links into this member's {@link Fitness} to lead. It starts a
+ * hand-over (Raft's leadership transfer) on request, or when a detector finds the leader unfit.
  */
-public final class DiskHealth {
+public final class MemberHealth {
     /** Requests within this time count as one hand-over in the log. A shutdown makes two requests, for example. */
     private static final long LOG_INTERVAL_MS = 5_000;
 
@@ -21,12 +21,14 @@ public final class DiskHealth {
     private final DiskPressure pressure;
     private final SlowDiskDetector slowDisk = new SlowDiskDetector();
 
+    private final LinkHealth links;
     private long loggedEpoch = -1;
     private long loggedMs;
 
-    public DiskHealth(MemberContext context, PeerDriver driver) {
+    public MemberHealth(MemberContext context, PeerDriver driver) {
         this.context = context;
         this.driver = driver;
+        this.links = new LinkHealth(context, driver, this);
         this.pressure = new DiskPressure(
                 context.settings().id(), context.storage().identity().incarnation());
     }
@@ -41,17 +43,27 @@ public final class DiskHealth {
         return slowDisk;
     }
 
-    public void tick(long nowMs) {
+    /** Returns the part that measures the links. */
+    public LinkHealth links() {
+        return links;
+    }
+
+    public Fitness fitness(long nowMs) {
+        return new Fitness(pressure.isLow(), slowDisk.isSuspect(nowMs), links.areSlow(nowMs));
+    }
+
+    public void tick(boolean sendsCatchUp, long nowMs) {
         if (pressure.isCheckDue(nowMs)) {
             context.storage().checkFreeSpace();
         }
+        links.tick(sendsCatchUp, nowMs);
     }
 
     /** A leader needs every tick while it may have to hand over: it is low on space, or waits for its disk. */
     public long nextTickMs() {
         return (pressure.isLow() || slowDisk.isWaiting()) && driver.isLeader()
                 ? Deadline.NOW
-                : pressure.latestCheckMs();
+                : Math.min(pressure.latestCheckMs(), links.nextTickMs());
     }
 
     public void onRoleChanged(PeerView previous, PeerView next) {
