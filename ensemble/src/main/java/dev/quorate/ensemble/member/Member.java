@@ -121,7 +121,7 @@ public final class Member implements Loop.Handler {
         commits = new CommitProcessor(context, replica, history, requests, roles);
         effects = new EffectExecutor(transport, history, commits, roles, catchUp, catchUpLog, membership);
         peerMessages = new PeerMessageHandler(
-                driver, roles, membership, history, catchUp, catchUpLog, capacity, digests, health.links());
+                driver, roles, membership, history, catchUp, catchUpLog, capacity, digests, health);
     }
 
     /** Starts loading the data from disk. The member connects to its peers when that is done. */

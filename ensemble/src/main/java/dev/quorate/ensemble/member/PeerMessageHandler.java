@@ -3,7 +3,9 @@ package dev.quorate.ensemble.member;
 import dev.quorate.ensemble.member.catchup.CatchUpLog;
 import dev.quorate.ensemble.member.catchup.CatchUpSender;
 import dev.quorate.ensemble.member.divergence.DigestMonitor;
+import dev.quorate.ensemble.member.health.FitnessExchange;
 import dev.quorate.ensemble.member.health.LinkHealth;
+import dev.quorate.ensemble.member.health.MemberHealth;
 import dev.quorate.ensemble.member.health.TreeCapacity;
 import dev.quorate.ensemble.member.history.LocalHistory;
 import dev.quorate.ensemble.member.membership.LocalMembership;
@@ -28,6 +30,7 @@ final class PeerMessageHandler implements Transport.Listener {
     private final TreeCapacity capacity;
     private final DigestMonitor digests;
     private final LinkHealth links;
+    private final FitnessExchange fitness;
 
     PeerMessageHandler(
             PeerDriver driver,
@@ -38,7 +41,7 @@ final class PeerMessageHandler implements Transport.Listener {
             CatchUpLog catchUpLog,
             TreeCapacity capacity,
             DigestMonitor digests,
-            LinkHealth links) {
+            MemberHealth health) {
         this.driver = driver;
         this.roles = roles;
         this.membership = membership;
@@ -47,7 +50,8 @@ final class PeerMessageHandler implements Transport.Listener {
         this.catchUpLog = catchUpLog;
         this.capacity = capacity;
         this.digests = digests;
-        this.links = links;
+        this.links = health.links();
+        this.fitness = health.exchange();
     }
 
     @Override
@@ -56,6 +60,7 @@ final class PeerMessageHandler implements Transport.Listener {
         capacity.onLinkUp(peer, link, info);
         digests.onLinkUp(peer, link, info);
         links.onLinkUp(peer, link, info);
+        fitness.onLinkUp(peer, link, info);
         membership.onLinkUp(peer, link, info, clusterId);
         driver.step(new Event.LinkUp(peer, link, info));
     }
@@ -65,6 +70,7 @@ final class PeerMessageHandler implements Transport.Listener {
         catchUp.onLinkDown(peer, link);
         digests.onLinkDown(peer, link);
         links.onLinkDown(peer, link);
+        fitness.onLinkDown(peer, link);
         membership.onLinkDown(peer, link);
         driver.step(new Event.LinkDown(peer, link));
     }
@@ -89,8 +95,10 @@ final class PeerMessageHandler implements Transport.Listener {
         if (driver.isHalted()) {
             return;
         }
-        // A peer sends probes in any role, also as a leader that wants to be replaced.
-        if (!(message instanceof Message.Protocol || message instanceof MemberMessage.Probe)) {
+        // A peer sends probes and its fitness in any role, also as a leader that wants to be replaced.
+        if (!(message instanceof Message.Protocol
+                || message instanceof MemberMessage.Probe
+                || message instanceof MemberMessage.FitnessReport)) {
             driver.recordActivity(peer, link);
         }
         switch (message) {
@@ -111,6 +119,7 @@ final class PeerMessageHandler implements Transport.Listener {
             case MemberMessage.ActiveSessions active -> roles.onActiveSessions(active);
             case MemberMessage.SilentSessions report -> roles.onSilentSessions(peer, report);
             case MemberMessage.Probe probe -> links.onProbe(peer, link, probe);
+            case MemberMessage.FitnessReport report -> fitness.onReport(peer, report);
             case MemberMessage.Capacity size -> capacity.onPeerCapacity(peer, size.bytes());
             case MemberMessage.DigestRequest request -> digests.onRequest(peer, link, request);
             case MemberMessage.DigestReply reply -> digests.onReply(peer, link, reply);

@@ -116,6 +116,7 @@ final class RoleManager {
 
     void onTouch(int peer, long link, MemberMessage.Touch touch) {
         health.pressure().onLearnerReport(peer, touch.lowOnDiskSpace());
+        health.exchange().onSpaceReport(peer, touch.lowOnDiskSpace());
         duties.onTouch(peer, link, touch);
     }
 

@@ -59,6 +59,7 @@ import java.util.function.ToIntFunction;
  * 39 ACTIVE_SESSIONS     list of session ids
  * 40 SILENT_SESSIONS     epoch, list of (session id, silentMs 4)
  * 41 PROBE               sentMs, echoMs, quorumRoundTripMs
+ * 42 FITNESS             lowOnSpace 1, slowDisk 1, slowLinks 1
  *
  * list    = count 4, elements
  * entry   = zxid, timeMs, payload
@@ -113,7 +114,8 @@ public final class PeerCodec {
         CONFIRMING_REQUEST(38),
         ACTIVE_SESSIONS(39),
         SILENT_SESSIONS(40),
-        PROBE(41);
+        PROBE(41),
+        FITNESS(42);
 
         private static final List<Kind> ALL = List.of(values());
 
@@ -242,6 +244,11 @@ public final class PeerCodec {
             }
             case MemberMessage.Probe m ->
                 writeLongs(Kind.PROBE, m.sentMs(), m.echoMs(), out).writeLong(m.quorumRoundTripMs());
+            case MemberMessage.FitnessReport m ->
+                begin(Kind.FITNESS, out)
+                        .writeBoolean(m.lowOnSpace())
+                        .writeBoolean(m.slowDisk())
+                        .writeBoolean(m.slowLinks());
             case MemberMessage.Capacity m -> begin(Kind.CAPACITY, out).writeLong(m.bytes());
             case MemberMessage.DigestRequest m ->
                 begin(m.confirmsCopy() ? Kind.CONFIRMING_REQUEST : Kind.DIGEST_REQUEST, out)
@@ -358,6 +365,7 @@ public final class PeerCodec {
                 new MemberMessage.SilentSessions(
                         in.i64(), in.list(SILENCE_BYTES, r -> new MemberMessage.Silence(r.i64(), r.i32())));
             case PROBE -> new MemberMessage.Probe(in.i64(), in.i64(), in.i64());
+            case FITNESS -> new MemberMessage.FitnessReport(in.bool(), in.bool(), in.bool());
             case CAPACITY -> new MemberMessage.Capacity(in.i64());
             case DIGEST_REQUEST -> new MemberMessage.DigestRequest(in.i64(), false);
             case CONFIRMING_REQUEST -> new MemberMessage.DigestRequest(in.i64(), true);

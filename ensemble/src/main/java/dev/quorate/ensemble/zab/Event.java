@@ -117,6 +117,9 @@ public sealed interface Event {
      */
     record Outvoted(List<Integer> members) implements Event {}
 
+    /** How unfit to lead the peer on the current link is, from 0. It only affects the choice of a successor. */
+    record HandicapReported(int peer, int handicap) implements Event {}
+
     /** A quorum has lately answered this member within this time. It only affects timeouts. */
     record RoundTripMeasured(long roundTripMs) implements Event {}
 

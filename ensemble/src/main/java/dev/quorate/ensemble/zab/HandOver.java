@@ -5,8 +5,10 @@ import java.util.List;
 
 /**
  * A hand-over in progress (leadership transfer in Raft). The leader accepts no more writes. It steps down as soon as
- * its whole history is committed and a successor has it durably. After half a peer timeout it steps down without a
- * successor. If the links are too slow for that, it names an {@link #earlySuccessor}.
+ * its whole history is committed and a successor has it durably. It waits for one of the fittest voters. After half a
+ * peer timeout it takes any that is ready, or else steps down without a successor.
+ *
+ * <p>If the links are too slow for that, it names an {@link #earlySuccessor}.
  */
 final class HandOver {
     private final Context context;
@@ -65,7 +67,7 @@ final class HandOver {
         return context.nowMs() - startedMs > context.settings().peerTimeoutMs() / 2;
     }
 
-    /** Returns the most recently heard voter that has the whole committed history, or 0 if there is none yet. */
+    /** Returns the fittest voter with the whole committed history, of equals the last heard, or 0 if there is none yet. */
     int successor() {
         long last = context.history().lastZxid();
         if (context.history().committedZxid() != last) {
@@ -74,20 +76,27 @@ final class HandOver {
         if (toItself) {
             return context.id();
         }
-        int successor = 0;
-        long heardMs = Long.MIN_VALUE;
+        Learner best = null;
+        int lowestHandicap = Integer.MAX_VALUE;
         for (Learner learner : learners.all()) {
-            boolean hasAll = isEligibleSuccessor(learner) && learner.ackedZxid() == last;
-            if (hasAll && learner.link().heardMs() >= heardMs) {
-                successor = learner.id();
-                heardMs = learner.link().heardMs();
+            if (isEligibleSuccessor(learner)) {
+                lowestHandicap = Math.min(lowestHandicap, learner.link().handicap());
+                if (learner.ackedZxid() == last && (best == null || isPreferred(learner.link(), best.link()))) {
+                    best = learner;
+                }
             }
         }
-        return successor;
+        return best != null && (best.link().handicap() == lowestHandicap || isOverdue()) ? best.id() : 0;
+    }
+
+    private static boolean isPreferred(Link one, Link other) {
+        return one.handicap() == other.handicap()
+                ? one.heardMs() >= other.heardMs()
+                : one.handicap() < other.handicap();
     }
 
     /**
-     * Returns the eligible voter that has acknowledged the most, or 0. Links keep their order, so it receives the whole
+     * Returns the fittest voter, of equals the furthest ahead, or 0. Links keep their order, so it receives the whole
      * history before it is named. The first heartbeat interval lets it acknowledge that history before it leaves.
      */
     int earlySuccessor() {
@@ -99,7 +108,8 @@ final class HandOver {
         }
         return learners.all().stream()
                 .filter(this::isEligibleSuccessor)
-                .max(Comparator.comparingLong(Learner::ackedZxid))
+                .max(Comparator.<Learner>comparingInt(learner -> -learner.link().handicap())
+                        .thenComparingLong(Learner::ackedZxid))
                 .map(Learner::id)
                 .orElse(0);
     }

@@ -508,7 +508,10 @@ final class Leading implements Role {
                 announceSuccessor(successor);
                 return Next.STAY; // to commit what the acknowledgments in transit cover
             }
-            return successorAnnounced || handOver.isOverdue() ? stepDown(handOver, 0) : Next.STAY;
+            if (successorAnnounced) {
+                return stepDown(handOver, 0);
+            }
+            return handOver.isOverdue() ? stepDown(handOver, handOver.successor()) : Next.STAY;
         }
         if (progressTimeout.hasExpiredInBroadcast() || (rounds.isLost() && learners.haveSuccessor())) {
             return stepDown(null, 0);

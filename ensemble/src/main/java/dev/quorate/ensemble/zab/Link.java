@@ -8,6 +8,7 @@ final class Link {
     private final long id;
     private final PeerInfo info;
     private long heardMs;
+    private int handicap;
     /** The latest epoch that the peer has announced as established and not yet activated, or 0. */
     private long announcedEpoch;
     /** The end of the history with which the peer began that epoch. */
@@ -35,6 +36,15 @@ final class Link {
     /** Returns when the peer was last heard from on this link, on the clock of {@link Peer#step}. */
     long heardMs() {
         return heardMs;
+    }
+
+    /** See {@link Event.HandicapReported}. */
+    int handicap() {
+        return handicap;
+    }
+
+    void setHandicap(int reported) {
+        handicap = reported;
     }
 
     void markHeard(long nowMs) {

@@ -54,6 +54,9 @@ public sealed interface MemberMessage extends Message {
         public static final long NONE = Long.MAX_VALUE;
     }
 
+    /** To any peer with {@link PeerInfo#knowsFitness}, on a change. On a new link, the sender counts as fit. */
+    record FitnessReport(boolean lowOnSpace, boolean slowDisk, boolean slowLinks) implements MemberMessage {}
+
     /** Learner to leader: a client has requested a sync. */
     record SyncRequest(long token) implements MemberMessage {}
 

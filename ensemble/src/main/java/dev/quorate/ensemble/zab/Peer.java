@@ -328,6 +328,13 @@ public final class Peer {
                 context.links().setQuorumRoundTripMs(e.roundTripMs());
                 yield Next.STAY;
             }
+            case Event.HandicapReported e -> {
+                Link link = context.links().get(e.peer());
+                if (link != null) {
+                    link.setHandicap(e.handicap());
+                }
+                yield Next.STAY;
+            }
             case Event.NewEpochWanted e -> role.onNewEpochWanted(e.floorEpoch());
             case Event.Appended e -> isCurrent(e.generation()) ? role.onAppended(e.zxid()) : Next.STAY;
             case Event.EpochsSaved e -> isCurrent(e.generation()) ? role.onEpochsSaved() : Next.STAY;

@@ -10,6 +10,7 @@ package dev.quorate.ensemble.zab;
  * @param release identifies its build; empty before release 0.4.0
  * @param knowsCopies whether it decodes a digest that is marked as a copy; false before release 0.5.0
  * @param knowsProbes whether it sends and decodes probes and the activity of sessions; false before release 0.6.0
+ * @param knowsFitness whether it reports its fitness to lead, and decodes such reports; false before release 0.7.0
  */
 public record PeerInfo(
         long incarnation,
@@ -18,9 +19,10 @@ public record PeerInfo(
         int level,
         String release,
         boolean knowsCopies,
-        boolean knowsProbes) {
+        boolean knowsProbes,
+        boolean knowsFitness) {
     /** Describes a peer that does not name its release. */
     public PeerInfo(long incarnation, long boot, boolean bootstrapped, int level) {
-        this(incarnation, boot, bootstrapped, level, "", false, false);
+        this(incarnation, boot, bootstrapped, level, "", false, false, false);
     }
 }

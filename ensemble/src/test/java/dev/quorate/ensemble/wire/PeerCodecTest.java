@@ -54,6 +54,8 @@ class PeerCodecTest {
             new MemberMessage.ActiveSessions(List.of(7L, -8L)),
             new MemberMessage.SilentSessions(2, List.of(new MemberMessage.Silence(7, 900))),
             new MemberMessage.Probe(-5, 6, MemberMessage.Probe.NONE),
+            new MemberMessage.FitnessReport(true, false, false),
+            new MemberMessage.FitnessReport(false, true, false),
             new MemberMessage.DigestRequest(7, false),
             new MemberMessage.DigestRequest(7, true),
             new MemberMessage.DigestReply(7, -3, MemberMessage.Standing.WITNESS),

@@ -60,6 +60,40 @@ class HandOverRulesTest {
     }
 
     @Test
+    void fitterVoterIsChosenOverOneThatWasHeardLater() {
+        Rig rig = leader().join(3, 2).step(new Event.HandicapReported(2, 1)).step(new Event.HandicapReported(3, 2));
+        rig.tickAfter(10).answerHeartbeat(3, 2);
+        assertThat(requestHandOver(rig).sentTo(2)).containsExactly(new Message.HandOver(2, 2));
+    }
+
+    @Test
+    void unfitVoterIsBetterThanNone() {
+        Rig rig = leader().join(4, 2).step(new Event.HandicapReported(2, 7));
+        assertThat(requestHandOver(rig).sentTo(2)).containsExactly(new Message.HandOver(2, 2));
+    }
+
+    private static Rig onlyTheUnfitVoterIsReady() {
+        Rig rig = leader().join(3, 2).step(new Event.HandicapReported(3, 2)).submit(1);
+        requestHandOver(rig).appended(FIRST).receive(3, new Message.Ack(2, FIRST));
+        assertThat(rig.role()).isEqualTo(RoleName.LEADING);
+        return rig;
+    }
+
+    @Test
+    void handOverWaitsForTheFitVoter() {
+        assertThat(onlyTheUnfitVoterIsReady()
+                        .receive(2, new Message.Ack(2, FIRST))
+                        .sentTo(3))
+                .contains(new Message.HandOver(2, 2));
+    }
+
+    @Test
+    void overdueHandOverTakesTheUnfitVoterInsteadOfAnElection() {
+        Rig rig = onlyTheUnfitVoterIsReady().step(new Event.LearnerHasTree(2)).step(new Event.LearnerHasTree(3));
+        assertThat(rig.tickAfter(501).sentTo(3)).contains(new Message.HandOver(2, 3));
+    }
+
+    @Test
     void exceptedMemberIsNotChosenAsSuccessor() {
         Rig rig = Rig.bootstrapped(3, 1, 1, E1).activate(2).join(3, 2);
         rig.tickAfter(10).answerHeartbeat(3, 2);

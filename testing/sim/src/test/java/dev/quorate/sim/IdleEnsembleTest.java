@@ -2,32 +2,17 @@ package dev.quorate.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.ensemble.member.Status;
 import dev.quorate.ensemble.member.health.LinkHealth;
-import dev.quorate.ensemble.storage.io.StorageSettings;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.zab.PeerView.RoleName;
-import dev.quorate.sim.check.Invariants;
-import dev.quorate.sim.check.SessionCheck;
 import dev.quorate.sim.client.ClientHistory;
 import dev.quorate.sim.client.ClientOptions;
 import dev.quorate.sim.client.SimClient;
-import dev.quorate.sim.disk.DiskOptions;
-import dev.quorate.sim.fault.FaultCounts;
-import dev.quorate.sim.kernel.Scheduler;
-import dev.quorate.sim.kernel.SimRandom;
-import dev.quorate.sim.kernel.Trace;
-import dev.quorate.sim.member.EnsembleSettings;
-import dev.quorate.sim.member.SimContext;
 import dev.quorate.sim.member.SimMember;
-import dev.quorate.sim.network.NetworkOptions;
-import dev.quorate.sim.network.SimNetwork;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,54 +20,23 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests in virtual time that idle members rarely wake up, and still act within one tick of each timeout. */
-class IdleEnsembleTest {
-    private static final long MS_NS = 1_000_000;
+class IdleEnsembleTest extends ThreeMembersTestBase {
     private static final int PEER_TIMEOUT_MS = 500;
     private static final int IDLE_HEARTBEAT_MS = PEER_TIMEOUT_MS / 5;
-    private static final int TICK_MS = 10;
     private static final int HEARTBEATS = 100;
     /** A simulated leader looks for empty containers every 300 ms. Each such tick can cause two wake-ups of a learner. */
     private static final int FOR_CONTAINER_CHECKS = 2 * HEARTBEATS * IDLE_HEARTBEAT_MS / 300;
 
-    private static final EnsembleSettings ENSEMBLE = new EnsembleSettings(
-            3,
-            0,
-            "idle",
-            PEER_TIMEOUT_MS,
-            TICK_MS,
-            10_000,
-            1_000,
-            EnsembleSettings.DEFAULT_MAX_COUNTER,
-            1_000,
-            0,
-            new StorageSettings.Limits(16 << 10, 1024, 512, 4 << 10, 1, 16 << 10, 0));
-
-    private final Scheduler scheduler = new Scheduler();
-    private final SimRandom random = new SimRandom(1);
-    private final SimContext context = new SimContext(
-            scheduler,
-            new Trace(null),
-            new SimNetwork(scheduler, random.split(), new NetworkOptions(20_000, 50_000, 20_000_000), 3),
-            new Invariants(3, entry -> {}),
-            new SessionCheck(),
-            ENSEMBLE,
-            new FaultCounts(),
-            random.split());
-    private final List<SimMember> members = new ArrayList<>();
     private final int[] wakeUps = new int[4];
     private final long[] lastBatchNs = new long[4];
 
+    IdleEnsembleTest() {
+        super(PEER_TIMEOUT_MS);
+    }
+
     @BeforeEach
-    void start() {
-        for (int id = 1; id <= 3; id++) {
-            var member =
-                    new SimMember(context, id, random.split(), new DiskOptions(1_000_000, 1_000, 0, true, false, true));
-            member.onBatch((ran, view) -> onBatch(ran.id()));
-            members.add(member);
-        }
-        members.forEach(SimMember::start);
-        msUntil(() -> members.stream().allMatch(SimMember::isInSync));
-        pass(3_000);
+    void countWakeUps() {
+        members.forEach(member -> member.onBatch((ran, view) -> onBatch(ran.id())));
     }
 
     /** The simulated network delivers the messages of one write one by one, so batches in quick succession count once. */
@@ -314,29 +268,5 @@ class IdleEnsembleTest {
         assertThat(badLinks(members.getFirst())).containsExactly(2);
         pass(100_000);
         assertThat(status(members.getFirst()).links()).noneMatch(LinkHealth.Link::flapping);
-    }
-
-    private SimMember member(RoleName role) {
-        return members.stream()
-                .filter(member -> status(member).peer().role() == role)
-                .findFirst()
-                .orElseThrow();
-    }
-
-    private static Status status(SimMember member) {
-        return Objects.requireNonNull(member.process()).status();
-    }
-
-    private void pass(long ms) {
-        scheduler.runUntil(scheduler.nowNs() + ms * MS_NS);
-    }
-
-    private int msUntil(BooleanSupplier condition) {
-        int ms = 0;
-        for (; !condition.getAsBoolean(); ms++) {
-            assertThat(ms).isLessThan(60_000);
-            pass(1);
-        }
-        return ms;
     }
 }

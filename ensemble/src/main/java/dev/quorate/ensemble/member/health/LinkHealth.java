@@ -32,7 +32,7 @@ public final class LinkHealth {
 
     private final MemberContext context;
     private final PeerDriver driver;
-    private final MemberHealth handOvers;
+    private final MemberHealth health;
     private final RateLimitedLog log;
     private final long slowMs;
     private final Map<Integer, LinkMeter> meters = new TreeMap<>();
@@ -43,10 +43,10 @@ public final class LinkHealth {
     /** As of the last probe that this member has sent. */
     private boolean isQuorumSlow;
 
-    LinkHealth(MemberContext context, PeerDriver driver, MemberHealth handOvers) {
+    LinkHealth(MemberContext context, PeerDriver driver, MemberHealth health) {
         this.context = context;
         this.driver = driver;
-        this.handOvers = handOvers;
+        this.health = health;
         this.log = new RateLimitedLog(context.log());
         this.slowMs = Math.max(MIN_SLOW_MS, context.settings().peerTimeoutMs() * 2L / 5);
     }
@@ -173,16 +173,21 @@ public final class LinkHealth {
             return;
         }
         int successor = 0;
-        long bestMs = ownMs / SUCCESSOR_SPEEDUP;
+        long bestMs = 0;
+        int bestHandicap = Integer.MAX_VALUE;
         for (PeerView.LearnerView learner : view.learners()) {
             LinkMeter meter = meters.get(learner.id());
-            if (learner.voter() && learner.hasTree() && meter != null && meter.offeredRoundTripMs(nowMs) <= bestMs) {
+            long offeredMs = meter == null ? Probe.NONE : meter.offeredRoundTripMs(nowMs);
+            int handicap = health.exchange().handicapOf(learner.id());
+            boolean isBetter = handicap < bestHandicap || (handicap == bestHandicap && offeredMs <= bestMs);
+            if (learner.voter() && learner.hasTree() && offeredMs <= ownMs / SUCCESSOR_SPEEDUP && isBetter) {
                 successor = learner.id();
-                bestMs = meter.offeredRoundTripMs(nowMs);
+                bestMs = offeredMs;
+                bestHandicap = handicap;
             }
         }
         if (successor != 0
-                && handOvers.handOverTo(
+                && health.handOverTo(
                         successor,
                         "the links are slow (this member needs %d ms to reach a quorum, and member %d would need %d ms)"
                                 .formatted(ownMs, MemberIds.number(successor), bestMs))) {

@@ -7,6 +7,7 @@ import dev.quorate.ensemble.zab.Deadline;
 import dev.quorate.ensemble.zab.Event;
 import dev.quorate.ensemble.zab.PeerView;
 import dev.quorate.ensemble.zab.Zxid;
+import java.util.List;
 
 /**
  * Combines the detectors for disk space, disk speed and links into this member's {@link Fitness} to lead. It starts a
@@ -22,12 +23,14 @@ public final class MemberHealth {
     private final SlowDiskDetector slowDisk = new SlowDiskDetector();
 
     private final LinkHealth links;
+    private final FitnessExchange exchange;
     private long loggedEpoch = -1;
     private long loggedMs;
 
     public MemberHealth(MemberContext context, PeerDriver driver) {
         this.context = context;
         this.driver = driver;
+        this.exchange = new FitnessExchange(context, driver);
         this.links = new LinkHealth(context, driver, this);
         this.pressure = new DiskPressure(
                 context.settings().id(), context.storage().identity().incarnation());
@@ -48,6 +51,10 @@ public final class MemberHealth {
         return links;
     }
 
+    public FitnessExchange exchange() {
+        return exchange;
+    }
+
     public Fitness fitness(long nowMs) {
         return new Fitness(pressure.isLow(), slowDisk.isSuspect(nowMs), links.areSlow(nowMs));
     }
@@ -57,6 +64,7 @@ public final class MemberHealth {
             context.storage().checkFreeSpace();
         }
         links.tick(sendsCatchUp, nowMs);
+        exchange.announce(fitness(nowMs));
     }
 
     /** A leader needs every tick while it may have to hand over: it is low on space, or waits for its disk. */
@@ -77,17 +85,22 @@ public final class MemberHealth {
         if (slowDisk.shouldHandOver(view, isCatchUpReading, nowMs)) {
             handOver("the disk is slow (" + slowDisk + ")");
         } else if (pressure.shouldHandOver(view, nowMs)) {
-            handOver("the disk is low on space");
+            handOver("the disk is low on space", pressure.unfitSuccessors(view));
         }
     }
 
+    /** The protocol chooses the fittest successor that is ready. */
     public void handOver(String reason) {
+        handOver(reason, List.of());
+    }
+
+    private void handOver(String reason, List<Integer> exceptTo) {
         PeerView view = driver.view();
         // Only a leader has learners, and it needs a voter among them to hand over to.
         if (view.learners().stream().anyMatch(learner -> learner.voter() && learner.inSync())) {
             logRequest(view, reason);
         }
-        driver.step(new Event.HandOver(pressure.unfitSuccessors(view)));
+        driver.step(new Event.HandOver(exceptTo));
     }
 
     /** Hands over to one voter. Returns false, and does nothing, if it is low on space while another voter is not. */

@@ -115,6 +115,7 @@ public final class LocalMembership {
                 context.settings().levels().highest(),
                 context.settings().release(),
                 true,
+                !context.settings().release().isEmpty(),
                 !context.settings().release().isEmpty());
         return new Transport.LocalInfo(context.settings().id(), clusterId, info);
     }

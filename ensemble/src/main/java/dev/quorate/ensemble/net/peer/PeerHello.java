@@ -38,6 +38,7 @@ record PeerHello(LocalInfo member, DiskWatermark start, boolean authenticates, b
         writeText(member.info().release(), out); // every release ignores the bytes after the fields that it knows
         out.writeBoolean(member.info().knowsCopies());
         out.writeBoolean(member.info().knowsProbes());
+        out.writeBoolean(member.info().knowsFitness());
     }
 
     /** @throws CorruptedFrameException if the bytes are not a hello of this protocol version */
@@ -64,7 +65,9 @@ record PeerHello(LocalInfo member, DiskWatermark start, boolean authenticates, b
             String release = in.isReadable() ? readText(in) : "";
             boolean knowsCopies = in.isReadable() && in.readBoolean();
             boolean knowsProbes = in.isReadable() && in.readBoolean();
-            var info = new PeerInfo(incarnation, boot, bootstrapped, level, release, knowsCopies, knowsProbes);
+            boolean knowsFitness = in.isReadable() && in.readBoolean();
+            var info = new PeerInfo(
+                    incarnation, boot, bootstrapped, level, release, knowsCopies, knowsProbes, knowsFitness);
             return new PeerHello(new LocalInfo(id, clusterId, info), start, authenticates, nonce);
         } catch (IndexOutOfBoundsException tooShort) {
             throw new CorruptedFrameException("Truncated hello", tooShort);

@@ -51,7 +51,8 @@ final class CheckedTransport implements Transport {
         // These leave with any tick that comes shortly before their deadline.
         if (!(message instanceof MemberMessage.Touch
                 || message instanceof MemberMessage.TouchAck
-                || message instanceof MemberMessage.Probe)) {
+                || message instanceof MemberMessage.Probe
+                || message instanceof MemberMessage.FitnessReport)) {
             process.onEffect(message);
         }
 
@@ -112,6 +113,7 @@ final class CheckedTransport implements Transport {
             return (message instanceof MemberMessage.DigestRequest
                             || message instanceof MemberMessage.DigestVerdict
                             || message instanceof MemberMessage.Probe
+                            || message instanceof MemberMessage.FitnessReport
                             || message instanceof MemberMessage.ActiveSessions
                             || message instanceof MemberMessage.SilentSessions)
                     ? SimBuilds.comparesDigests(process.build())
