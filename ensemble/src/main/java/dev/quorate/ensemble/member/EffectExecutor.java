@@ -41,8 +41,8 @@ final class EffectExecutor {
     void execute(Effect effect) {
         switch (effect) {
             case Effect.Send send -> {
-                if (send.message() instanceof Message.Heartbeat) {
-                    roles.beforeHeartbeat(send.peer(), send.link());
+                if (send.message() instanceof Message.Heartbeat heartbeat) {
+                    roles.beforeHeartbeat(send.peer(), send.link(), heartbeat.round());
                 }
                 transport.send(send.peer(), send.link(), send.message());
                 catchUpLog.onSent(send.peer(), send.message());

@@ -13,6 +13,7 @@ import dev.quorate.ensemble.zab.Effect;
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.Event;
 import dev.quorate.ensemble.zab.MemberMessage;
+import dev.quorate.ensemble.zab.Message;
 import dev.quorate.ensemble.zab.Payload;
 import dev.quorate.ensemble.zab.Peer;
 import dev.quorate.ensemble.zab.PeerView;
@@ -133,18 +134,25 @@ final class LeaderDuties implements RoleDuties {
     }
 
     @Override
-    public void onSilentSessions(int peer, long incarnation, MemberMessage.SilentSessions report) {
+    public void onSilentSessions(int peer, long link, long incarnation, MemberMessage.SilentSessions report) {
         PeerView view = driver.view();
         if (report.epoch() == view.epoch()) {
             leadership
                     .sessions()
-                    .onSilentSessions(peer, incarnation, report.sessions(), view.configuration(), clock.monotonicMs());
+                    .onSilentSessions(
+                            peer, link, incarnation, report.sessions(), view.configuration(), clock.monotonicMs());
         }
     }
 
     @Override
-    public void beforeHeartbeat(int peer, long link) {
-        List<Long> active = leadership.sessions().takeActiveSessions(peer, link);
+    public void onHeartbeatAck(int peer, long link, Message.HeartbeatAck ack) {
+        leadership.sessions().onHeartbeatAck(peer, link, ack.round());
+    }
+
+    @Override
+    public void beforeHeartbeat(int peer, long link, long round, boolean recordsActivity) {
+        leadership.sessions().onHeartbeat(peer, link, round, clock.monotonicMs());
+        List<Long> active = recordsActivity ? leadership.sessions().takeActiveSessions(peer, link) : List.of();
         if (!active.isEmpty()) {
             transport.send(peer, link, new MemberMessage.ActiveSessions(active));
         }

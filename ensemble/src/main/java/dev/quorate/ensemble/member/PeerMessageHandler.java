@@ -105,6 +105,8 @@ final class PeerMessageHandler implements Transport.Listener {
             case Message.Protocol protocol -> {
                 if (protocol instanceof Message.Heartbeat) {
                     roles.onHeartbeat(peer);
+                } else if (protocol instanceof Message.HeartbeatAck ack) {
+                    roles.onHeartbeatAck(peer, link, ack);
                 }
                 catchUpLog.onReceived(peer, peer == roles.view().leader(), protocol);
                 driver.step(new Event.Received(peer, link, protocol));
@@ -117,7 +119,7 @@ final class PeerMessageHandler implements Transport.Listener {
                 }
             }
             case MemberMessage.ActiveSessions active -> roles.onActiveSessions(active);
-            case MemberMessage.SilentSessions report -> roles.onSilentSessions(peer, report);
+            case MemberMessage.SilentSessions report -> roles.onSilentSessions(peer, link, report);
             case MemberMessage.Probe probe -> links.onProbe(peer, link, probe);
             case MemberMessage.FitnessReport report -> fitness.onReport(peer, report);
             case MemberMessage.Capacity size -> capacity.onPeerCapacity(peer, size.bytes());

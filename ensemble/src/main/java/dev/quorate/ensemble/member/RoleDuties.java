@@ -5,6 +5,7 @@ import dev.quorate.ensemble.zab.Deadline;
 import dev.quorate.ensemble.zab.Effect;
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.MemberMessage;
+import dev.quorate.ensemble.zab.Message;
 import java.util.List;
 import java.util.OptionalLong;
 
@@ -29,10 +30,12 @@ sealed interface RoleDuties permits LeaderDuties, LearnerDuties {
 
     default void onTouch(int peer, long link, MemberMessage.Touch touch) {}
 
-    default void onSilentSessions(int peer, long incarnation, MemberMessage.SilentSessions report) {}
+    default void onSilentSessions(int peer, long link, long incarnation, MemberMessage.SilentSessions report) {}
 
-    /** A heartbeat is about to be sent to a learner that records the activity of sessions. */
-    default void beforeHeartbeat(int peer, long link) {}
+    /** A heartbeat is about to be sent to a learner. */
+    default void beforeHeartbeat(int peer, long link, long round, boolean recordsActivity) {}
+
+    default void onHeartbeatAck(int peer, long link, Message.HeartbeatAck ack) {}
 
     default void onSyncRequest(int peer, long link, long token) {}
 

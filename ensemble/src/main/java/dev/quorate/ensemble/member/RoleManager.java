@@ -16,6 +16,7 @@ import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.ensemble.zab.Deadline;
 import dev.quorate.ensemble.zab.Effect;
 import dev.quorate.ensemble.zab.MemberMessage;
+import dev.quorate.ensemble.zab.Message;
 import dev.quorate.ensemble.zab.PeerInfo;
 import dev.quorate.ensemble.zab.PeerView;
 import dev.quorate.ensemble.zab.PeerView.RoleName;
@@ -68,8 +69,7 @@ final class RoleManager {
         roleLog = new RoleLog(context.clock(), context.latencies().election, context.log());
         proposals = new ProposalMetrics(context.clock(), context.latencies().commit);
         expiryLog = new SessionExpiryLog(context.log());
-        silence =
-                new SessionSilence(context.settings(), replica, context.clock().monotonicMs());
+        silence = clients.silence();
         view = driver.view();
         lastInSync = view;
         duties = learnerDuties;
@@ -132,9 +132,13 @@ final class RoleManager {
         health.pressure().setRejectingWrites(ack.refusing());
     }
 
-    void beforeHeartbeat(int peer, long link) {
-        if (recordsActivity(peer)) {
-            duties.beforeHeartbeat(peer, link);
+    void beforeHeartbeat(int peer, long link, long round) {
+        duties.beforeHeartbeat(peer, link, round, recordsActivity(peer));
+    }
+
+    void onHeartbeatAck(int peer, long link, Message.HeartbeatAck ack) {
+        if (ack.epoch() == view.epoch()) {
+            duties.onHeartbeatAck(peer, link, ack);
         }
     }
 
@@ -161,10 +165,10 @@ final class RoleManager {
         active.sessions().forEach(sessionId -> silence.onActive(sessionId, nowMs));
     }
 
-    void onSilentSessions(int peer, MemberMessage.SilentSessions report) {
+    void onSilentSessions(int peer, long link, MemberMessage.SilentSessions report) {
         PeerInfo info = driver.peer().infoOf(peer);
         if (info != null) {
-            duties.onSilentSessions(peer, info.incarnation(), report);
+            duties.onSilentSessions(peer, link, info.incarnation(), report);
         }
     }
 

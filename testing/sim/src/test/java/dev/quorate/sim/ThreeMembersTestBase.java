@@ -47,12 +47,13 @@ abstract class ThreeMembersTestBase {
                 0,
                 new StorageSettings.Limits(16 << 10, 1024, 512, 4 << 10, 1, 16 << 10, 0));
 
+        var sessions = new SessionCheck();
         context = new SimContext(
                 scheduler,
                 new Trace(null),
                 new SimNetwork(scheduler, random.split(), new NetworkOptions(20_000, 50_000, 20_000_000), 3),
-                new Invariants(3, entry -> {}),
-                new SessionCheck(),
+                new Invariants(3, entry -> sessions.onCommit(entry, scheduler.nowNs())),
+                sessions,
                 settings,
                 new FaultCounts(),
                 random.split());

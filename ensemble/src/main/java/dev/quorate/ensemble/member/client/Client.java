@@ -38,10 +38,11 @@ final class Client implements Requester {
             ClientConnection connection,
             Caller caller,
             ClientOutput.Batch batch,
+            SessionLiveness liveness,
             Function<Client, RequestPipeline> pipelines,
             long nowMs) {
         this.connection = connection;
-        this.output = new ClientOutput(connection, batch);
+        this.output = new ClientOutput(connection, batch, atMs -> liveness.holdsOutput(this, atMs));
         this.lease = new SessionLease(nowMs);
         this.caller = caller;
         this.identityBytes = caller.identities().size() == 1 ? 0 : Authentication.identityBytes(caller);

@@ -27,6 +27,7 @@ import dev.quorate.ensemble.member.replica.LogTail;
 import dev.quorate.ensemble.member.replica.Replica;
 import dev.quorate.ensemble.member.session.Lease;
 import dev.quorate.ensemble.member.session.QuorumContact;
+import dev.quorate.ensemble.member.session.SessionSilence;
 import dev.quorate.ensemble.metrics.SessionMetrics;
 import dev.quorate.ensemble.tree.model.Migration;
 import dev.quorate.ensemble.tree.model.QuotaViolation;
@@ -144,7 +145,7 @@ public final class ClientTable implements ClientListener {
                 new FreshReads(settings, replica, tail),
                 new ReadScheduler(settings.turns()),
                 new PromisedReplies());
-        this.liveness = new SessionLiveness(clock, replica);
+        this.liveness = new SessionLiveness(settings, clock, replica);
         this.handshake = new SessionHandshake(settings, forwarder, syncs, replica, new EstablishedSessions(), refusals);
         var audit = new WriteAudit(settings.security().audit(), replica);
         var context = new ClientContext(settings, clock, replica, forwarder, refusals, audit, this::close);
@@ -335,7 +336,7 @@ public final class ClientTable implements ClientListener {
     /** Ends a batch: writes the queued output and renews the budget for reads. */
     public void flush() {
         freeTreeBytes = settings.freeTreeBytes(replica.tree().sizeBytes());
-        output.flush();
+        output.flush(clock.monotonicMs());
         stages.reads().endBatch();
         hasWatchesToPurge = replica.tree().purgeRemovedWatches(WATCHES_PURGED_PER_BATCH);
         slow.endBatch();
@@ -343,6 +344,10 @@ public final class ClientTable implements ClientListener {
 
     public Lease lease() {
         return liveness.lease();
+    }
+
+    public SessionSilence silence() {
+        return liveness.silence();
     }
 
     /** The reports in flight are lost, so the next one repeats them. */
@@ -556,7 +561,12 @@ public final class ClientTable implements ClientListener {
 
     Client newClient(ClientConnection connection) {
         return new Client(
-                connection, authentication.newCaller(connection), output, executor::newPipeline, clock.monotonicMs());
+                connection,
+                authentication.newCaller(connection),
+                output,
+                liveness,
+                executor::newPipeline,
+                clock.monotonicMs());
     }
 
     /** Returns whether a new connection is accepted, and logs the reason if it is not. */
@@ -641,6 +651,7 @@ public final class ClientTable implements ClientListener {
         tenants.remove(client);
         byConnection.remove(client.connection());
         if (bySession.remove(client.sessionId(), client)) {
+            liveness.onClosed(client);
             replica.tree().removeWatches(client.sessionId());
         }
     }

@@ -1,9 +1,11 @@
 package dev.quorate.ensemble.member.client;
 
 import dev.quorate.ensemble.member.port.Clock;
+import dev.quorate.ensemble.member.port.MemberSettings;
 import dev.quorate.ensemble.member.replica.Replica;
 import dev.quorate.ensemble.member.session.Lease;
 import dev.quorate.ensemble.member.session.SessionLease;
+import dev.quorate.ensemble.member.session.SessionSilence;
 import dev.quorate.ensemble.tree.model.Response;
 import dev.quorate.ensemble.zab.MemberMessage;
 import java.util.ArrayList;
@@ -18,6 +20,7 @@ final class SessionLiveness {
     private final Clock clock;
     private final Replica replica;
     private final Lease lease;
+    private final SessionSilence silence;
     /** The clients for the next report, each listed once. */
     private final List<Client> touched = new ArrayList<>();
     /** One element for each ping that waits until the leader confirms its session. */
@@ -25,14 +28,34 @@ final class SessionLiveness {
 
     private boolean reportUrgent;
 
-    SessionLiveness(Clock clock, Replica replica) {
+    SessionLiveness(MemberSettings settings, Clock clock, Replica replica) {
         this.clock = clock;
         this.replica = replica;
+        this.silence = new SessionSilence(settings, replica, clock.monotonicMs());
         this.lease = new Lease(clock.monotonicMs());
     }
 
     Lease lease() {
         return lease;
+    }
+
+    SessionSilence silence() {
+        return silence;
+    }
+
+    /**
+     * The client may not learn of the close, and a lost report of it is not repeated. So this member must not confirm
+     * to a leader that the session was silent before now.
+     */
+    void onClosed(Client client) {
+        if (client.lease().hasUnconfirmedActivity()) {
+            silence.onActive(client.sessionId(), clock.monotonicMs());
+        }
+    }
+
+    /** Whether the client's replies and events must wait. */
+    boolean holdsOutput(Client client, long nowMs) {
+        return lease.forbidsOutput(client.lease(), nowMs) && !client.isReadOnly() && !client.isClosed();
     }
 
     /** Records that the client is active now. */

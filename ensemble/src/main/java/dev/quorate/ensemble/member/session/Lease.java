@@ -9,7 +9,8 @@ import java.util.List;
  *
  * <p>The member reports its active sessions to the leader, which acknowledges each report. The leader cannot expire a
  * session until the session timeout has passed since this member <em>sent</em> the last acknowledged report of it.
- * Pings are answered for two thirds of that timeout. Later pings wait for the next acknowledgment.
+ * Pings are answered for two thirds of that timeout. Later pings wait for the next acknowledgment, and so does all
+ * other output if this member may be cut off.
  *
  * <p>A member without acknowledgments cannot tell an election from being cut off. It closes each connection while the
  * client still has time to resume its session on another member: see {@link #mustDisconnect}.
@@ -114,6 +115,14 @@ public final class Lease {
                 SessionTimes.ELECTION_MS + SessionTimes.pingIntervalMs(timeoutMs) - SessionTimes.leaseMs(timeoutMs));
         long limitMs = hasNewLeader ? timeoutMs : SessionTimes.keepMs(timeoutMs, neededMs);
         return isLate(timeoutMs, nowMs) && nowMs - session.confirmedMs() > limitMs;
+    }
+
+    /**
+     * Whether nothing may be sent to the session, because any packet restarts its client's timer. A member that gets
+     * acknowledgments holds nothing: there, a lease lapses only if the client has missed a ping.
+     */
+    public boolean forbidsOutput(SessionLease session, long nowMs) {
+        return session.hasLapsed(nowMs) && isLate(session.timeoutMs(), nowMs);
     }
 
     /** A handshake may outlast an election. A session that is being resumed is already running out of time. */

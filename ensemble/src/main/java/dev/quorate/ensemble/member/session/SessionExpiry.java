@@ -35,7 +35,8 @@ public final class SessionExpiry {
     private final SessionSilence silence;
     private final SilenceReports silenceReports;
     private final ActivityRelay relay = new ActivityRelay();
-    private SessionExpiryTracker sessions = new SessionExpiryTracker();
+    private final ReportCoverage coverage = new ReportCoverage();
+    private SessionExpiryTracker sessions;
     /** These sessions must not expire: the close would directly follow the attach that tells a client otherwise. */
     private final PendingSessions pendingAttachments = new PendingSessions();
     /** These sessions must not be confirmed: another member may commit the expiry without this leader's knowledge. */
@@ -84,7 +85,7 @@ public final class SessionExpiry {
 
     /** Gives every session of the tree its full timeout, and more to a migrated one that has not been resumed yet. */
     private void trackAllSessions(long nowMs) {
-        sessions = new SessionExpiryTracker();
+        sessions = new SessionExpiryTracker(this::isSilenceConfirmed, Math.max(1, settings.heartbeatMs()));
         boolean migrated = replica.tree().migration().isAdopted();
         for (Session session : replica.tree().sessions()) {
             sessions.add(session.id(), session.timeoutMs(), nowMs);
@@ -92,6 +93,24 @@ public final class SessionExpiry {
                 sessions.grantGrace(session.id(), DEAD_ADDRESSES * Math.min(session.timeoutMs(), MAX_CONNECT_WAIT_MS));
             }
         }
+    }
+
+    /** A leader expires sessions only while it hears a quorum, so it is not cut off from its own. Some have no member. */
+    private boolean isSilenceConfirmed(long sessionId, long activeMs) {
+        Session session = replica.tree().session(sessionId);
+        return session == null
+                || session.owner() == 0
+                || session.owner() == settings.id()
+                || silenceReports.confirmedSilentMs(session, activeMs, coverage)
+                        >= SessionTimes.giveUpMs(session.timeoutMs());
+    }
+
+    public void onHeartbeat(int learner, long link, long round, long nowMs) {
+        coverage.onHeartbeat(learner, link, round, nowMs);
+    }
+
+    public void onHeartbeatAck(int learner, long link, long round) {
+        coverage.onAnswer(learner, link, round);
     }
 
     /** Called for every ordered transaction, with the session that it attaches or expires, and otherwise with 0. */
@@ -138,11 +157,12 @@ public final class SessionExpiry {
     /** Continues the count of earlier leaders, as far as a quorum has seen the sessions' silence. */
     public void onSilentSessions(
             int learner,
+            long link,
             long incarnation,
             List<MemberMessage.Silence> silent,
             Configuration configuration,
             long nowMs) {
-        silenceReports.add(learner, incarnation, silent);
+        silenceReports.add(learner, link, incarnation, silent, nowMs);
         sessions.deductSilence(
                 sessionId -> {
                     Session session = replica.tree().session(sessionId);
@@ -160,6 +180,8 @@ public final class SessionExpiry {
     /** Handles a learner's report of its active sessions. */
     public void onTouch(int peer, long link, MemberMessage.Touch report, long nowMs) {
         touch(report.sessions(), nowMs);
+        silenceReports.addEmptyIfAbsent(peer, link, nowMs);
+        coverage.onReport(peer, link);
         reports.add(new Report(peer, link, report, nowMs));
     }
 
@@ -244,7 +266,7 @@ public final class SessionExpiry {
         expiredSessions.clear();
     }
 
-    /** Returns when a session expires unless it is touched, on the monotonic clock. */
+    /** Returns when a session expires at the earliest, on the monotonic clock. */
     public OptionalLong deadlineMs(long sessionId) {
         return sessions.deadlineMs(sessionId);
     }

@@ -11,11 +11,16 @@ import java.util.function.LongUnaryOperator;
 
 /**
  * Tracks session deadlines on the leader's monotonic clock. A session expires no earlier than its full timeout after
- * its last known touch.
+ * its last known touch, and later if its member does not confirm the silence.
  */
 final class SessionExpiryTracker {
     /** When to check a session next. It is at most one timeout ahead, so no touch moves a deadline before it. */
     private record Check(long atMs, long sessionId) {}
+
+    /** Tells whether a session's member has confirmed that the client, last known to be active then, has given up. */
+    interface Confirmation {
+        boolean isGiven(long sessionId, long activeMs);
+    }
 
     private static final class Deadline {
         long atMs;
@@ -33,11 +38,24 @@ final class SessionExpiryTracker {
         long expiryMs() {
             return atMs + graceMs;
         }
+
+        long unconfirmedExpiryMs() {
+            return expiryMs() - timeoutMs + SessionTimes.unconfirmedTimeoutMs(timeoutMs);
+        }
     }
 
     private final Map<Long, Deadline> deadlines = new HashMap<>();
     private final PriorityQueue<Check> checks =
             new PriorityQueue<>(Comparator.comparingLong(Check::atMs).thenComparingLong(Check::sessionId));
+
+    private final Confirmation confirmation;
+    private final long recheckMs;
+
+    /** @param recheckMs the interval at which a missing confirmation may arrive */
+    SessionExpiryTracker(Confirmation confirmation, long recheckMs) {
+        this.confirmation = confirmation;
+        this.recheckMs = recheckMs;
+    }
 
     /** Starts tracking a session and gives it its full timeout. */
     void add(long sessionId, int timeoutMs, long nowMs) {
@@ -110,6 +128,12 @@ final class SessionExpiryTracker {
                 continue;
             }
             if (deadline.expiryMs() <= nowMs) {
+                if (nowMs < deadline.unconfirmedExpiryMs()
+                        && !confirmation.isGiven(check.sessionId(), deadline.atMs - deadline.timeoutMs)) {
+                    checks.add(
+                            new Check(Math.min(nowMs + recheckMs, deadline.unconfirmedExpiryMs()), check.sessionId()));
+                    continue;
+                }
                 expired.add(check.sessionId());
                 deadline.atMs = nowMs + deadline.timeoutMs;
                 deadline.graceMs = 0;

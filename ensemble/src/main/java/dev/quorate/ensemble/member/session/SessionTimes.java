@@ -5,6 +5,9 @@ import dev.quorate.ensemble.member.port.MemberSettings;
 /**
  * Every time that decides what happens to a session. {@code timeoutMs} is the session's timeout. The peer timeout and
  * the link timeout are those of the protocol.
+ *
+ * <p>Invariant: a session expires at least {@link #giveUpMs} after the last packet that a member may have sent to it
+ * while cut off. Such a member sends nothing after {@link #leaseMs}, so a leader that cannot hear it waits for both.
  */
 public final class SessionTimes {
     /** The time within which a member normally finds the next leader, including the default peer timeout. */
@@ -15,6 +18,8 @@ public final class SessionTimes {
 
     /** Allows two attempts of ZooKeeper's Java client, which waits for up to 2 s before each. */
     private static final int MIN_RECONNECT_MS = 5_000;
+
+    private static final int MAX_MARGIN_MS = 1_000;
 
     private SessionTimes() {}
 
@@ -28,6 +33,11 @@ public final class SessionTimes {
     /** A client gives up a connection that is silent for this time. */
     static long readTimeoutMs(int timeoutMs) {
         return timeoutMs * 2L / 3;
+    }
+
+    /** A client has given up this long after its member's last packet. The margin is for its delay, and for clock drift. */
+    static long giveUpMs(int timeoutMs) {
+        return readTimeoutMs(timeoutMs) + Math.min(timeoutMs / 10, MAX_MARGIN_MS);
     }
 
     /** A disconnected client needs this time to resume its session. */
@@ -76,6 +86,11 @@ public final class SessionTimes {
     }
 
     // What a leader does.
+
+    /** Replaces the timeout while the session's member has not confirmed its silence. */
+    static long unconfirmedTimeoutMs(int timeoutMs) {
+        return leaseMs(timeoutMs) + giveUpMs(timeoutMs);
+    }
 
     /** A longer gap between two ticks is a pause of the process, after which reports may still be queued. */
     static long pauseMs(MemberSettings settings) {

@@ -14,7 +14,7 @@ final class SilenceReports {
     private static final Comparator<Silence> BY_ID = Comparator.comparingLong(Silence::sessionId);
 
     /** @param sessions ascending by id */
-    private record Report(long incarnation, List<Silence> sessions) {
+    private record Report(long link, long incarnation, long arrivedMs, List<Silence> sessions) {
         int silentMs(long sessionId) {
             int index = Collections.binarySearch(sessions, new Silence(sessionId, 0), BY_ID);
             return index < 0 ? 0 : sessions.get(index).silentMs();
@@ -30,28 +30,42 @@ final class SilenceReports {
         this.own = own;
     }
 
-    void add(int learner, long incarnation, List<Silence> sessions) {
-        reports.put(learner, new Report(incarnation, sessions));
+    void add(int learner, long link, long incarnation, List<Silence> sessions, long nowMs) {
+        reports.put(learner, new Report(link, incarnation, nowMs, sessions));
     }
 
     /** The quorum covers what earlier leaders have confirmed, and the leader's own record covers this epoch. */
     long silentMs(Session session, Configuration configuration) {
         long ownMs = own.silentMs(session.id());
-        long quorumMs = Math.min(ownMs, configuration.quorumValue((voter, incarnation) -> {
+        return Math.min(ownMs, configuration.quorumValue((voter, incarnation) -> {
             Report report = reports.get(voter);
             if (report == null) {
                 return voter == leader ? ownMs : 0;
             }
             return report.incarnation() == incarnation ? report.silentMs(session.id()) : 0;
         }));
-        if (session.owner() == leader) {
-            return quorumMs;
+    }
+
+    /**
+     * Returns for how long the session's own member is known to have heard nothing from it. Reports were lost with any
+     * earlier link, so only the member's own record covers the time before it joined.
+     *
+     * @param activeMs the last activity that the leader knows of
+     */
+    long confirmedSilentMs(Session session, long activeMs, ReportCoverage coverage) {
+        Report joined = reports.get(session.owner());
+        if (joined == null) {
+            return 0;
         }
-        // The session's member may have answered one more ping before it failed.
-        Report owner = reports.get(session.owner());
-        return Math.clamp(
-                owner == null ? 0 : owner.silentMs(session.id()),
-                quorumMs - SessionTimes.pingIntervalMs(session.timeoutMs()),
-                quorumMs);
+        long silentSinceMs = Math.max(activeMs, joined.arrivedMs() - joined.silentMs(session.id()));
+        return coverage.reportedUntilMs(session.owner(), joined.link()) - silentSinceMs;
+    }
+
+    /** Assumes no silence before now, unless the learner has sent its record. Before release 0.6.0, none does. */
+    void addEmptyIfAbsent(int learner, long link, long nowMs) {
+        Report known = reports.get(learner);
+        if (known == null || known.link() != link) {
+            add(learner, link, 0, List.of(), nowMs);
+        }
     }
 }

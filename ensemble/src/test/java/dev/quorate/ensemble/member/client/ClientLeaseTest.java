@@ -3,7 +3,11 @@ package dev.quorate.ensemble.member.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.ensemble.member.session.QuorumContact;
+import dev.quorate.ensemble.tree.model.EventType;
 import dev.quorate.ensemble.tree.model.Request;
+import dev.quorate.ensemble.tree.model.WatchEvent;
+import dev.quorate.ensemble.zab.MemberMessage;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -168,5 +172,74 @@ class ClientLeaseTest extends ClientRig {
         assertThat(clients.takeLocalReport(clock.nowMs, session -> false)).containsExactly(connection.sessionId);
         clients.onLeaderLinkChanged();
         assertThat(clients.takeReport(clock.nowMs).sessions()).containsExactly(connection.sessionId);
+    }
+
+    /** Returns whether a reply, and then an event, are written at once. */
+    private List<Boolean> isOutputWritten(RecordedConnection connection) {
+        clients.flush();
+        int before = connection.flushes;
+        send(connection, new Request.Exists("/", false));
+        clients.flush();
+        int afterReply = connection.flushes;
+        clients.onWatchEvent(new WatchEvent(connection.sessionId, EventType.DELETED, "/lock", 1));
+        clients.flush();
+        return List.of(afterReply > before, connection.flushes > afterReply);
+    }
+
+    @Test
+    void cutOffMemberSendsNothingFromTheEndOfTheLeaseUntilAnAcknowledgment() {
+        RecordedConnection connection = connect();
+        clients.onContactChanged(QuorumContact.State.SUSPECTING);
+        clients.lease().setHasNewLeader(true);
+        clock.nowMs += TIMEOUT_MS * 2 / 3;
+        assertThat(isOutputWritten(connection)).containsOnly(true);
+
+        clock.nowMs += 1;
+        clients.tick();
+        assertThat(isOutputWritten(connection)).containsOnly(false);
+
+        connection.flushes = 0;
+        clients.lease().onAcknowledged(clients.takeReport(clock.nowMs).round());
+        clients.flush();
+        assertThat(connection.flushes).isOne();
+        assertThat(connection.closed).isFalse();
+    }
+
+    @Test
+    void healthyMemberHoldsNothingForAClientThatWasSilent() {
+        RecordedConnection connection = connect();
+        clock.nowMs += TIMEOUT_MS - 1;
+        clients.lease().renew(clock.nowMs - 200);
+        assertThat(isOutputWritten(connection)).containsOnly(true);
+    }
+
+    @Test
+    void closeIsNotHeld() {
+        RecordedConnection connection = connect();
+        clock.nowMs += TIMEOUT_MS;
+        assertThat(isOutputWritten(connection)).containsOnly(false);
+
+        connection.flushes = 0;
+        clients.tick();
+        clients.flush();
+        assertThat(connection.closed).isTrue();
+        assertThat(connection.flushes).isOne();
+    }
+
+    @Test
+    void memberReportsNoSilenceOfAClosedConnectionWithUnconfirmedActivity() {
+        RecordedConnection silent = connect();
+        RecordedConnection active = connect();
+        clients.silence().setInSync(true, clock.nowMs);
+        for (int i = 0; i < 6; i++) {
+            clock.nowMs += 500;
+            clients.silence().tick(clock.nowMs);
+            clients.lease().onAcknowledged(clients.takeReport(clock.nowMs).round());
+        }
+        send(active, new Request.Ping());
+        clients.closeAll("test");
+        assertThat(clients.silence().report())
+                .map(MemberMessage.Silence::sessionId)
+                .containsExactly(silent.sessionId);
     }
 }

@@ -23,6 +23,7 @@ public final class RecordedConnection implements ClientConnection {
     boolean memberFull;
     boolean leavesReserve;
     int credit;
+    int flushes;
     String address = "127.0.0.1";
     List<X509Certificate> certificates = List.of();
 
@@ -89,7 +90,9 @@ public final class RecordedConnection implements ClientConnection {
     }
 
     @Override
-    public void flush() {}
+    public void flush() {
+        flushes++;
+    }
 
     @Override
     public void close() {

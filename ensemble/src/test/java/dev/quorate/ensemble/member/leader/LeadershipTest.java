@@ -28,6 +28,7 @@ import dev.quorate.ensemble.zab.Payload;
 import dev.quorate.ensemble.zab.Zxid;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -337,7 +338,7 @@ class LeadershipTest {
                 .toList());
         leadership
                 .sessions()
-                .onSilentSessions(learner, 7, List.of(new MemberMessage.Silence(id, silentMs)), five, 61_000);
+                .onSilentSessions(learner, 1, 7, List.of(new MemberMessage.Silence(id, silentMs)), five, 61_000);
         return leadership.sessions().deadlineMs(id).orElseThrow() - 61_000;
     }
 
@@ -351,11 +352,66 @@ class LeadershipTest {
     }
 
     @Test
-    void sessionOfAnAbsentMemberKeepsTheTimeOfOnePing() {
+    void newLeaderAddsAThirdOnlyOnceForAnAbsentMember() {
         long id = silentSession();
         Leadership leadership = newLeadership(61_000);
         reportSilence(leadership, 3, id, 60_000);
-        assertThat(reportSilence(leadership, 4, id, 60_000)).isEqualTo(60_000);
+        reportSilence(leadership, 4, id, 60_000);
+        assertThat(expiryMs(leadership, 61_000, _ -> {})).isEqualTo(1_000 + 121_000);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"60000, 91000", "0, 122000"})
+    void newLeaderWaitsNoLongerIfTheMemberRemembersTheSilence(int rememberedMs, long expectedMs) {
+        long id = silentSession();
+        Leadership leadership = newLeadership(61_000);
+        reportSilence(leadership, 2, id, rememberedMs);
+        reportSilence(leadership, 3, id, 60_000);
+        reportSilence(leadership, 4, id, 60_000);
+        assertThat(expiryMs(leadership, 61_000, nowMs -> exchange(leadership, 1, nowMs, nowMs)))
+                .isEqualTo(expectedMs);
+    }
+
+    /** Returns a leader that has last heard of a session of member 2, with a timeout of 18 s, at time 0. */
+    private Leadership leaderOfRemoteSession() {
+        bootstrap(1);
+        commit(payload(new Origin(2, 7, 1), 1, new Command.CreateSession(18_000)));
+        return newLeadership(0);
+    }
+
+    /** The leader sends a heartbeat. Member 2 answers the one of {@code answeredMs}, and reports no activity. */
+    private static void exchange(Leadership leadership, long link, long nowMs, long answeredMs) {
+        leadership.sessions().onHeartbeat(2, link, nowMs + 1, nowMs);
+        leadership.sessions().onHeartbeatAck(2, link, answeredMs + 1);
+        leadership.sessions().onTouch(2, link, new MemberMessage.Touch(nowMs, false, new long[0]), nowMs);
+    }
+
+    private static long expiryMs(Leadership leadership, long fromMs, LongConsumer beforeTick) {
+        for (long nowMs = fromMs; nowMs < 200_000; nowMs += 100) {
+            beforeTick.accept(nowMs);
+            leadership.tick(true, nowMs, nowMs);
+            if (!leadership.takeSubmissions().isEmpty()) {
+                return nowMs;
+            }
+        }
+        throw new AssertionError("The session did not expire");
+    }
+
+    /** Reports keep arriving, but may all have been sent long ago. */
+    @ParameterizedTest
+    @CsvSource({"0, 25000", "12900, 25000", "13000, 18000", "18000, 18000"})
+    void sessionExpiresOnTimeOnlyIfItsMemberWasHeardUntilTheClientGaveUp(long heardUntilMs, long expectedMs) {
+        Leadership leadership = leaderOfRemoteSession();
+        assertThat(expiryMs(leadership, 0, nowMs -> exchange(leadership, 1, nowMs, Math.min(nowMs, heardUntilMs))))
+                .isEqualTo(expectedMs);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1000, 18000", "9000, 22000", "17000, 25000"})
+    void restartedMemberConfirmsOnlyTheSilenceSinceItsReturn(long returnMs, long expectedMs) {
+        Leadership leadership = leaderOfRemoteSession();
+        assertThat(expiryMs(leadership, 0, nowMs -> exchange(leadership, nowMs < returnMs ? 1 : 2, nowMs, nowMs)))
+                .isEqualTo(expectedMs);
     }
 
     @Test

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests session deadlines. */
 class SessionExpiryTrackerTest {
-    private final SessionExpiryTracker tracker = new SessionExpiryTracker();
+    private final SessionExpiryTracker tracker = new SessionExpiryTracker((_, _) -> true, 100);
 
     @Test
     void idleSessionExpiresAfterItsFullTimeout() {

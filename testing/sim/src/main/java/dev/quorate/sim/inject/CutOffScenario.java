@@ -73,6 +73,11 @@ public final class CutOffScenario {
         clients.forEach(client -> client.behaveLikeIdleJavaClient(false));
     }
 
+    /** Cuts any member off from its clients too. */
+    void runWithLockHolders() {
+        new LockHolderScenario(new SimEnsemble(context, members, clients), timeoutMs, random).run();
+    }
+
     private void cut(int victim, boolean resets) {
         context.faultCounts().count(Fault.CUT_OFF);
         context.trace().event(scheduler.nowNs(), victim, "cut off", 0, resets ? "reset" : "dropped");

@@ -64,6 +64,10 @@ public record QuietPhase(
                 cutOff.run(cutsLeader);
                 ensemble.awaitIdleAndConverged();
             }
+            ensemble.awaitCalm();
+            cutOff.runWithLockHolders();
+            ensemble.awaitCalm();
+            ensemble.awaitIdleAndConverged();
         }
         if (options.has(Fault.LASTING) && ensemble.nowNs() >= endNs && forceMeanNs <= FAST_FORCE_NS) {
             ensemble.awaitCalm();

@@ -5,6 +5,7 @@ import dev.quorate.ensemble.tree.model.Response;
 import dev.quorate.ensemble.tree.model.WatchEvent;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongPredicate;
 
 /**
  * Queues the replies and watch events for one client. They are written when the event loop's batch ends, with one write
@@ -15,24 +16,32 @@ public final class ClientOutput {
     public static final class Batch {
         private final List<ClientOutput> outputs = new ArrayList<>();
 
-        public void flush() {
+        /** Writes all outputs but those that are held, which stay for the next batch. */
+        public void flush(long nowMs) {
+            int held = 0;
             for (ClientOutput output : outputs) {
-                output.flush();
+                if (output.isHeldAt.test(nowMs)) {
+                    outputs.set(held++, output);
+                } else {
+                    output.flush();
+                }
             }
-            outputs.clear();
+            outputs.subList(held, outputs.size()).clear();
         }
     }
 
     private final ClientConnection connection;
     private final Batch batch;
+    private final LongPredicate isHeldAt;
     /** True exactly while this output is listed in the batch. */
     private boolean inBatch;
 
     private int repliesInBatch;
 
-    public ClientOutput(ClientConnection connection, Batch batch) {
+    public ClientOutput(ClientConnection connection, Batch batch, LongPredicate isHeldAt) {
         this.connection = connection;
         this.batch = batch;
+        this.isHeldAt = isHeldAt;
     }
 
     public void sendConnectResponse(int timeoutMs, long sessionId, byte[] password, boolean readOnly) {
