@@ -74,6 +74,8 @@ func perform(conn *zk.Conn, line string) {
 		_, _, err = conn.Get(path)
 	case "WRITE":
 		_, err = conn.Set(path, make([]byte, bytes), -1)
+	case "LOCK":
+		_, err = conn.Create(path, nil, zk.FlagEphemeral, zk.WorldACL(zk.PermAll))
 	default:
 		_, err = conn.Create(path, make([]byte, bytes), zk.FlagSequence, zk.WorldACL(zk.PermAll))
 	}

@@ -34,6 +34,8 @@ def main(hosts: str, timeout_seconds: str, tls_folder: str = "") -> None:
             result = client.get_async(path)
         elif operation == "WRITE":
             result = client.set_async(path, bytes(int(size)))
+        elif operation == "LOCK":
+            result = client.create_async(path, ephemeral=True)
         else:
             result = client.create_async(path, bytes(int(size)), sequence=True)
         result.rawlink(partial(report_result, number))

@@ -50,7 +50,7 @@ final class DrawnScenario {
                 .withRate(oneOf(50, 100, 1_000), 100);
         events.add(new Distance(distance));
         for (Library library : Library.values()) {
-            Operation operation = oneOf(Operation.values());
+            Operation operation = oneOf(Operation.READ, Operation.WRITE, Operation.CREATE);
             int bytes = operation == Operation.CREATE ? 100 : oneOf(100, 5_000, 40_000, 200_000, 1_000_000);
             probes.add(Probe.of(library, operation, bytes)
                     .on(position)
@@ -142,7 +142,10 @@ final class DrawnScenario {
                 events.add(secondFault(events.getLast(), victim, running));
             }
         }
-        return new Scenario(voters, observers, chance(20), 35, probes, events);
+        boolean tls = chance(20);
+        events.add(
+                new LiveLockHolder(oneOf(Library.JAVA, Library.KAZOO, Library.GO), victim, oneOf(10, 20), chance(70)));
+        return new Scenario(voters, observers, tls, 35, probes, events);
     }
 
     /** Leaves the member in the quorum, but makes it a bad leader. */

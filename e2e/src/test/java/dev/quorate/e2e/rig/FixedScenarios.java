@@ -15,6 +15,7 @@ import dev.quorate.e2e.rig.ClientEvents.Fate;
 import dev.quorate.e2e.rig.ClientEvents.IdleCrowd;
 import dev.quorate.e2e.rig.ClientEvents.StalledCrowd;
 import dev.quorate.e2e.rig.MemberEvents.CatchUp;
+import dev.quorate.e2e.rig.MemberEvents.ClientsCutOff;
 import dev.quorate.e2e.rig.MemberEvents.CreepingDelay;
 import dev.quorate.e2e.rig.MemberEvents.Distant;
 import dev.quorate.e2e.rig.MemberEvents.LinkFault;
@@ -24,7 +25,7 @@ import dev.quorate.e2e.rig.net.Link;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Scenarios with a name. Release 0.5.0 fails each of them. */
+/** Scenarios with a name. Release 0.5.0 or 0.6.0 fails each of them. */
 final class FixedScenarios {
     private static final List<Integer> ALL = List.of(0, 1, 2);
     private static final List<Integer> FOLLOWERS = List.of(1, 2);
@@ -90,8 +91,25 @@ final class FixedScenarios {
             case "short-outage" ->
                 Scenario.of(3, 25, users(ALL), new LinkFault(Links.among(ALL), Link.CUT, Window.once(2_000, 6_000)));
             case "large-packets-dropped" -> Scenario.of(3, 0, List.of(), new LargePacketRounds(14));
+            case "cut-off-leader" -> cutOffInTwoSteps(0);
+            case "cut-off-follower" -> cutOffInTwoSteps(1);
             default -> throw new IllegalArgumentException("No scenario is named " + name);
         };
+    }
+
+    /** The member loses its peers, and 9 s later an idle and a busy lock holder of each library. */
+    private static Scenario cutOffInTwoSteps(int position) {
+        Scenario scenario = Scenario.of(
+                3,
+                32,
+                List.of(),
+                new LinkFault(Links.between(position, ALL), Link.CUT, Window.from(2_000)),
+                new ClientsCutOff(position, Window.from(11_000)));
+        for (Library library : List.of(JAVA, KAZOO, GO)) {
+            scenario = scenario.with(new LiveLockHolder(library, position, 18, false))
+                    .with(new LiveLockHolder(library, position, 18, true));
+        }
+        return scenario;
     }
 
     /** A writer and a reader for each of these members. */

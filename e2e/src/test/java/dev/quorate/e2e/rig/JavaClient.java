@@ -45,12 +45,12 @@ final class JavaClient implements Client {
                 client.getData(path, false, (code, unused, context, data, stat) -> result.complete(code), null);
             case WRITE ->
                 client.setData(path, new byte[bytes], -1, (code, unused, context, stat) -> result.complete(code), null);
-            case CREATE ->
+            case CREATE, LOCK ->
                 client.create(
                         path,
                         new byte[bytes],
                         Ids.OPEN_ACL_UNSAFE,
-                        CreateMode.PERSISTENT_SEQUENTIAL,
+                        operation == Operation.LOCK ? CreateMode.EPHEMERAL : CreateMode.PERSISTENT_SEQUENTIAL,
                         (code, unused, context, name) -> result.complete(code),
                         null);
         }

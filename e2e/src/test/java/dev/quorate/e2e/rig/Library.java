@@ -1,5 +1,8 @@
 package dev.quorate.e2e.rig;
 
+import java.io.IOException;
+import java.util.List;
+
 /** The client libraries. */
 enum Library {
     JAVA,
@@ -14,5 +17,12 @@ enum Library {
      */
     boolean usesOnePlainPort() {
         return this == AIOZK || this == RUST;
+    }
+
+    /** The calling thread must be on the client's host. */
+    Client connect(Run run, List<Member> members, int timeoutSeconds, Client.Listener listener) throws IOException {
+        return this == JAVA
+                ? new JavaClient(run.ensemble(), members, timeoutSeconds, listener)
+                : new ProgramClient(run, this, members, timeoutSeconds, listener);
     }
 }

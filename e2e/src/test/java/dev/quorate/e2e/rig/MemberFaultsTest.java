@@ -16,6 +16,8 @@ class MemberFaultsTest extends RigTestBase {
                 "hiccups-dead-lock-holder",
                 "hiccups-catch-up",
                 "short-outage",
+                "cut-off-leader",
+                "cut-off-follower",
                 "large-packets-dropped"
             })
     void fixedScenarioPasses(String name) throws Exception {

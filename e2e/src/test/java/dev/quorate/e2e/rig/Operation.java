@@ -5,5 +5,7 @@ enum Operation {
     READ,
     WRITE,
     /** Creates a sequential znode. */
-    CREATE
+    CREATE,
+    /** Creates an ephemeral znode. Only Java, kazoo and Go have it. */
+    LOCK
 }

@@ -51,6 +51,7 @@ final class Run implements AutoCloseable {
     private final List<Step> finalChecks = new ArrayList<>();
     private final List<AutoCloseable> resources = new CopyOnWriteArrayList<>();
     private final List<Exception> failures = new CopyOnWriteArrayList<>();
+    private final List<String> failedChecks = new CopyOnWriteArrayList<>();
     private final ExecutorService threads =
             Executors.newThreadPerTaskExecutor(Thread.ofPlatform().daemon().factory());
     private final ExecutorService faults =
@@ -137,7 +138,13 @@ final class Run implements AutoCloseable {
             }
             probes.forEach(probe -> probe.countWrites().ifPresent(writes::add));
         }
-        return new Outcome(seen, reached, writes, exits());
+        failedChecks.addAll(exits());
+        return new Outcome(seen, reached, writes, List.copyOf(failedChecks));
+    }
+
+    /** Records a violation. Unlike an exception, it fails the scenario only on the product that is judged. */
+    void failCheck(String violation) {
+        failedChecks.add(violation);
     }
 
     private void awaitMilestones(long untilMs) {

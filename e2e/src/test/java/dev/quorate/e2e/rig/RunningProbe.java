@@ -55,9 +55,7 @@ final class RunningProbe {
             if (!run.ensemble().product().hasSessions()) {
                 return new EtcdClient(host, members.getFirst());
             }
-            return probe.library() == Library.JAVA
-                    ? new JavaClient(run.ensemble(), members, probe.timeoutSeconds(), record)
-                    : new ProgramClient(run, probe.library(), members, probe.timeoutSeconds(), record);
+            return probe.library().connect(run, members, probe.timeoutSeconds(), record);
         }
     }
 

@@ -26,6 +26,16 @@ record Scenario(int voters, int observers, boolean tls, int seconds, List<Probe>
                 Stream.concat(events.stream(), Stream.of(event)).toList());
     }
 
+    Scenario without(Class<? extends Event> kind) {
+        return new Scenario(
+                voters,
+                observers,
+                tls,
+                seconds,
+                probes,
+                events.stream().filter(event -> !kind.isInstance(event)).toList());
+    }
+
     @Override
     public String toString() {
         return "%d voters, %d observers, %s, %d s".formatted(voters, observers, tls ? "TLS" : "no TLS", seconds)
