@@ -81,6 +81,11 @@ final class PeerMessageHandler implements Transport.Listener {
     }
 
     @Override
+    public boolean carriesCatchUp(int peer) {
+        return driver.isRunning() && driver.peer().isSynchronizingWith(peer);
+    }
+
+    @Override
     public void onDirectory(int peer, Transport.Directory directory) {
         membership.onDirectory(directory);
     }

@@ -89,6 +89,11 @@ final class Following implements Role {
     }
 
     @Override
+    public boolean isSynchronizingWith(int peer) {
+        return peer == leader.peer() && phase != Phase.SYNCED;
+    }
+
+    @Override
     public boolean isOutOfContact() {
         return context.isSilent(leader);
     }

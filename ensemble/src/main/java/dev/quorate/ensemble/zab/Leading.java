@@ -47,6 +47,12 @@ final class Leading implements Role {
     }
 
     @Override
+    public boolean isSynchronizingWith(int peer) {
+        Learner learner = learners.get(peer);
+        return learner != null && !learner.isSynced();
+    }
+
+    @Override
     public boolean isOutOfContact() {
         return phase instanceof LeaderPhase.Established && !rounds.isFresh() && !learners.areHeardQuorum(phase.epoch());
     }

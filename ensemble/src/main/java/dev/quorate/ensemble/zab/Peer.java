@@ -178,6 +178,11 @@ public final class Peer {
         return role.hasCaughtUp();
     }
 
+    /** Returns whether this member is joining that peer as a learner, or that peer is joining this leader. */
+    public boolean isSynchronizingWith(int peer) {
+        return role.isSynchronizingWith(peer);
+    }
+
     /** Returns whether a majority contradicts this member's tree. */
     public boolean isOutvoted() {
         return context.candidacy().isOutvoted(context.id());

@@ -65,6 +65,11 @@ interface Role {
         return false;
     }
 
+    /** See {@link Peer#isSynchronizingWith}. */
+    default boolean isSynchronizingWith(int peer) {
+        return false;
+    }
+
     /** Returns whether this member has not heard its leader, or as leader a quorum, for a peer timeout. */
     default boolean isOutOfContact() {
         return false;

@@ -76,6 +76,11 @@ public interface Transport {
         /** Part of a long message has arrived, which shows that the peer is alive. */
         void onPartialMessage(int peer, long link);
 
+        /** Whether one of the two members is synchronizing with the other. The transport then keeps a silent link. */
+        default boolean carriesCatchUp(int peer) {
+            return false;
+        }
+
         /** A peer has sent the addresses of its configuration's members. */
         void onDirectory(int peer, Directory directory);
 

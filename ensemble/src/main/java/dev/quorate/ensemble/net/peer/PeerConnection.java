@@ -70,6 +70,11 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         /** Part of a long message arrived, so the peer is alive. */
         void onActivity(PeerConnection connection);
 
+        /** Nothing has arrived for a peer timeout, or for a further one. */
+        void onSilence(PeerConnection connection);
+
+        void onSilenceEnded(PeerConnection connection);
+
         void onDirectory(PeerConnection connection, PeerDirectory directory);
 
         /** The peer's history is committed and durable up to the zxid. This is the first frame on a new link. */
@@ -93,6 +98,8 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
 
     private enum Phase {
         AWAITING_HELLO,
+        /** A {@link LinkReplacement} gives the old link time to deliver. */
+        AWAITING_OLD_LINK,
         AWAITING_PROOF,
         AWAITING_ADMISSION,
         AWAITING_ADOPTION,
@@ -103,6 +110,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     private final Channel channel;
     private final PeerFrames frames;
     private final @Nullable Dial dial;
+    private final @Nullable LinkReplacement replacement;
     private final int dialedId;
     private final int timeoutMs;
     private final int linkTimeoutMs;
@@ -126,6 +134,11 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     private @Nullable String evidence;
 
     private boolean proofSent;
+
+    /** A proof that has arrived in {@link Phase#AWAITING_OLD_LINK}. */
+    private byte @Nullable [] earlyProof;
+
+    private long connectedNs;
     /** Whether this connection ever became a link. Only the loop's thread uses it. */
     private boolean linked;
 
@@ -143,6 +156,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         this.frames = frames;
         this.maxUnprocessedBytes = settings.maxUnprocessedBytes();
         this.dial = dial;
+        this.replacement = dial == null ? null : dial.replacement();
         this.dialedId = dial == null ? ACCEPTED : dial.target().id();
         this.timeoutMs = settings.timeoutMs();
         this.linkTimeoutMs = settings.linkTimeoutMs();
@@ -162,7 +176,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
 
     /** Whether a {@link PeerDialer} waits for the outcome. */
     boolean isDialedForALink() {
-        return dial != null && !dial.onlyIdentifies();
+        return dial != null && !dial.isBesideALink();
     }
 
     /** Returns the identity from the peer's hello. It can be trusted once the peer is authenticated. */
@@ -199,6 +213,11 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
+        connectedNs = System.nanoTime();
+        if (replacement != null) {
+            replacement.onConnected();
+            channel.closeFuture().addListener(_ -> replacement.onClosed());
+        }
         send(PeerFrames.Kind.HELLO, ownHelloBytes);
         channel.eventLoop()
                 .schedule(
@@ -254,12 +273,17 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        if (event == IdleLinkHandler.Silence.LASTS) {
+            loop.execute(() -> listener.onSilence(this));
+        } else if (event == IdleLinkHandler.Silence.ENDS) {
+            loop.execute(() -> listener.onSilenceEnded(this));
+        }
         if (!(event instanceof IdleStateEvent idle)) {
             return;
         }
         if (idle.state() == IdleState.WRITER_IDLE && phase == Phase.OPEN) {
             send(PeerFrames.Kind.KEEPALIVE, new byte[0]);
-        } else if (idle.state() == IdleState.READER_IDLE && channel.config().isAutoRead()) {
+        } else if (idle.state() == IdleState.READER_IDLE && isReading()) {
             close("nothing was received for " + linkTimeoutMs
                     + " ms (this member, that member or the network stalled)");
         }
@@ -314,6 +338,11 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     void onProcessed(long bytes) {
         unprocessedBytes.addAndGet(-bytes);
         resumeReadingIfCaughtUp();
+    }
+
+    /** A connection that is not read is not silent. */
+    boolean isReading() {
+        return channel.config().isAutoRead();
     }
 
     /** Stops reading until {@link #resumeReading}. Runs on the loop. */
@@ -426,9 +455,27 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
             abandon("the peer is identified");
             return;
         }
+        if (replacement != null) {
+            phase = Phase.AWAITING_OLD_LINK;
+            long graceMs = replacement.graceMs(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - connectedNs));
+            channel.eventLoop().schedule(() -> onGraceEnded(replacement), graceMs, TimeUnit.MILLISECONDS);
+            return;
+        }
         phase = Phase.AWAITING_PROOF;
         if (dial != null || admission.twins().isIncumbent(hello.start())) {
             sendProofOnce();
+        }
+    }
+
+    private void onGraceEnded(LinkReplacement attempt) {
+        if (phase == Phase.CLOSED || !attempt.isNeeded()) {
+            abandon("the link needs no replacement");
+            return;
+        }
+        phase = Phase.AWAITING_PROOF;
+        sendProofOnce();
+        if (earlyProof != null) {
+            onProof(Unpooled.wrappedBuffer(earlyProof));
         }
     }
 
@@ -450,9 +497,14 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     }
 
     private void onProof(ByteBuf body) {
+        boolean isEarly = phase == Phase.AWAITING_OLD_LINK && earlyProof == null;
         require(
-                phase == Phase.AWAITING_PROOF && body.readableBytes() >= PeerProof.BYTES,
+                (isEarly || phase == Phase.AWAITING_PROOF) && body.readableBytes() >= PeerProof.BYTES,
                 "Unexpected or malformed PROOF");
+        if (isEarly) {
+            earlyProof = ByteBufUtil.getBytes(body);
+            return;
+        }
         byte[] given = ByteBufUtil.getBytes(body.readSlice(PeerProof.BYTES));
         byte[] sentEvidence = ByteBufUtil.getBytes(body);
         var proof = admission.proof();

@@ -72,12 +72,17 @@ final class PeerConnector implements PeerDialer.Connector {
 
     @Override
     public void dial(PeerAddress peer, Runnable onFailure) {
-        open(new Dial(peer, false), onFailure);
+        open(new Dial(peer, false, null), onFailure);
+    }
+
+    @Override
+    public void dialBeside(PeerAddress peer, LinkReplacement replacement) {
+        open(new Dial(peer, false, replacement), () -> {});
     }
 
     /** Finds out which process is at an address, also while its member has a link. */
     void identify(PeerAddress peer) {
-        open(new Dial(peer, true), () -> {});
+        open(new Dial(peer, true, null), () -> {});
     }
 
     private void open(Dial dial, Runnable onFailure) {
@@ -112,7 +117,7 @@ final class PeerConnector implements PeerDialer.Connector {
     private void connect(Dial dial, InetSocketAddress address, ChannelHandler handler, Runnable onFailure) {
         var peer = dial.target();
         // A link may have come up during the lookup, and a new connection would replace it.
-        if (closed || (isLinked.test(peer.id()) && !dial.onlyIdentifies())) {
+        if (closed || (isLinked.test(peer.id()) && !dial.isBesideALink())) {
             return;
         }
         int attempt = timeouts.getOrDefault(peer.id(), 0) + 1;

@@ -23,6 +23,9 @@ final class PeerDialer {
         /** Starts a connection attempt. Runs {@code onFailure} on the loop if no TCP connection results. */
         void dial(PeerAddress peer, Runnable onFailure);
 
+        /** Starts an attempt to replace a silent link. */
+        void dialBeside(PeerAddress peer, LinkReplacement replacement);
+
         /** Runs the task on the loop after the delay. */
         Future<?> schedule(Runnable task, int delayMs);
     }
@@ -88,6 +91,10 @@ final class PeerDialer {
             backoffMs = MIN_BACKOFF_MS;
         }
         schedule(redialDelayMs);
+    }
+
+    void dialBeside(LinkReplacement replacement) {
+        connector.dialBeside(addresses.get(replacement.beginAttempt() % addresses.size()), replacement);
     }
 
     void onDialFailed() {

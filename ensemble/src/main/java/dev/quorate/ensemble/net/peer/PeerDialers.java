@@ -69,6 +69,13 @@ final class PeerDialers {
         }
     }
 
+    void dialBeside(int peer, LinkReplacement replacement) {
+        var dialer = dialers.get(peer);
+        if (dialer != null) {
+            dialer.dialBeside(replacement);
+        }
+    }
+
     void onDialFailed(int peer) {
         var dialer = dialers.get(peer);
         if (dialer != null) {

@@ -8,6 +8,7 @@ import dev.quorate.ensemble.zab.MemberIds;
 import dev.quorate.ensemble.zab.Message;
 import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -36,6 +37,8 @@ final class PeerLinks implements PeerConnection.Listener {
     private final Map<Integer, PeerLink> links = new LinkedHashMap<>();
     /** Connections that delivered more than the disk can absorb. They are not read until the disk has caught up. */
     private final Set<PeerConnection> paused = new LinkedHashSet<>();
+    /** Has an entry for each link that is silent. */
+    private final Map<PeerConnection, LinkReplacement> replacements = new HashMap<>();
     /** Links with messages to flush at the end of the batch. */
     private final List<PeerLink> dirty = new ArrayList<>();
 
@@ -185,6 +188,31 @@ final class PeerLinks implements PeerConnection.Listener {
     }
 
     @Override
+    public void onSilence(PeerConnection connection) {
+        if (isReplaceable(connection)) {
+            var replacement = replacements.computeIfAbsent(
+                    connection, _ -> new LinkReplacement(() -> isReplaceable(connection), settings.keepaliveMs()));
+            if (replacement.needsAttempt()) {
+                dialers.dialBeside(connection.peer().id(), replacement);
+            }
+        }
+    }
+
+    /** A catch-up would start over on a new link. */
+    private boolean isReplaceable(PeerConnection connection) {
+        var link = currentLink(connection);
+        return link != null && connection.isReading() && !listener().carriesCatchUp(link.peerId());
+    }
+
+    @Override
+    public void onSilenceEnded(PeerConnection connection) {
+        var replacement = replacements.remove(connection);
+        if (replacement != null) {
+            replacement.cancel();
+        }
+    }
+
+    @Override
     public void onDirectory(PeerConnection connection, PeerDirectory reported) {
         var link = currentLink(connection);
         if (link != null) {
@@ -231,6 +259,7 @@ final class PeerLinks implements PeerConnection.Listener {
             return;
         }
         paused.remove(connection);
+        replacements.remove(connection);
         var link = currentLink(connection);
         if (link != null) {
             removeLink(link, connection.closeReason());
@@ -262,7 +291,10 @@ final class PeerLinks implements PeerConnection.Listener {
             return;
         }
         if (previous != null) {
-            removeLink(previous, "replaced by a newer connection");
+            boolean wasSilent = replacements.containsKey(previous.connection());
+            removeLink(
+                    previous,
+                    wasSilent ? "it is silent, and a new connection works" : "replaced by a newer connection");
             previous.connection().close("replaced by a newer connection");
         }
         links.put(link.peerId(), link);

@@ -229,12 +229,14 @@ public final class PeerTransport implements Transport, WatermarkSender, AutoClos
                 admission.onAccepted(channel);
             }
             var frames = new PeerFrames();
-            int timeoutMs = settings.timeoutMs();
             var connection = new PeerConnection(channel, frames, dial, settings, admission, tls, loop, links);
             // In front of TLS, so that a part of a record counts as activity.
             channel.pipeline()
                     .addLast(new IdleLinkHandler(
-                            channel.pipeline(), settings.linkTimeoutMs(), Math.max(1, timeoutMs / 3)));
+                            channel.pipeline(),
+                            settings.timeoutMs(),
+                            settings.linkTimeoutMs(),
+                            settings.keepaliveMs()));
             setup.addTo(channel, connection::onTlsFailure);
             channel.pipeline().addLast(frames, connection);
         }

@@ -21,4 +21,9 @@ public record TransportSettings(
         int timeoutMs,
         int linkTimeoutMs,
         long maxQueuedBytes,
-        long maxUnprocessedBytes) {}
+        long maxUnprocessedBytes) {
+    /** A link that has sent nothing for this time sends a keepalive. */
+    int keepaliveMs() {
+        return Math.max(1, timeoutMs / 3);
+    }
+}

@@ -18,19 +18,25 @@ class IdleLinkHandlerTest {
     private final EmbeddedChannel channel = new EmbeddedChannel();
     private final List<Long> readerIdleMs = new ArrayList<>();
     private final List<Long> writerIdleMs = new ArrayList<>();
+    private final List<String> silences = new ArrayList<>();
     private long nowMs;
 
     @BeforeEach
     void connect() {
         channel.freezeTime();
         channel.pipeline()
-                .addLast(new IdleLinkHandler(channel.pipeline(), 2_000, 333), new ChannelInboundHandlerAdapter() {
-                    @Override
-                    public void userEventTriggered(ChannelHandlerContext context, Object event) {
-                        boolean reader = ((IdleStateEvent) event).state() == IdleState.READER_IDLE;
-                        (reader ? readerIdleMs : writerIdleMs).add(nowMs);
-                    }
-                })
+                .addLast(
+                        new IdleLinkHandler(channel.pipeline(), 1_000, 2_000, 333), new ChannelInboundHandlerAdapter() {
+                            @Override
+                            public void userEventTriggered(ChannelHandlerContext context, Object event) {
+                                if (event instanceof IdleLinkHandler.Silence) {
+                                    silences.add(event + " " + nowMs);
+                                    return;
+                                }
+                                boolean reader = ((IdleStateEvent) event).state() == IdleState.READER_IDLE;
+                                (reader ? readerIdleMs : writerIdleMs).add(nowMs);
+                            }
+                        })
                 .fireChannelActive();
     }
 
@@ -73,5 +79,14 @@ class IdleLinkHandlerTest {
         channel.pipeline().fireChannelInactive();
         heartbeat();
         assertThat(channel.runScheduledPendingTasks()).isEqualTo(-1);
+    }
+
+    @Test
+    void silenceIsRepeatedUntilItEnds() {
+        pass(2_500);
+        heartbeat();
+        pass(999);
+        heartbeat();
+        assertThat(silences).containsExactly("LASTS 1000", "LASTS 2000", "ENDS 2500");
     }
 }

@@ -548,7 +548,7 @@ class PeerTransportTest {
         peers.forEach(member -> assertThat(member.events).isEmpty());
     }
 
-    private static Message.Propose propose(long firstCounter, int entries, int bytes) {
+    static Message.Propose propose(long firstCounter, int entries, int bytes) {
         return new Message.Propose(
                 1,
                 IntStream.range(0, entries)

@@ -42,6 +42,7 @@ public final class TestPeer implements Listener, AutoCloseable {
     final List<Message> messages = new CopyOnWriteArrayList<>();
     final RecordingLogger log = new RecordingLogger();
     volatile boolean diskIsFull;
+    volatile boolean catchesUp;
     final FakeRollbackPorts rollbackPorts = new FakeRollbackPorts();
     final DiskRollbackDetector rollbackDetector;
     final TwinDetector twins = new TwinDetector(() -> System.nanoTime() / 1_000_000, TIMEOUT_MS);
@@ -73,6 +74,17 @@ public final class TestPeer implements Listener, AutoCloseable {
             byte @Nullable [] key,
             long maxQueuedBytes)
             throws IOException {
+        this(start, remembered, addresses, key, maxQueuedBytes, 2 * TIMEOUT_MS);
+    }
+
+    TestPeer(
+            DiskWatermark start,
+            List<DiskWatermark> remembered,
+            List<InetSocketAddress> addresses,
+            byte @Nullable [] key,
+            long maxQueuedBytes,
+            int linkTimeoutMs)
+            throws IOException {
         this.id = start.id();
         this.rollbackDetector = rollbackPorts.newDetector(start, remembered);
         this.members = new ArrayList<>();
@@ -87,7 +99,7 @@ public final class TestPeer implements Listener, AutoCloseable {
                         null,
                         key,
                         TIMEOUT_MS,
-                        2 * TIMEOUT_MS,
+                        linkTimeoutMs,
                         maxQueuedBytes,
                         16 << 20),
                 PeerTls.NONE,
@@ -188,6 +200,11 @@ public final class TestPeer implements Listener, AutoCloseable {
     @Override
     public void onPartialMessage(int peer, long link) {
         events.add("activity " + peer);
+    }
+
+    @Override
+    public boolean carriesCatchUp(int peer) {
+        return catchesUp;
     }
 
     @Override
