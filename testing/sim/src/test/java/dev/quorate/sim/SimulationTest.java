@@ -120,6 +120,17 @@ class SimulationTest {
     }
 
     @Test
+    @Tag("integration")
+    void backlogThatKeepsShrinkingIsNoTimeout() {
+        var profile = Profile.named("backlog");
+        assertThat(LongStream.rangeClosed(1, MAX_RUNS)
+                        .mapToObj(seed -> assertPasses(new Schedule(seed, 1, Restriction.NONE, profile), null))
+                        .filter(result -> result.faults().byName().containsKey("flood with a long backlog"))
+                        .findFirst())
+                .isPresent();
+    }
+
+    @Test
     void restrictionChangesOnlyWhatItNames() {
         Schedule whole = schedules(5, Restriction.NONE, Fault.KILL)
                 .filter(each -> options(each).ensemble().voters() > 1)

@@ -175,6 +175,10 @@ public final class SimClient implements SimClientConnection.Inbound {
         return established && waiting.isEmpty() && script.isEmpty();
     }
 
+    public int unansweredRequests() {
+        return waiting.size();
+    }
+
     /** Reconnects to a random member. Returns false if the workload is paused or there is no connection. */
     public boolean leave() {
         boolean leaves = !paused && connection != null;

@@ -100,7 +100,11 @@ public record QuietPhase(
         }
         ensemble.pauseClients(true);
         ensemble.clients().forEach(client -> client.ask(List.of(new Call.Sync("/"))));
-        ensemble.await("an answer to every client of a minimal quorum", ensemble::areClientsIdle);
+        long untilNs = ensemble.nowNs() + SimEnsemble.QUIET_LIMIT_NS;
+        ensemble.await(
+                "an answer to every client of a minimal quorum",
+                untilNs + ensemble.drainBacklog(),
+                ensemble::areClientsIdle);
         ensemble.pauseClients(false);
         ensemble.context().faultCounts().count(Fault.BARE_QUORUM);
         faults.restartAll();
@@ -115,6 +119,7 @@ public record QuietPhase(
         }
         Map<SimProcess, Long> elections = elections();
         ensemble.pauseClients(true);
+        fromNs += ensemble.drainBacklog();
         ensemble.await("an answer to every client", fromNs + SimEnsemble.QUIET_LIMIT_NS, ensemble::areClientsIdle);
         boolean changes = options.changesMembers() || options.has(Fault.UPGRADE);
         do {

@@ -5,6 +5,7 @@ import dev.quorate.ensemble.zab.Configuration;
 import dev.quorate.ensemble.zab.Zxid;
 import dev.quorate.sim.check.InvariantViolation;
 import dev.quorate.sim.client.SimClient;
+import dev.quorate.sim.fault.Fault;
 import dev.quorate.sim.member.SimContext;
 import dev.quorate.sim.member.SimMember;
 import dev.quorate.sim.member.SimProcess;
@@ -24,6 +25,8 @@ public record SimEnsemble(SimContext context, List<SimMember> members, List<SimC
     static final long LEADER_LIMIT_NS = 20 * SECOND_NS;
     /** In a quiet phase, all clients must be answered and all members must converge within this time. */
     public static final long QUIET_LIMIT_NS = 60 * SECOND_NS;
+
+    private static final long BACKLOG_STALL_NS = 10 * SECOND_NS;
 
     long nowNs() {
         return context.scheduler().nowNs();
@@ -63,8 +66,33 @@ public record SimEnsemble(SimContext context, List<SimMember> members, List<SimC
         awaitASecondInSync();
     }
 
+    /**
+     * Waits while the paused clients' backlog keeps shrinking, and returns how long. Greedy clients can leave more writes
+     * than a small window and a slow disk complete within any fixed limit. A request that starves is left afterward.
+     */
+    long drainBacklog() {
+        long startNs = nowNs();
+        long shrunkNs = startNs;
+        for (int least = backlog(); least > 0 && nowNs() - shrunkNs < BACKLOG_STALL_NS; ) {
+            runFor(100_000_000);
+            if (backlog() < least) {
+                least = backlog();
+                shrunkNs = nowNs();
+            }
+        }
+        if (shrunkNs - startNs > QUIET_LIMIT_NS) {
+            context.faultCounts().count(Fault.FLOOD, "with a long backlog");
+        }
+        return shrunkNs - startNs;
+    }
+
+    private int backlog() {
+        return clients.stream().mapToInt(SimClient::unansweredRequests).sum();
+    }
+
     void awaitIdleAndConverged() {
-        await("members to converge", () -> hasConverged() && areClientsIdle());
+        long untilNs = nowNs() + QUIET_LIMIT_NS;
+        await("members to converge", untilNs + drainBacklog(), () -> hasConverged() && areClientsIdle());
     }
 
     /** Waits until all members have been in sync with one leader for a second, so they have reported their sessions. */
