@@ -17,6 +17,8 @@ final class HandOver {
     private final boolean toItself;
     private final List<Integer> exceptTo;
     private final long startedMs;
+    /** A voter that still lacks this after a heartbeat lags, whatever fitness it reports. */
+    private final long committedAtStartZxid;
 
     private HandOver(
             Context context, Learners learners, long epoch, boolean toItself, List<Integer> exceptTo, long startedMs) {
@@ -26,6 +28,7 @@ final class HandOver {
         this.toItself = toItself;
         this.exceptTo = exceptTo;
         this.startedMs = startedMs;
+        this.committedAtStartZxid = context.history().committedZxid();
     }
 
     /** Starts a hand-over to another voter that is not in {@code exceptTo}. */
@@ -96,7 +99,7 @@ final class HandOver {
     }
 
     /**
-     * Returns the fittest voter, of equals the furthest ahead, or 0. Links keep their order, so it receives the whole
+     * Returns the fittest voter that does not lag, or 0. Links keep their order, so it receives the whole
      * history before it is named. The first heartbeat interval lets it acknowledge that history before it leaves.
      */
     int earlySuccessor() {
@@ -108,7 +111,8 @@ final class HandOver {
         }
         return learners.all().stream()
                 .filter(this::isEligibleSuccessor)
-                .max(Comparator.<Learner>comparingInt(learner -> -learner.link().handicap())
+                .max(Comparator.comparing((Learner learner) -> learner.ackedZxid() >= committedAtStartZxid)
+                        .thenComparingInt(learner -> -learner.link().handicap())
                         .thenComparingLong(Learner::ackedZxid))
                 .map(Learner::id)
                 .orElse(0);

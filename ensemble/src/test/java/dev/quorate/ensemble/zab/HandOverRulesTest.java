@@ -67,6 +67,22 @@ class HandOverRulesTest {
     }
 
     @Test
+    void leaderWithSlowLinksNamesNoFitVoterThatLags() {
+        Rig rig = leader().join(3, 2)
+                .step(new Event.LearnerHasTree(2))
+                .step(new Event.LearnerHasTree(3))
+                .step(new Event.HandicapReported(3, 2));
+        long round = rig.tickAfter(200).sentTo(3).stream()
+                .filter(Message.Heartbeat.class::isInstance)
+                .mapToLong(sent -> ((Message.Heartbeat) sent).round())
+                .max()
+                .orElseThrow();
+        rig.tickAfter(450).receive(3, new Message.HeartbeatAck(2, round));
+        rig.submit(2).appended(FIRST + 1).receive(3, new Message.Ack(2, FIRST));
+        assertThat(requestHandOver(rig).tickAfter(100).sentTo(3)).contains(new Message.HandOver(2, 3));
+    }
+
+    @Test
     void unfitVoterIsBetterThanNone() {
         Rig rig = leader().join(4, 2).step(new Event.HandicapReported(2, 7));
         assertThat(requestHandOver(rig).sentTo(2)).containsExactly(new Message.HandOver(2, 2));
