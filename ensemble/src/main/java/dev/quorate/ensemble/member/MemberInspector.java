@@ -6,7 +6,6 @@ import dev.quorate.ensemble.member.history.SnapshotTaker;
 import dev.quorate.ensemble.member.port.Clock;
 import dev.quorate.ensemble.member.replica.DigestLog;
 import dev.quorate.ensemble.member.replica.Replica;
-import dev.quorate.ensemble.member.session.SessionExpiry;
 import dev.quorate.ensemble.metrics.ReplicationMetrics;
 import dev.quorate.ensemble.metrics.SessionMetrics;
 import dev.quorate.ensemble.tree.TreeListings;

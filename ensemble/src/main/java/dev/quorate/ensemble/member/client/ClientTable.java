@@ -640,7 +640,7 @@ public final class ClientTable implements ClientListener {
 
     private void close(Client client) {
         if (!client.isClosed()) {
-            client.output().close();
+            client.output().close(clock.monotonicMs());
             remove(client);
         }
     }

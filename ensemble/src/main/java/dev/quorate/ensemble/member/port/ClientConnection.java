@@ -63,6 +63,9 @@ public interface ClientConnection {
     /** Writes the queued output. Called at the end of a batch. */
     void flush();
 
+    /** Drops the output that no {@link #flush} has written. Only {@link #close} may follow. */
+    default void discardOutput() {}
+
     /** Closes the connection after the queued output is written. */
     void close();
 

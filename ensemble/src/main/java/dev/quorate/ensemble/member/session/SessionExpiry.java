@@ -37,6 +37,8 @@ public final class SessionExpiry {
     private final ActivityRelay relay = new ActivityRelay();
     private final ReportCoverage coverage = new ReportCoverage();
     private SessionExpiryTracker sessions;
+    /** Attached, but not reported by their new member. The client may have abandoned that attempt, and be elsewhere. */
+    private final Set<Long> unreportedAttachments = new HashSet<>();
     /** These sessions must not expire: the close would directly follow the attach that tells a client otherwise. */
     private final PendingSessions pendingAttachments = new PendingSessions();
     /** These sessions must not be confirmed: another member may commit the expiry without this leader's knowledge. */
@@ -97,6 +99,9 @@ public final class SessionExpiry {
 
     /** A leader expires sessions only while it hears a quorum, so it is not cut off from its own. Some have no member. */
     private boolean isSilenceConfirmed(long sessionId, long activeMs) {
+        if (unreportedAttachments.contains(sessionId)) {
+            return false;
+        }
         Session session = replica.tree().session(sessionId);
         return session == null
                 || session.owner() == 0
@@ -124,8 +129,14 @@ public final class SessionExpiry {
         pendingExpiries.onApplied();
         switch (outcome) {
             case Outcome.SessionCreated created -> sessions.add(created.sessionId(), created.timeoutMs(), nowMs);
-            case Outcome.SessionAttached attached -> sessions.touch(attached.sessionId(), nowMs);
-            case Outcome.SessionClosed ended -> sessions.remove(ended.sessionId());
+            case Outcome.SessionAttached attached -> {
+                sessions.touch(attached.sessionId(), nowMs);
+                unreportedAttachments.add(attached.sessionId());
+            }
+            case Outcome.SessionClosed ended -> {
+                sessions.remove(ended.sessionId());
+                unreportedAttachments.remove(ended.sessionId());
+            }
             case Outcome.Migrated migrated -> onMigrated(migrated.report().migration(), nowMs);
             default -> {
                 // Other outcomes do not affect sessions.
@@ -141,8 +152,18 @@ public final class SessionExpiry {
         }
     }
 
+    /** Handles the leader's own report of its active sessions. */
     public void touch(long[] sessionIds, long nowMs) {
+        touch(settings.id(), sessionIds, nowMs);
+    }
+
+    private void touch(int member, long[] sessionIds, long nowMs) {
         for (long sessionId : sessionIds) {
+            Session moved =
+                    unreportedAttachments.isEmpty() ? null : replica.tree().session(sessionId);
+            if (moved != null && moved.owner() == member) {
+                unreportedAttachments.remove(sessionId);
+            }
             sessions.touch(sessionId, nowMs);
             silence.onActive(sessionId, nowMs);
             relay.onActive(sessionId, nowMs);
@@ -179,7 +200,7 @@ public final class SessionExpiry {
 
     /** Handles a learner's report of its active sessions. */
     public void onTouch(int peer, long link, MemberMessage.Touch report, long nowMs) {
-        touch(report.sessions(), nowMs);
+        touch(peer, report.sessions(), nowMs);
         silenceReports.addEmptyIfAbsent(peer, link, nowMs);
         coverage.onReport(peer, link);
         reports.add(new Report(peer, link, report, nowMs));

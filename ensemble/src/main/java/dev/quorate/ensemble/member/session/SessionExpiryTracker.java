@@ -24,15 +24,24 @@ final class SessionExpiryTracker {
 
     private static final class Deadline {
         long atMs;
+        /** At least one timeout before {@link #atMs}, which a new leader may have had to put off. */
+        long silentSinceMs;
+
         final int timeoutMs;
         /** The session has timed out and has not been touched since. */
         boolean overdue;
         /** The session expires so much later, unless its client is heard from. */
         long graceMs;
 
-        Deadline(long atMs, int timeoutMs) {
-            this.atMs = atMs;
+        Deadline(int timeoutMs, long nowMs) {
             this.timeoutMs = timeoutMs;
+            restart(nowMs);
+        }
+
+        void restart(long nowMs) {
+            silentSinceMs = nowMs;
+            atMs = nowMs + timeoutMs;
+            overdue = false;
         }
 
         long expiryMs() {
@@ -40,7 +49,7 @@ final class SessionExpiryTracker {
         }
 
         long unconfirmedExpiryMs() {
-            return expiryMs() - timeoutMs + SessionTimes.unconfirmedTimeoutMs(timeoutMs);
+            return silentSinceMs + SessionTimes.unconfirmedTimeoutMs(timeoutMs);
         }
     }
 
@@ -59,7 +68,7 @@ final class SessionExpiryTracker {
 
     /** Starts tracking a session and gives it its full timeout. */
     void add(long sessionId, int timeoutMs, long nowMs) {
-        Deadline deadline = new Deadline(nowMs + timeoutMs, timeoutMs);
+        Deadline deadline = new Deadline(timeoutMs, nowMs);
         if (deadlines.put(sessionId, deadline) == null) {
             checks.add(new Check(deadline.atMs, sessionId));
         }
@@ -81,8 +90,7 @@ final class SessionExpiryTracker {
         Deadline deadline = deadlines.get(sessionId);
         if (deadline != null) {
             deadline.graceMs = 0;
-            deadline.atMs = Math.max(deadline.atMs, nowMs + deadline.timeoutMs);
-            deadline.overdue = false;
+            deadline.restart(Math.max(deadline.silentSinceMs, nowMs));
         }
     }
 
@@ -94,6 +102,7 @@ final class SessionExpiryTracker {
         for (Deadline deadline : deadlines.values()) {
             if (deadline.atMs - nowMs <= SessionTimes.reconnectMs(deadline.timeoutMs)) {
                 deadline.atMs = Math.min(deadline.atMs + byMs, nowMs + deadline.timeoutMs);
+                deadline.silentSinceMs = Math.min(deadline.silentSinceMs + byMs, nowMs);
             }
             deadline.overdue = false;
         }
@@ -101,8 +110,7 @@ final class SessionExpiryTracker {
 
     void renewAll(long nowMs) {
         for (Deadline deadline : deadlines.values()) {
-            deadline.atMs = nowMs + deadline.timeoutMs;
-            deadline.overdue = false;
+            deadline.restart(nowMs);
         }
     }
 
@@ -112,6 +120,7 @@ final class SessionExpiryTracker {
         deadlines.forEach((sessionId, deadline) -> {
             long dueMs = nowMs + deadline.timeoutMs - silentMsOfSession.applyAsLong(sessionId);
             if (!deadline.overdue) {
+                deadline.silentSinceMs = Math.min(deadline.silentSinceMs, dueMs - deadline.timeoutMs);
                 deadline.atMs = Math.min(deadline.atMs, Math.max(dueMs, earliestMs - deadline.graceMs));
             }
             checks.add(new Check(deadline.atMs, sessionId));
@@ -129,13 +138,13 @@ final class SessionExpiryTracker {
             }
             if (deadline.expiryMs() <= nowMs) {
                 if (nowMs < deadline.unconfirmedExpiryMs()
-                        && !confirmation.isGiven(check.sessionId(), deadline.atMs - deadline.timeoutMs)) {
+                        && !confirmation.isGiven(check.sessionId(), deadline.silentSinceMs)) {
                     checks.add(
                             new Check(Math.min(nowMs + recheckMs, deadline.unconfirmedExpiryMs()), check.sessionId()));
                     continue;
                 }
                 expired.add(check.sessionId());
-                deadline.atMs = nowMs + deadline.timeoutMs;
+                deadline.restart(nowMs);
                 deadline.graceMs = 0;
                 deadline.overdue = true;
             }

@@ -143,6 +143,12 @@ final class LoopConnection implements ClientConnection {
         }
     }
 
+    /** The close frees what the flow has counted for it. */
+    @Override
+    public void discardOutput() {
+        queued.clear();
+    }
+
     /** Takes effect at the next {@link #flush}. */
     @Override
     public void close() {

@@ -214,7 +214,7 @@ class ClientLeaseTest extends ClientRig {
     }
 
     @Test
-    void closeIsNotHeld() {
+    void closeIsNotHeldAndReleasesNoOutput() {
         RecordedConnection connection = connect();
         clock.nowMs += TIMEOUT_MS;
         assertThat(isOutputWritten(connection)).containsOnly(false);
@@ -223,6 +223,7 @@ class ClientLeaseTest extends ClientRig {
         clients.tick();
         clients.flush();
         assertThat(connection.closed).isTrue();
+        assertThat(connection.discarded).isTrue();
         assertThat(connection.flushes).isOne();
     }
 

@@ -24,6 +24,7 @@ public final class RecordedConnection implements ClientConnection {
     boolean leavesReserve;
     int credit;
     int flushes;
+    boolean discarded;
     String address = "127.0.0.1";
     List<X509Certificate> certificates = List.of();
 
@@ -92,6 +93,11 @@ public final class RecordedConnection implements ClientConnection {
     @Override
     public void flush() {
         flushes++;
+    }
+
+    @Override
+    public void discardOutput() {
+        discarded = true;
     }
 
     @Override

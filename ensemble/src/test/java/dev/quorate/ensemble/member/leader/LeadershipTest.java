@@ -204,6 +204,7 @@ class LeadershipTest {
         tickBetween(leadership, 0, resumedMs);
         commit(payload(MEMBER, 4, new Command.AttachSession(IMPORTED, ZooKeeperPassword.of(IMPORTED))));
         leadership.onApplied(last, resumedMs);
+        leadership.sessions().touch(new long[] {IMPORTED}, resumedMs);
         assertImportedExpiresAt(leadership, resumedMs, resumedMs + TIMEOUT_MS);
         assertImportedExpiresAt(newLeadership(0), 0, TIMEOUT_MS);
     }
@@ -273,6 +274,7 @@ class LeadershipTest {
 
         commit(attach);
         leadership.onApplied(last, 3L * TIMEOUT_MS);
+        leadership.sessions().touch(new long[] {session.sessionId()}, 3L * TIMEOUT_MS);
         tickBetween(leadership, 3L * TIMEOUT_MS + 500, 4L * TIMEOUT_MS - 500);
         assertThat(commands(leadership)).isEmpty();
         tickBetween(leadership, 4L * TIMEOUT_MS, 4L * TIMEOUT_MS + 2000);
@@ -333,13 +335,17 @@ class LeadershipTest {
 
     /** Returns the time that the session has left after the report. */
     private static long reportSilence(Leadership leadership, int learner, long id, int silentMs) {
+        return reportSilence(leadership, learner, id, silentMs, 61_000);
+    }
+
+    private static long reportSilence(Leadership leadership, int learner, long id, int silentMs, long nowMs) {
         var five = Configuration.initial(Stream.of(1, 2, 3, 4, 5)
                 .map(voter -> new ConfigMember(voter, 7, true, ""))
                 .toList());
         leadership
                 .sessions()
-                .onSilentSessions(learner, 1, 7, List.of(new MemberMessage.Silence(id, silentMs)), five, 61_000);
-        return leadership.sessions().deadlineMs(id).orElseThrow() - 61_000;
+                .onSilentSessions(learner, 1, 7, List.of(new MemberMessage.Silence(id, silentMs)), five, nowMs);
+        return leadership.sessions().deadlineMs(id).orElseThrow() - nowMs;
     }
 
     @Test
@@ -369,6 +375,35 @@ class LeadershipTest {
         reportSilence(leadership, 3, id, 60_000);
         reportSilence(leadership, 4, id, 60_000);
         assertThat(expiryMs(leadership, 61_000, nowMs -> exchange(leadership, 1, nowMs, nowMs)))
+                .isEqualTo(expectedMs);
+    }
+
+    /** Otherwise leaders that change every few seconds would never expire it. */
+    @Test
+    void newLeaderAddsNothingToASilenceThatIsLongEnough() {
+        long id = silentSession();
+        for (long nowMs = 61_000; nowMs <= 131_000; nowMs += 500) {
+            silence.tick(nowMs);
+        }
+        Leadership leadership = newLeadership(131_000);
+        reportSilence(leadership, 3, id, 130_000, 131_000);
+        reportSilence(leadership, 4, id, 130_000, 131_000);
+        assertThat(expiryMs(leadership, 131_000, _ -> {}))
+                .isEqualTo(131_000 + 2L * settings().peerTimeoutMs());
+    }
+
+    /** The client may have abandoned the attempt, and still be connected to a member that is cut off. */
+    @ParameterizedTest
+    @CsvSource({"2, 6000", "3, 8600"})
+    void memberConfirmsSilenceOnlyIfTheSessionHasArrivedThere(int reporter, long expectedMs) {
+        Outcome.SessionCreated session = session();
+        Leadership leadership = newLeadership(0);
+        commit(payload(new Origin(2, 7, 1), 1, new Command.AttachSession(session.sessionId(), session.password())));
+        leadership.onApplied(last, 0);
+        leadership
+                .sessions()
+                .onTouch(reporter, 1, new MemberMessage.Touch(0, false, new long[] {session.sessionId()}), 0);
+        assertThat(expiryMs(leadership, 0, nowMs -> exchange(leadership, 1, nowMs, nowMs)))
                 .isEqualTo(expectedMs);
     }
 

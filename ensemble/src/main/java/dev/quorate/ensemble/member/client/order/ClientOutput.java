@@ -60,8 +60,11 @@ public final class ClientOutput {
         joinBatch();
     }
 
-    /** Closes the connection after the queued output is written. */
-    public void close() {
+    /** Closes the connection after the queued output is written. Held output is dropped: the close might not follow it. */
+    public void close(long nowMs) {
+        if (isHeldAt.test(nowMs)) {
+            connection.discardOutput();
+        }
         connection.close();
         joinBatch();
     }
