@@ -63,6 +63,9 @@ public interface ClientConnection {
     /** Writes the queued output. Called at the end of a batch. */
     void flush();
 
+    /** Ends a batch without writing. The queued output counts toward the limits, but not as a stall of the client. */
+    default void holdOutput() {}
+
     /** Drops the output that no {@link #flush} has written. Only {@link #close} may follow. */
     default void discardOutput() {}
 

@@ -143,6 +143,11 @@ final class LoopConnection implements ClientConnection {
         }
     }
 
+    @Override
+    public void holdOutput() {
+        countQueuedBytes(null);
+    }
+
     /** The close frees what the flow has counted for it. */
     @Override
     public void discardOutput() {

@@ -277,6 +277,16 @@ final class SimClientConnection implements ClientConnection, SimSocket.Link {
     }
 
     @Override
+    public void holdOutput() {
+        socket().hold();
+    }
+
+    @Override
+    public void discardOutput() {
+        socket().discard();
+    }
+
+    @Override
     public void transmit(long bytes, List<Runnable> messages) {
         long slowNs = scheduler.nowNs() < slowUntilNs ? slowReadNs : 0;
         lastToClientNs = Math.max(lastToClientNs, scheduler.nowNs() + delayNs() + slowNs);

@@ -81,6 +81,10 @@ final class SimSocket implements ClientSocket, FlowCheck.Holdings {
     private long sendBufferBytes;
     private long reportedUnsentBytes;
     private long consumedBytes;
+    /** The messages at the end of {@link #outgoing} that the loop has not flushed. */
+    private int unflushed;
+
+    private boolean isHeld;
     private boolean moved;
     private int backlog;
     private int unanswered;
@@ -150,7 +154,7 @@ final class SimSocket implements ClientSocket, FlowCheck.Holdings {
     private List<ClientRequest> poll(int replies) {
         unanswered -= replies;
         reportSendBuffer();
-        List<ClientRequest> admitted = flow.poll(replies, outgoing.size(), !outgoing.isEmpty());
+        List<ClientRequest> admitted = flow.poll(replies, writableMessages(), writableMessages() > 0);
         backlog -= admitted.size();
         unanswered += admitted.size();
         for (ClientRequest each : admitted) {
@@ -173,7 +177,7 @@ final class SimSocket implements ClientSocket, FlowCheck.Holdings {
     }
 
     private boolean isBackedUp() {
-        return !outgoing.isEmpty() || reportedUnsentBytes > 0;
+        return writableMessages() > 0 || reportedUnsentBytes > 0;
     }
 
     private void reportSendBuffer() {
@@ -198,6 +202,7 @@ final class SimSocket implements ClientSocket, FlowCheck.Holdings {
     /** Queues a reply until {@link #flush}. */
     void queue(long bytes, boolean answersPing, Runnable delivery) {
         unansweredPings -= answersPing ? 1 : 0;
+        unflushed++;
         outgoing.add(new Outgoing(bytes, null, delivery));
         largestMessageBytes = Math.max(largestMessageBytes, bytes);
         outgoingBytes += bytes;
@@ -209,6 +214,7 @@ final class SimSocket implements ClientSocket, FlowCheck.Holdings {
 
     void queue(WatchEvent event, Runnable delivery) {
         int bytes = ConnectionFlow.sizeOf(event);
+        unflushed++;
         outgoing.add(new Outgoing(bytes, event, delivery));
         events.add(event);
         largestMessageBytes = Math.max(largestMessageBytes, bytes);
@@ -221,6 +227,30 @@ final class SimSocket implements ClientSocket, FlowCheck.Holdings {
 
     /** Ends the loop's batch. */
     void flush(int replies) {
+        isHeld = false;
+        writeAndPoll(replies);
+    }
+
+    void hold() {
+        isHeld = true;
+        countQueued();
+    }
+
+    /** The client gets none of the messages that are not flushed. */
+    void discard() {
+        Deque<Outgoing> dropped = new ArrayDeque<>();
+        while (dropped.size() < unflushed) {
+            dropped.push(outgoing.removeLast());
+        }
+        dropped.forEach(each -> outgoing.add(new Outgoing(each.bytes, each.event, () -> {})));
+    }
+
+    private int writableMessages() {
+        return outgoing.size() - (isHeld ? unflushed : 0);
+    }
+
+    private void writeAndPoll(int replies) {
+        unflushed = isHeld ? unflushed : 0;
         countQueued();
         write();
         inTransit = concat(inTransit, poll(replies));
@@ -242,14 +272,14 @@ final class SimSocket implements ClientSocket, FlowCheck.Holdings {
         consumedBytes += bytes;
         if (isBackedUp()) {
             moved |= bytes > 0;
-            process.post("writable", bytes, null, () -> flush(0));
+            process.post("writable", bytes, null, () -> writeAndPoll(0));
         }
     }
 
     private void write() {
         long before = sendBufferBytes;
         List<Runnable> complete = new ArrayList<>();
-        while (!closed && !outgoing.isEmpty() && sendBufferBytes < sizes.sendBytes()) {
+        while (!closed && writableMessages() > 0 && sendBufferBytes < sizes.sendBytes()) {
             Outgoing next = outgoing.element();
             if (acceptedBytes == 0 && flow.sendLimitBytes() > 0 && unsentBytes() > 0) {
                 break;

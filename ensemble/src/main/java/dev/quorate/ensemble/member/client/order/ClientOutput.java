@@ -21,6 +21,7 @@ public final class ClientOutput {
             int held = 0;
             for (ClientOutput output : outputs) {
                 if (output.isHeldAt.test(nowMs)) {
+                    output.connection.holdOutput();
                     outputs.set(held++, output);
                 } else {
                     output.flush();
