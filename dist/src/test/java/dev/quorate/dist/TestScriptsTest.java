@@ -91,6 +91,11 @@ class TestScriptsTest {
         assertThat(summary.output())
                 .containsPattern("one +FAILED +\\d+ s on \\S+, then passed")
                 .endsWith("1 of 3 parts passed at the first try. Last results: 2 passed, 1 slow, 0 failed\n");
+        assertThat(shell.run("ls .ci/results")).contains("two-1-interrupted");
+        assertThat(shell.attempt("INTERRUPTS=two .ci/run-parts --fresh one two three")
+                        .output())
+                .endsWith("To resume, run: .ci/run-parts two three\n");
+        assertThat(shell.attempt(".ci/run-parts 'one\ntwo'").exitCode()).isEqualTo(2);
         assertThat(shell.attempt(".ci/run-parts --fresh four").exitCode()).isEqualTo(2);
         assertThat(shell.run(".ci/run-parts --fresh")).contains("3 of 3 parts passed at the first try");
     }

@@ -93,7 +93,9 @@ final class FixedScenarios {
             case "large-packets-dropped" -> Scenario.of(3, 0, List.of(), new LargePacketRounds(14));
             case "cut-off-leader" -> cutOffInTwoSteps(0);
             case "cut-off-follower" -> cutOffInTwoSteps(1);
-            default -> throw new IllegalArgumentException("No scenario is named " + name);
+            default ->
+                throw new IllegalArgumentException(
+                        "No scenario is named " + name + ". docs/internals/rig.md lists them");
         };
     }
 

@@ -46,7 +46,7 @@ final class RigOptions {
     @Option(
             names = "--mixed-with",
             paramLabel = "DIR",
-            description = "Run every other member from this build, and check the history instead of comparing.")
+            description = "Run every other member from DIR, and check the history instead of comparing.")
     @Nullable
     Path mixedWith;
 
@@ -69,7 +69,10 @@ final class RigOptions {
     @Nullable
     Path folder;
 
-    @Option(names = "--help", usageHelp = true, description = "Print this text.")
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "Print this text.")
     boolean help;
 
     /** Throws if the arguments are wrong. */
@@ -97,6 +100,9 @@ final class RigOptions {
                 continue;
             }
             long last = Long.parseLong(seeds.group(seeds.group(3) == null ? 2 : 3));
+            if (last < Long.parseLong(seeds.group(2))) {
+                throw new IllegalArgumentException("The range " + name + " ends before it starts");
+            }
             for (long seed = Long.parseLong(seeds.group(2)); seed <= last; seed++) {
                 var drawn = new DrawnScenario(seed);
                 scenarios.put(
@@ -132,7 +138,7 @@ final class RigOptions {
 
     private static String classPath(Path build) {
         Path module = build.toAbsolutePath().resolve("ensemble");
-        boolean isCheckout = Files.exists(module.resolve("target"));
+        boolean isCheckout = Files.exists(module.resolve("pom.xml"));
         Path jars = isCheckout ? module.resolve("target/lib") : module;
         if (!Files.isDirectory(jars)) {
             throw new IllegalArgumentException(build + " is neither a built checkout nor a release: it lacks " + jars);
