@@ -13,6 +13,7 @@ import dev.quorate.sim.kernel.Scheduler;
 import dev.quorate.sim.kernel.SimRandom;
 import dev.quorate.sim.kernel.Trace;
 import dev.quorate.sim.member.EnsembleSettings;
+import dev.quorate.sim.member.SimBuilds;
 import dev.quorate.sim.member.SimContext;
 import dev.quorate.sim.member.SimMember;
 import dev.quorate.sim.network.NetworkOptions;
@@ -24,16 +25,16 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.BeforeEach;
 
 /** Starts three simulated members without faults or clients. */
-abstract class ThreeMembersTestBase {
+public abstract class ThreeMembersTestBase {
     static final long MS_NS = 1_000_000;
     static final int TICK_MS = 10;
 
-    final Scheduler scheduler = new Scheduler();
-    final SimRandom random = new SimRandom(1);
-    final List<SimMember> members = new ArrayList<>();
-    final SimContext context;
+    protected final Scheduler scheduler = new Scheduler();
+    protected final SimRandom random = new SimRandom(1);
+    protected final List<SimMember> members = new ArrayList<>();
+    protected final SimContext context;
 
-    ThreeMembersTestBase(int peerTimeoutMs) {
+    protected ThreeMembersTestBase(int peerTimeoutMs) {
         var settings = new EnsembleSettings(
                 3,
                 0,
@@ -64,6 +65,7 @@ abstract class ThreeMembersTestBase {
         for (int id = 1; id <= 3; id++) {
             var member =
                     new SimMember(context, id, random.split(), new DiskOptions(1_000_000, 1_000, 0, true, false, true));
+            member.install(initialBuild());
             members.add(member);
         }
         members.forEach(SimMember::start);
@@ -71,22 +73,26 @@ abstract class ThreeMembersTestBase {
         pass(3_000);
     }
 
-    SimMember member(RoleName role) {
+    protected int initialBuild() {
+        return SimBuilds.NEWEST;
+    }
+
+    protected SimMember member(RoleName role) {
         return members.stream()
                 .filter(member -> status(member).peer().role() == role)
                 .findFirst()
                 .orElseThrow();
     }
 
-    static Status status(SimMember member) {
+    protected static Status status(SimMember member) {
         return Objects.requireNonNull(member.process()).status();
     }
 
-    void pass(long ms) {
+    protected void pass(long ms) {
         scheduler.runUntil(scheduler.nowNs() + ms * MS_NS);
     }
 
-    int msUntil(BooleanSupplier condition) {
+    protected int msUntil(BooleanSupplier condition) {
         int ms = 0;
         for (; !condition.getAsBoolean(); ms++) {
             assertThat(ms).isLessThan(60_000);

@@ -115,7 +115,7 @@ public final class SessionCheck {
                         .formatted(timeout, session, (nowNs - pinged) / 1e6));
     }
 
-    static Txn decode(Entry entry) {
+    public static Txn decode(Entry entry) {
         try {
             return TxnCodec.decode(entry.payload());
         } catch (MalformedPacketException malformed) {

@@ -1,5 +1,6 @@
 package dev.quorate.sim.inject;
 
+import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.ErrorCode;
 import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.ensemble.wire.MalformedPacketException;
@@ -8,6 +9,7 @@ import dev.quorate.ensemble.zab.ConfigMember;
 import dev.quorate.ensemble.zab.Configuration;
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.sim.check.InvariantViolation;
+import dev.quorate.sim.check.SessionCheck;
 import dev.quorate.sim.kernel.SimRandom;
 import dev.quorate.sim.member.SimBuilds;
 import dev.quorate.sim.member.SimMember;
@@ -102,19 +104,38 @@ public final class UpgradeFaults {
         return Math.clamp(level + 1, SimBuilds.OLDEST + 1, SimBuilds.NEWEST);
     }
 
-    /** Requests the next feature level, which must succeed if and only if all members support it. */
     void checkRaise(SimEnsemble ensemble) {
+        if (raising) {
+            raiseAndCheck(ensemble);
+        }
+    }
+
+    /** Requests the next feature level, which must succeed if and only if all members support it. */
+    void raiseAndCheck(SimEnsemble ensemble) {
         SimMember leader = ensemble.leader();
         Configuration before = ensemble.context().invariants().configuration();
-        if (!raising || leader == null || before == null || members.stream().anyMatch(SimMember::isExcluded)) {
+        if (leader == null || before == null || members.stream().anyMatch(SimMember::isExcluded)) {
             return;
         }
         List<Outcome> answers = new ArrayList<>();
         int requested = nextLevel();
+        int committedBefore = ensemble.context().invariants().committed().size();
         leader.raiseLevel(requested, answers::add);
         ensemble.await("the answer to a feature level request", () -> !answers.isEmpty());
-        checkAnswer(before, requested, answers.getFirst());
+        // A server that has only now rejoined may still have held a request from the fault phase.
+        boolean wasAlone = ensemble.context().invariants().committed().stream()
+                        .skip(committedBefore)
+                        .map(entry -> SessionCheck.decode(entry).command())
+                        .filter(command -> command instanceof Command.RaiseLevel || command instanceof Command.Reconfig)
+                        .count()
+                <= 1;
+        if (wasAlone) {
+            checkAnswer(before, requested, answers.getFirst());
+        }
         ensemble.await("members to converge", ensemble::hasConverged);
+        if (!wasAlone) {
+            checkRaise(ensemble);
+        }
     }
 
     private void checkAnswer(Configuration before, int requested, Outcome outcome) {
