@@ -43,7 +43,7 @@ class FitSuccessorTest extends ThreeMembersTestBase {
         }
         pass(15_000);
         for (int i = 0; i < 12; i++) {
-            pass(17 * i);
+            pass(17L * i);
             assertThat(handOver()).isNotSameAs(sick);
         }
     }

@@ -24,7 +24,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.LongConsumer;
 
 /**
  * The state of an activated leader for one epoch. It orders writes for proposal, expires sessions, deletes empty
@@ -41,7 +40,6 @@ public final class Leadership {
     private final Replica replica;
     private final OriginSequencer orderer;
     private final SessionExpiry sessions;
-    private final LongConsumer closeSession = sessionId -> order(new Command.CloseSession(sessionId, true));
     private final SortedMap<Long, SyncRoute> syncs = new TreeMap<>();
     private List<Payload> submissions = new ArrayList<>();
     private long lastSyncToken;
@@ -138,7 +136,7 @@ public final class Leadership {
 
     /** Removes and returns the next batch to propose, which may be empty. */
     public List<Payload> takeSubmissions() {
-        sessions.takeExpired(closeSession);
+        sessions.takeExpired(sessionId -> order(new Command.CloseSession(sessionId, true)));
         int count = 0;
         for (long bytes = 0; count < submissions.size(); count++) {
             bytes += submissions.get(count).size();
