@@ -42,8 +42,8 @@ class InterruptedBuildTest {
                 folder, Map.of("JAVA_HOME", folder + "/jdk", "PATH", folder + "/jdk/bin:" + System.getenv("PATH")));
         shell.run("""
                 cp -R "$CHECKOUT/bin" .
-                mkdir -p jdk/bin ensemble/src/test/fuzz ensemble/src/test/java
-                touch pom.xml ensemble/src/test/fuzz/LogFuzzer.txt
+                mkdir -p cli jdk/bin ensemble/src/test/fuzz ensemble/src/test/java
+                touch pom.xml cli/pom.xml ensemble/src/test/fuzz/LogFuzzer.txt
                 echo 'JAVA_VERSION="25"' >jdk/release
                 for tool in java unshare ip ss tc cc python3 go cargo; do echo '#!/bin/sh' >jdk/bin/$tool; done
                 chmod +x jdk/bin/*""");
