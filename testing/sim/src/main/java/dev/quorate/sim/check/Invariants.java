@@ -166,6 +166,7 @@ public final class Invariants {
                 }
                 checkOnQuorum(member, entry.zxid());
                 recovery.onCommit(entry.zxid(), view.epoch());
+                leaderReads.onCommit(view.epoch());
             }
         }
         if (status.tree().appliedZxid() != process.appliedZxid) {

@@ -17,7 +17,8 @@ import java.util.function.Supplier;
 
 /**
  * Checks that a read on the leader shows everything of its epoch that any member had committed when the read arrived.
- * The rule holds if the leader keeps its quorum until it answers, and answers within a peer timeout.
+ * The rule holds if the leader keeps its quorum until it answers, and answers within a peer timeout. A deposed leader
+ * cannot know that its successor has committed its last proposals.
  *
  * <p>The leader may answer from an older tree if that makes no difference. The check therefore compares the answer
  * with that of its own tree, which has all committed transactions.
@@ -37,6 +38,8 @@ public final class LeaderReadCheck {
     private final List<Read> open = new ArrayList<>();
     private int applied;
     private int checked;
+    /** The epoch in which the last transaction was committed, which may be later than that of its zxid. */
+    private long newestCommitEpoch;
 
     /** @param committed a live view of the committed transactions */
     LeaderReadCheck(List<Entry> committed) {
@@ -48,11 +51,16 @@ public final class LeaderReadCheck {
         return checked;
     }
 
+    void onCommit(long epoch) {
+        newestCommitEpoch = epoch;
+    }
+
     /** Records a read that a member is about to receive. */
     public void onRead(Status status, Object connection, int xid, Request.ReadOp read, int peerTimeoutMs) {
         long zxid = committed.isEmpty() ? Zxid.NONE : committed.getLast().zxid();
         if (!leads(status)
                 || Zxid.epoch(zxid) != status.peer().epoch()
+                || newestCommitEpoch > status.peer().epoch()
                 || zxid <= status.tree().appliedZxid()) {
             return;
         }
