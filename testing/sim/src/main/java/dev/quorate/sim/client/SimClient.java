@@ -146,6 +146,15 @@ public final class SimClient implements SimClientConnection.Inbound {
         return established && connection != null ? connection.process() : null;
     }
 
+    /** Whether it has a connection to this process, even one that waits in its handshake. */
+    public boolean isAt(SimProcess process) {
+        return connection != null && connection.process() == process;
+    }
+
+    public long heardNs() {
+        return heardNs;
+    }
+
     /** Starts with a session that it opened on another system. */
     public void adoptSession(long id, byte[] itsPassword, long lastZxidSeen) {
         history.onImported(id);

@@ -8,6 +8,7 @@ import dev.quorate.sim.kernel.SimRandom;
 import dev.quorate.sim.member.SimContext;
 import dev.quorate.sim.member.SimMember;
 import dev.quorate.sim.member.SimProcess;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -30,7 +31,7 @@ public final class CutOffScenario {
     /** The last activity before the cut may be unconfirmed for this long. */
     private static final int CONFIRMATION_MS = 500;
 
-    private record Watched(SimClient client, long session, SimProcess process, int dropped) {}
+    private record Watched(SimClient client, long session, SimProcess process, int dropped, long heardNs) {}
 
     private final SimContext context;
     private final Scheduler scheduler;
@@ -58,7 +59,8 @@ public final class CutOffScenario {
         scheduler.runUntil(scheduler.nowNs() + random.between(timeoutMs / 2, timeoutMs) * MS);
         List<Watched> watched = clients.stream()
                 .flatMap(client -> Stream.ofNullable(client.servedBy())
-                        .map(process -> new Watched(client, client.session(), process, client.dropped())))
+                        .map(process ->
+                                new Watched(client, client.session(), process, client.dropped(), client.heardNs())))
                 .toList();
         List<SimMember> victims = ensemble().stream()
                 .filter(member -> member.isLeader() == cutsLeader)
@@ -95,9 +97,12 @@ public final class CutOffScenario {
     private void observe(SimMember victim, List<Watched> watched) {
         long cutNs = scheduler.nowNs();
         long lastUnsettledNs = cutNs;
+        List<Watched> leaving = new ArrayList<>(watched);
+        leaving.removeIf(each -> each.process.id() != victim.id() || victim.isLeader() || timeoutMs < SAFE_TIMEOUT_MS);
         while (scheduler.nowNs() < cutNs + (timeoutMs + ELECTION_MS) * MS) {
             scheduler.runUntil(scheduler.nowNs() + STEP_NS);
             watched.forEach(each -> checkSession(each, victim));
+            leaving.removeIf(this::checkLeftWhenDue);
             List<SimMember> others =
                     ensemble().stream().filter(member -> !member.equals(victim)).toList();
             if (!others.stream().allMatch(SimMember::isInSync)
@@ -114,6 +119,16 @@ public final class CutOffScenario {
                                 .formatted(electionMs, timeoutMs, each.process.id()));
             }
         }
+    }
+
+    /** A leader before release 0.7.0 waits only for the timeout. Returns whether the check was due. */
+    private boolean checkLeftWhenDue(Watched each) {
+        boolean isDue = scheduler.nowNs() > each.heardNs + timeoutMs * MS * 9 / 10;
+        InvariantViolation.unless(
+                !isDue || !each.client.isAt(each.process),
+                () -> "The cut-off member %d left a client (timeout %d ms) no time to move"
+                        .formatted(each.process.id(), timeoutMs));
+        return isDue;
     }
 
     private void checkSession(Watched each, SimMember victim) {
