@@ -3,7 +3,7 @@ package dev.quorate.ensemble.member.session;
 import dev.quorate.ensemble.member.port.MemberSettings;
 
 /**
- * Every time that decides what happens to a session. {@code timeoutMs} is the session's timeout. The peer timeout and
+ * The times that decide what happens to a session. {@code timeoutMs} is the session's timeout. The peer timeout and
  * the link timeout are those of the protocol.
  *
  * <p>Invariant: a session expires at least {@link #giveUpMs} after the last packet that a member may have sent to it

@@ -67,8 +67,8 @@ public record SimEnsemble(SimContext context, List<SimMember> members, List<SimC
     }
 
     /**
-     * Waits while the paused clients' backlog keeps shrinking, and returns how long. Greedy clients can leave more writes
-     * than a small window and a slow disk complete within any fixed limit. A request that starves is left afterward.
+     * Waits while the paused clients' backlog keeps shrinking, and returns how long. Greedy clients can leave more
+     * than a slow disk or a tenant's rate completes within the fixed limit. A request that starves is left afterward.
      */
     long drainBacklog() {
         long startNs = nowNs();
