@@ -8,7 +8,6 @@ import dev.quorate.sim.kernel.SimRandom;
 import dev.quorate.sim.member.SimContext;
 import dev.quorate.sim.member.SimMember;
 import dev.quorate.sim.member.SimProcess;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -97,12 +96,15 @@ public final class CutOffScenario {
     private void observe(SimMember victim, List<Watched> watched) {
         long cutNs = scheduler.nowNs();
         long lastUnsettledNs = cutNs;
-        List<Watched> leaving = new ArrayList<>(watched);
-        leaving.removeIf(each -> each.process.id() != victim.id() || victim.isLeader() || timeoutMs < SAFE_TIMEOUT_MS);
+        boolean cutsLeader = victim.isLeader();
         while (scheduler.nowNs() < cutNs + (timeoutMs + ELECTION_MS) * MS) {
             scheduler.runUntil(scheduler.nowNs() + STEP_NS);
             watched.forEach(each -> checkSession(each, victim));
-            leaving.removeIf(this::checkLeftWhenDue);
+            if (!cutsLeader && timeoutMs >= SAFE_TIMEOUT_MS) {
+                watched.stream()
+                        .filter(each -> each.process.id() == victim.id())
+                        .forEach(this::checkLeftInTime);
+            }
             List<SimMember> others =
                     ensemble().stream().filter(member -> !member.equals(victim)).toList();
             if (!others.stream().allMatch(SimMember::isInSync)
@@ -121,14 +123,14 @@ public final class CutOffScenario {
         }
     }
 
-    /** A leader before release 0.7.0 waits only for the timeout. Returns whether the check was due. */
-    private boolean checkLeftWhenDue(Watched each) {
-        boolean isDue = scheduler.nowNs() > each.heardNs + timeoutMs * MS * 9 / 10;
+    /** A leader before release 0.7.0 waits only for the timeout. */
+    private void checkLeftInTime(Watched each) {
+        long overdueNs = scheduler.nowNs() - each.heardNs - timeoutMs * MS * 9 / 10;
+        boolean isDue = overdueNs > 0 && overdueNs <= STEP_NS;
         InvariantViolation.unless(
                 !isDue || !each.client.isAt(each.process),
                 () -> "The cut-off member %d left a client (timeout %d ms) no time to move"
                         .formatted(each.process.id(), timeoutMs));
-        return isDue;
     }
 
     private void checkSession(Watched each, SimMember victim) {
