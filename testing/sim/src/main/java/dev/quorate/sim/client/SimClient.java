@@ -63,7 +63,7 @@ public final class SimClient implements SimClientConnection.Inbound {
 
     private boolean skipsNextPing;
     private Consumer<String> onWritten = path -> {};
-    private int dropped;
+    private final List<Integer> droppedBy = new ArrayList<>();
     private int evictions;
     private int connections;
 
@@ -310,7 +310,12 @@ public final class SimClient implements SimClientConnection.Inbound {
      * because the simulation does not wait for them to be in sync.
      */
     public int dropped() {
-        return dropped;
+        return droppedBy.size();
+    }
+
+    /** Returns the ids of the members that have closed the connection since {@link #dropped} had this value. */
+    public List<Integer> droppedBySince(int dropped) {
+        return List.copyOf(droppedBy.subList(dropped, droppedBy.size()));
     }
 
     private void cut() {
@@ -563,9 +568,9 @@ public final class SimClient implements SimClientConnection.Inbound {
             if (from.wasEvicted()) {
                 evictions++;
             } else if (from.closedByMember() && sessionId != 0) {
-                dropped += members.stream().anyMatch(member -> member.process() == from.process() && member.isMember())
-                        ? 1
-                        : 0;
+                if (members.stream().anyMatch(member -> member.process() == from.process() && member.isMember())) {
+                    droppedBy.add(from.process().id());
+                }
                 context.trace()
                         .event(
                                 context.scheduler().nowNs(),

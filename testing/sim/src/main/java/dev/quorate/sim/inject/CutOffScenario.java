@@ -115,8 +115,11 @@ public final class CutOffScenario {
         long electionMs = (lastUnsettledNs - cutNs) / MS;
         if (electionMs < Math.min(ELECTION_MS, timeoutMs / 2) - CONFIRMATION_MS) {
             for (Watched each : watched) {
+                // A client that flow control has evicted may try the cut-off member next, which must refuse it.
                 InvariantViolation.unless(
-                        each.process.id() == victim.id() || each.client.dropped() == each.dropped,
+                        each.process.id() == victim.id()
+                                || each.client.droppedBySince(each.dropped).stream()
+                                        .allMatch(id -> id == victim.id()),
                         () -> "An election of %d ms disconnected a client (timeout %d ms) of member %d"
                                 .formatted(electionMs, timeoutMs, each.process.id()));
             }
