@@ -9,6 +9,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,14 +20,36 @@ final class ByteReader {
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
+    // The heap of decoded objects, with compressed pointers. Each includes a reference to it.
+    private static final int STRING_BYTES = 52;
+    private static final int VIEW_BYTES = 24;
+    private static final int ACL_ENTRY_BYTES = 52;
+    private static final int LIST_BYTES = 48;
+
     private final byte[] array;
     private final int end;
     private int at;
+    private long objectBytes;
+    private boolean isArrayShared;
 
     ByteReader(byte[] array, int from, int end) {
         this.array = array;
         this.at = from;
         this.end = end;
+    }
+
+    /** Returns about how much heap all that was read keeps alive. */
+    long heapBytes() {
+        return objectBytes + (isArrayShared ? array.length : 0);
+    }
+
+    /** Adds objects that the caller has made to {@link #heapBytes}. */
+    void countObjects(int bytes) {
+        objectBytes += bytes;
+    }
+
+    int position() {
+        return at;
     }
 
     int remaining() {
@@ -71,30 +94,60 @@ final class ByteReader {
     private Bytes slice(int length) throws MalformedPacketException {
         require(length, "a buffer");
         at += length;
+        objectBytes += VIEW_BYTES;
+        isArrayShared = true;
         return new Bytes(array, at - length, length);
     }
 
     String readString() throws MalformedPacketException {
+        return text(readInt());
+    }
+
+    private String text(int length) throws MalformedPacketException {
+        require(length, "a string");
+        at += length;
+        return counted(new String(array, at - length, length, StandardCharsets.UTF_8), length);
+    }
+
+    /** One character outside Latin-1, or one invalid byte, makes all characters take two bytes. */
+    private String counted(String text, int encodedBytes) {
+        boolean isAscii = text.length() == encodedBytes && text.indexOf('\uFFFD') < 0;
+        objectBytes += STRING_BYTES + (isAscii ? 1L : 2L) * text.length();
+        return text;
+    }
+
+    void skipString() throws MalformedPacketException {
         int length = readInt();
         require(length, "a string");
         at += length;
-        return new String(array, at - length, length, StandardCharsets.UTF_8);
+    }
+
+    /** Returns a view of the elements at these positions, which the caller has checked. It keeps the array alive. */
+    <T> List<T> listAt(int[] positions, EncodedList.Decoder<T> decoder) {
+        objectBytes += LIST_BYTES + (long) Integer.BYTES * positions.length;
+        isArrayShared = true;
+        return new EncodedList<>(array, positions, decoder);
     }
 
     /** Reads a string, mapping null to the empty string. */
     String readNullableString() throws MalformedPacketException {
-        Bytes bytes = readNullableBytes();
-        return bytes == null ? "" : bytes.text();
+        return Objects.requireNonNullElse(readStringOrNull(), "");
     }
 
-    /** Reads a list of strings, mapping null to the empty list. */
+    @Nullable
+    String readStringOrNull() throws MalformedPacketException {
+        int length = readInt();
+        return length == -1 ? null : text(length);
+    }
+
+    /** Returns a view of a list of strings, mapping null to the empty list. */
     List<String> readStrings() throws MalformedPacketException {
-        int count = readCountOrNone(4);
-        List<String> strings = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            strings.add(readString());
+        int[] positions = new int[readCountOrNone(4)];
+        for (int i = 0; i < positions.length; i++) {
+            positions[i] = at;
+            skipString();
         }
-        return strings;
+        return listAt(positions, ByteReader::readString);
     }
 
     /**
@@ -133,6 +186,7 @@ final class ByteReader {
     }
 
     private List<Acl> readAcl(int count) throws MalformedPacketException {
+        objectBytes += LIST_BYTES + (long) ACL_ENTRY_BYTES * count;
         List<Acl> acl = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             acl.add(new Acl(readInt(), readIdentity()));

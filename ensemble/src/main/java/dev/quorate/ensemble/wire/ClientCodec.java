@@ -25,8 +25,12 @@ public final class ClientCodec {
 
     private ClientCodec() {}
 
-    /** A request and its client-assigned xid, which the reply echoes. */
-    public record Packet(int xid, Request request) {}
+    /**
+     * A request and its client-assigned xid, which the reply echoes.
+     *
+     * @param heapBytes what the request holds while it waits, and at least its size on the wire
+     */
+    public record Packet(int xid, Request request, int heapBytes) {}
 
     /**
      * Decodes the first packet of a connection.
@@ -84,7 +88,8 @@ public final class ClientCodec {
         var in = new ByteReader(packet, 0, packet.length);
         int xid = in.readInt();
         int opcode = in.readInt();
-        return new Packet(xid, RequestReader.read(opcode, in, maxReads));
+        Request request = RequestReader.read(opcode, in, maxReads);
+        return new Packet(xid, request, Math.clamp(in.heapBytes(), packet.length, Integer.MAX_VALUE));
     }
 
     public static boolean isMultiRead(int opcode) {

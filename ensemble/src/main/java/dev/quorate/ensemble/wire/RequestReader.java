@@ -11,12 +11,19 @@ import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.ensemble.tree.model.Request.ReplyShape;
 import dev.quorate.ensemble.tree.model.WatcherType;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Decodes the bodies of client requests. Trailing bytes are ignored, as in ZooKeeper. */
 final class RequestReader {
+    /** The header, an empty path and the watch flag. */
+    private static final int MIN_READ_BYTES = 9 + 4 + 1;
+
+    /** The heap of an operation of a multi, without its path, data and ACL. */
+    private static final int OPERATION_BYTES = 56;
+
     private RequestReader() {}
 
     static Request read(int opcode, ByteReader in, int maxReads) {
@@ -46,17 +53,15 @@ final class RequestReader {
             case OpCode.RECONFIG ->
                 new Request.Write(
                         new Command.Reconfig(
-                                in.readNullableString(),
-                                in.readNullableString(),
-                                text(in.readNullableBytes()),
-                                in.readLong()),
+                                in.readNullableString(), in.readNullableString(), in.readStringOrNull(), in.readLong()),
                         ReplyShape.PLAIN);
             case OpCode.MULTI -> multi(in);
             case OpCode.EXISTS -> new Request.Exists(in.readString(), in.readBoolean());
             case OpCode.GET_DATA -> new Request.GetData(in.readString(), in.readBoolean());
             case OpCode.GET_CHILDREN -> new Request.GetChildren(in.readString(), in.readBoolean(), false);
             case OpCode.GET_CHILDREN2 -> new Request.GetChildren(in.readString(), in.readBoolean(), true);
-            case OpCode.FILTERED_LIST -> filteredList(in);
+            case OpCode.FILTERED_LIST ->
+                new Request.GetChildren(in.readString(), in.readBoolean(), true, childFilter(in));
             case OpCode.GET_ACL -> new Request.GetAcl(in.readString());
             case OpCode.SYNC -> new Request.Sync(in.readString());
             case OpCode.PING -> new Request.Ping();
@@ -84,52 +89,62 @@ final class RequestReader {
         };
     }
 
-    private static @Nullable String text(@Nullable Bytes bytes) {
-        return bytes == null ? null : bytes.text();
-    }
-
     private static Request multi(ByteReader in) throws MalformedPacketException {
         List<Command.Op> ops = new ArrayList<>();
         List<ReplyShape> shapes = new ArrayList<>();
         for (int opcode = multiHeader(in); opcode != OpCode.ERROR; opcode = multiHeader(in)) {
             ops.add(op(opcode, in));
             shapes.add(shape(opcode));
+            in.countObjects(OPERATION_BYTES);
         }
         return new Request.WriteMulti(new Command.Multi(ops), shapes);
     }
 
     private static Request multiRead(ByteReader in, int maxReads) throws MalformedPacketException {
-        List<Request.ReadOp> ops = new ArrayList<>();
+        int[] positions = new int[Math.min(in.remaining() / MIN_READ_BYTES, maxReads)];
+        int count = 0;
         boolean keeperDialect = false;
-        for (int opcode = multiHeader(in); opcode != OpCode.ERROR; opcode = multiHeader(in)) {
-            if (ops.size() == maxReads) {
+        int position = in.position();
+        for (int opcode = skipRead(in); opcode != OpCode.ERROR; opcode = skipRead(in)) {
+            if (count == maxReads) {
                 throw new MultiReadTooLargeException(maxReads + " operations");
             }
             keeperDialect |= opcode == OpCode.EXISTS || opcode == OpCode.FILTERED_LIST;
-            ops.add(
-                    switch (opcode) {
-                        case OpCode.GET_DATA -> new Request.GetData(in.readString(), in.readBoolean());
-                        case OpCode.GET_CHILDREN -> new Request.GetChildren(in.readString(), in.readBoolean(), false);
-                        case OpCode.EXISTS -> new Request.Exists(in.readString(), in.readBoolean());
-                        case OpCode.FILTERED_LIST -> filteredList(in);
-                        default ->
-                            throw new MalformedPacketException("Opcode " + opcode + " is not allowed in a multiRead");
-                    });
+            positions[count++] = position;
+            position = in.position();
         }
-        return new Request.MultiRead(ops, keeperDialect);
+        return new Request.MultiRead(in.listAt(Arrays.copyOf(positions, count), RequestReader::readOp), keeperDialect);
     }
 
-    private static Request.GetChildren filteredList(ByteReader in) throws MalformedPacketException {
-        String path = in.readString();
-        boolean watch = in.readBoolean();
+    /** Checks one operation of a multiRead. Returns its opcode, or ERROR after the last operation. */
+    private static int skipRead(ByteReader in) throws MalformedPacketException {
+        int opcode = multiHeader(in);
+        switch (opcode) {
+            case OpCode.ERROR -> {}
+            case OpCode.GET_DATA, OpCode.GET_CHILDREN, OpCode.EXISTS, OpCode.FILTERED_LIST -> {
+                in.skipString();
+                in.readBoolean();
+                if (opcode == OpCode.FILTERED_LIST) {
+                    childFilter(in);
+                }
+            }
+            default -> throw new MalformedPacketException("Opcode " + opcode + " is not allowed in a multiRead");
+        }
+        return opcode;
+    }
+
+    private static Request.ReadOp readOp(ByteReader in) throws MalformedPacketException {
+        return (Request.ReadOp) body(multiHeader(in), in);
+    }
+
+    private static ChildFilter childFilter(ByteReader in) throws MalformedPacketException {
         byte type = in.readByte();
-        ChildFilter filter = switch (type) {
+        return switch (type) {
             case 0 -> ChildFilter.ALL;
             case 1 -> ChildFilter.PERSISTENT;
             case 2 -> ChildFilter.EPHEMERAL;
             default -> throw new MalformedPacketException("Unknown list type " + type);
         };
-        return new Request.GetChildren(path, watch, true, filter);
     }
 
     /** Reads a multi header. Returns the next operation's opcode, or ERROR after the last operation. */

@@ -107,6 +107,7 @@ public final class ConnectionFlow {
         advancePhase(Phase.ESTABLISHED);
     }
 
+    /** @param bytes the heap that the request holds */
     public void onDecoded(ClientRequest request, int bytes) {
         input.onDecoded(request, bytes);
         if (partial != null) {

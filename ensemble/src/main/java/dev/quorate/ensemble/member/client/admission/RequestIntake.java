@@ -44,14 +44,17 @@ final class RequestIntake {
     private long parkedRequests;
     private long parkedBytes;
 
-    /** The requests that are decoded and not passed to the loop. Only the socket's thread uses this and the next field. */
+    /** The requests that are decoded and not passed to the loop. Only the socket's thread uses this and the next fields. */
     private ArrayDeque<ClientRequest> backlog = new ArrayDeque<>(0);
 
     private long uncountedBytes;
 
+    private final LargeRequests large;
+
     RequestIntake(AdmissionControl shared) {
         this.shared = shared;
         this.limits = shared.limits.requests();
+        this.large = new LargeRequests(shared.limits.sockets().largeBytes());
         this.unanswered = shared.requests.open(Pool.Group.UNLIMITED);
         this.bytes = shared.requestBytes.open(Pool.Group.UNLIMITED);
         this.parked = shared.output.open(Pool.Group.UNLIMITED);
@@ -61,6 +64,7 @@ final class RequestIntake {
     void onDecoded(ClientRequest request, int size) {
         backlog.add(request);
         uncountedBytes += size;
+        large.onDecoded(request.request(), size);
     }
 
     /** Counts the requests that were decoded since the last call, and returns their size. */
@@ -71,7 +75,7 @@ final class RequestIntake {
         return size;
     }
 
-    /** Call this before {@link #countDecoded}, because it takes the average size of the counted requests. */
+    /** Call this before {@link #countDecoded}, because requests that are not large free their average size. */
     void onAnswered(int replies) {
         if (replies > 0) {
             unpark();
@@ -79,8 +83,9 @@ final class RequestIntake {
         long count = Math.min(replies, unanswered.held());
         if (count > 0) {
             long all = unanswered.held() + backlog.size();
-            long size = count == all ? bytes.held() : bytes.held() / all * count;
-            bytes.add(-size);
+            long averageBytes = Math.max(0, bytes.held() - large.bytes()) / all;
+            long size = averageBytes * count + large.onAnswered(count);
+            bytes.add(count == all ? -bytes.held() : -size);
             countUnanswered(-count);
         }
     }

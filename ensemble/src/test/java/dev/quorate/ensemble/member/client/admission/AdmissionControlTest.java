@@ -133,6 +133,17 @@ class AdmissionControlTest {
     }
 
     @Test
+    void largeRequestKeepsItsChargeWhileOthersAreAnswered() {
+        Socket client =
+                open().send(8, READ, 10).send(1, READ, 50_000).send(8, PING, 8).send(1, READ, 10);
+
+        client.poll(16);
+        assertThat(admission.usage().requestBytes()).isBetween(50_000L, 50_100L);
+        client.poll(1);
+        assertThat(admission.usage().requestBytes()).isLessThan(100);
+    }
+
+    @Test
     void timerStopsWhenNoClientIsPaused() {
         Socket client = open().send(OWN_REQUESTS, READ, 10);
         pass(1_000);
