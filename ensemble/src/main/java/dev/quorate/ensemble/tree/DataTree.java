@@ -139,6 +139,19 @@ public final class DataTree {
         return reads.answer(request, caller, limits);
     }
 
+    /**
+     * Does a slice of the work for a multiRead, and returns true once {@link #read} has little left to do. Transactions
+     * may be applied between the calls. One read is prepared at a time, so another one replaces it.
+     */
+    public boolean prepareRead(Request.MultiRead request, Caller caller, ReadLimits limits) {
+        return reads.prepare(request, caller, limits);
+    }
+
+    /** Frees what {@link #prepareRead} has collected. */
+    public void abandonPreparedRead() {
+        state.slicedRead = null;
+    }
+
     /** Returns what the transactions that are logged and not applied yet may change. */
     public UpcomingChanges upcoming() {
         return upcoming;

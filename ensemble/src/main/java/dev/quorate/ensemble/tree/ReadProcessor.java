@@ -26,14 +26,11 @@ final class ReadProcessor {
     private static final Response NO_AUTH = new Response.Failed(ErrorCode.NO_AUTH);
     private static final Response NO_WATCHER = new Response.Failed(ErrorCode.NO_WATCHER);
 
-    /** The maximum overhead of one multiRead result: a header, a length and a Stat. */
-    private static final int PART_BYTES = 9 + 4 + 68;
+    /** An estimate for a large multiRead would take as long as the read, so it counts as the default limit on a reply. */
+    private static final int LARGE_MULTI_READ_BYTES = 32 << 20;
 
     /** The estimated size of one name in a list of children. */
     private static final int NAME_BYTES = 24;
-
-    /** What a child that a filter leaves out counts toward the size of a multiRead reply. */
-    private static final int SKIPPED_CHILD_BYTES = 8;
 
     /** The estimated size of one path in a list of ephemerals. */
     private static final int PATH_BYTES = 64;
@@ -75,7 +72,7 @@ final class ReadProcessor {
         };
     }
 
-    private Response readOp(Request.ReadOp op, Caller caller, ReadLimits limits) {
+    Response readOp(Request.ReadOp op, Caller caller, ReadLimits limits) {
         if (!confinement.mayRead(op.path())
                 && !(op instanceof Request.Exists && confinement.isAboveOwnRoot(op.path()))) {
             return confined(op.path());
@@ -226,6 +223,7 @@ final class ReadProcessor {
         confinement = state.confinement(caller);
         return switch (request) {
             case Request.ReadOp op -> estimate(op);
+            case Request.MultiRead multi when multi.isLarge() -> LARGE_MULTI_READ_BYTES;
             case Request.MultiRead multi -> {
                 long bytes = 0;
                 for (Request.ReadOp op : multi.ops()) {
@@ -322,57 +320,30 @@ final class ReadProcessor {
         }
     }
 
-    /** Checks the reply size after each operation, because a short request can name one large znode many times. */
+    /** See {@link DataTree#prepareRead}. */
+    boolean prepare(Request.MultiRead multi, Caller caller, ReadLimits limits) {
+        confinement = state.confinement(caller);
+        SlicedRead sliced = slicedRead(multi);
+        if (sliced == null) {
+            sliced = new SlicedRead(multi, new MultiReadResults(multi, caller, limits, this), state.tenants.tenants());
+            state.slicedRead = sliced;
+        }
+        return sliced.advance();
+    }
+
+    private @Nullable SlicedRead slicedRead(Request.MultiRead multi) {
+        SlicedRead sliced = state.slicedRead;
+        return sliced != null && sliced.isFor(multi, state.tenants.tenants()) ? sliced : null;
+    }
+
     private Response multiRead(Request.MultiRead multi, Caller caller, ReadLimits limits) {
-        List<Response.Part> parts = new ArrayList<>(multi.ops().size());
-        long bytes = 0;
-        long dataBytes = 0;
-        for (Request.ReadOp op : multi.ops()) {
-            Response response = readOp(multi.keeperDialect() ? op : withoutWatch(op), caller, limits);
-            bytes += PART_BYTES + contentBytes(response);
-            dataBytes += response instanceof Response.Data ? contentBytes(response) : 0;
-            // Stop at an oversized list: it was expensive to build, and the request may repeat it many times.
-            if (response.refusal() instanceof Refusal.ReplyTooLarge
-                    || (bytes - Math.min(dataBytes, limits.spareBytes()) > limits.maxReplyBytes()
-                            && !parts.isEmpty())) {
-                return new Response.Failed(ErrorCode.MARSHALLING_ERROR, new Refusal.ReplyTooLarge(null));
-            }
-            Response.Kind kind = switch (op) {
-                case Request.GetData get -> Response.Kind.GET_DATA;
-                case Request.GetChildren get ->
-                    get.withStat() ? Response.Kind.FILTERED_LIST : Response.Kind.GET_CHILDREN;
-                case Request.Exists exists -> Response.Kind.EXISTS;
-            };
-            boolean asError = response instanceof Response.Failed && !multi.keeperDialect();
-            parts.add(new Response.Part(asError ? Response.Kind.ERROR : kind, response));
+        SlicedRead sliced = slicedRead(multi);
+        if (sliced != null) {
+            state.slicedRead = null;
+            return sliced.complete();
         }
-        return new Response.Multi(parts);
-    }
-
-    /** ZooKeeper ignores the watch flags in a multiRead. */
-    private static Request.ReadOp withoutWatch(Request.ReadOp op) {
-        if (!op.watch()) {
-            return op;
-        }
-        return switch (op) {
-            case Request.Exists exists -> new Request.Exists(op.path(), false);
-            case Request.GetData get -> new Request.GetData(op.path(), false);
-            case Request.GetChildren get -> new Request.GetChildren(op.path(), false, get.withStat(), get.filter());
-        };
-    }
-
-    /** A child that a filter left out counts too, so that the limit on the reply also bounds the work. */
-    private static long contentBytes(Response response) {
-        return switch (response) {
-            case Response.Data read -> read.data() == null ? 0 : read.data().length();
-            case Response.Children children -> children.names().packed().length();
-            case Response.ChildrenWithStat children ->
-                children.names().packed().length()
-                        + (long) SKIPPED_CHILD_BYTES
-                                * (children.stat().numChildren()
-                                        - children.names().count());
-            default -> 0;
-        };
+        var results = new MultiReadResults(multi, caller, limits, this);
+        return results.complete(results.allIndexes());
     }
 
     private Response addWatch(Request.AddWatch add, Caller caller, ReadLimits limits) {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Holds the replicated data behind {@link DataTree}, such as znodes, ACLs, sessions and membership, and provides its
- * primitive mutations. Each mutation updates the digest, the indexes and any snapshot in progress. All but
+ * primitive mutations. Each mutation updates the digest, the indexes and any snapshot or read in progress. All but
  * {@link #clearContent} can be undone until {@link #commit}.
  */
 final class TreeState {
@@ -48,6 +48,9 @@ final class TreeState {
 
     @Nullable
     SnapshotWalk snapshot;
+
+    @Nullable
+    SlicedRead slicedRead;
 
     private final List<Undo> journal = new ArrayList<>();
     private @Nullable Membership digested;
@@ -173,6 +176,7 @@ final class TreeState {
         int id = znodes.add(parent, node);
         register(id, node, pathHash);
         journal.add(new Undo.Added(id, pathHash));
+        outdateReads(pathHash);
         if (snapshot != null) {
             snapshot.onAdded(id);
         }
@@ -218,7 +222,7 @@ final class TreeState {
     }
 
     void remove(int id, long pathHash) {
-        beforeChange(id);
+        beforeChange(id, pathHash);
         byte[] node = znodes.node(id);
         unregister(id, node, pathHash);
         journal.add(new Undo.Removed(id, znodes.parent(id), node, pathHash));
@@ -227,7 +231,7 @@ final class TreeState {
 
     /** Replaces a znode with a copy that has different data or a different ACL. */
     void replace(int id, byte[] node, long pathHash) {
-        beforeChange(id);
+        beforeChange(id, pathHash);
         byte[] before = znodes.node(id);
         acls.retain(Znode.acl(node));
         contentBytes += Znode.contentBytes(node) - Znode.contentBytes(before);
@@ -244,7 +248,7 @@ final class TreeState {
 
     /** Like {@link #replace}, but only the name stays. The caller must restore the count of the children. */
     void overwrite(int id, byte[] node, long pathHash) {
-        beforeChange(id);
+        beforeChange(id, pathHash);
         byte[] before = znodes.node(id);
         unregister(id, before, pathHash);
         znodes.set(id, node);
@@ -269,6 +273,7 @@ final class TreeState {
     void clearContent() {
         znodes = new ZnodeTable();
         acls = new AclTable();
+        slicedRead = null;
         sessions.clear();
         containers.clear();
         ttls.clear();
@@ -282,7 +287,7 @@ final class TreeState {
 
     /** Sets a znode's child counters and pzxid. */
     void setChildren(int id, int created, int count, long pzxid, long pathHash) {
-        beforeChange(id);
+        beforeChange(id, pathHash);
         byte[] node = znodes.node(id);
         journal.add(new Undo.ChildrenCounted(
                 id, Znode.createdChildren(node), Znode.children(node), Znode.pzxid(node), pathHash));
@@ -295,7 +300,14 @@ final class TreeState {
         znodeDigest += Znode.childrenHash(node, pathHash);
     }
 
-    private void beforeChange(int id) {
+    private void outdateReads(long pathHash) {
+        if (slicedRead != null) {
+            slicedRead.onChanged(pathHash);
+        }
+    }
+
+    private void beforeChange(int id, long pathHash) {
+        outdateReads(pathHash);
         if (snapshot != null) {
             snapshot.beforeChange(id);
         }

@@ -164,17 +164,22 @@ public final class UpcomingChanges {
         return switch (read) {
             case Request.ReadOp op -> mayChange(op.path());
             case Request.GetAcl get -> mayChange(get.path());
-            case Request.MultiRead multi -> multi.ops().stream().anyMatch(op -> mayChange(op.path()));
+            case Request.MultiRead multi ->
+                multi.isLarge() ? mayChangeAnyZnode() : multi.ops().stream().anyMatch(op -> mayChange(op.path()));
             case Request.GetAllChildrenNumber count -> isUpcoming(lastCreateOrDeleteZxid) || mayChange(count.path());
             case Request.GetEphemerals unused -> isUpcoming(lastCreateOrDeleteZxid) || isUpcoming(lastSweepingZxid);
             case Request.CheckWatches check -> mayChange(check.path());
             // A recursive watch must not report a change from before it was added, or miss one from before its removal.
-            case Request.AddWatch unused -> isUpcoming(lastChangeZxid) || isUpcoming(lastSweepingZxid);
-            case Request.RemoveWatches unused -> isUpcoming(lastChangeZxid) || isUpcoming(lastSweepingZxid);
+            case Request.AddWatch unused -> mayChangeAnyZnode();
+            case Request.RemoveWatches unused -> mayChangeAnyZnode();
             // A restored watch fires for an upcoming change either way.
             case Request.SetWatches unused -> false;
             case Request.WhoAmI unused -> false;
         };
+    }
+
+    private boolean mayChangeAnyZnode() {
+        return isUpcoming(lastChangeZxid) || isUpcoming(lastSweepingZxid);
     }
 
     private boolean mayChange(String path) {

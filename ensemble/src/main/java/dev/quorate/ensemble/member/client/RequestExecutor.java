@@ -199,13 +199,29 @@ final class RequestExecutor {
                     return builtIn;
                 }
             }
-            if (client.usesKeeperDialect() && read instanceof Request.MultiRead multi) {
-                // The reply shares the znodes' data, which takes further heap only if they change before it is sent.
-                long spareBytes = settings.freeTreeBytes(replica.tree().sizeBytes()) / 2;
-                return replica.tree()
-                        .read(new Request.MultiRead(multi.ops(), true), caller, readLimits.withSpareBytes(spareBytes));
-            }
-            return replica.tree().read(read, caller, readLimits);
+            return read instanceof Request.MultiRead multi
+                    ? replica.tree().read(inDialect(multi), caller, multiReadLimits())
+                    : replica.tree().read(read, caller, readLimits);
+        }
+
+        @Override
+        public boolean prepare(Request.MultiRead read, Caller caller, Turns.Ticket ticket) {
+            long startNs = clock.monotonicNs();
+            boolean isReady = replica.tree().prepareRead(inDialect(read), caller, multiReadLimits());
+            stages.reads().onSlice(ticket, clock.monotonicNs() - startNs);
+            return isReady;
+        }
+
+        private Request.MultiRead inDialect(Request.MultiRead read) {
+            return client.usesKeeperDialect() ? new Request.MultiRead(read.ops(), true) : read;
+        }
+
+        /** The reply shares the znodes' data, which takes further heap only if they change before it is sent. */
+        private ReadLimits multiReadLimits() {
+            return client.usesKeeperDialect()
+                    ? readLimits.withSpareBytes(
+                            settings.freeTreeBytes(replica.tree().sizeBytes()) / 2)
+                    : readLimits;
         }
 
         @Override

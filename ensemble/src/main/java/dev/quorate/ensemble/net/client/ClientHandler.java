@@ -24,6 +24,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.codec.CorruptedFrameException;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.codec.TooLongFrameException;
@@ -32,6 +33,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -92,6 +94,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
     /** True within {@link #drain}, where Netty reports the writes that complete at once. */
     private boolean draining;
 
+    /** Whether the output waits for a turn, or for the thread that encodes replies with many parts. */
     private boolean awaitsTurn;
 
     /** 0 until the session is established. */
@@ -290,6 +293,12 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
 
     private void connect(ByteBuf packet) throws MalformedPacketException {
         var request = ClientCodec.decodeConnect(packet);
+        if (channel instanceof DuplexChannel duplex && duplex.isInputShutdown()) {
+            // The client gave up during its TLS handshake. Resuming its session would close its next connection.
+            phase = Phase.CLOSING;
+            channel.close();
+            return;
+        }
         meter.onConnectRequest(request.sessionId());
         phase = Phase.CONNECTING;
         flow.onConnectRequest();
@@ -315,7 +324,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
         var decoded = ClientCodec.decodeRequest(packet, maxReads);
         meter.onDecoded(decoded.request());
         decodedBytes += bytes;
-        flow.onDecoded(new ClientRequest(decoded.xid(), decoded.request()), bytes);
+        flow.onDecoded(new ClientRequest(decoded.xid(), decoded.request()), decoded.heapBytes());
     }
 
     /** Passes the requests that the flow admits to the loop, and starts or stops reading as it says. */
@@ -386,13 +395,19 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Writes a chunk now, unless it is large and must wait for a turn to be encrypted. */
+    /** Writes a chunk now, unless it is costly to encode or to encrypt, and must wait for a turn. */
     private void writeInTurn(int chunkBytes) {
-        if (!PortTls.isEncrypted(channel) || estimateChunkBytes(chunkBytes) < TLS_RECORD_BYTES) {
+        if (needsEncoderThread()) {
+            encodeOnOtherThread((Outgoing.Reply) outgoing.element());
+            return;
+        }
+        boolean isCostly = outgoing.element().hasManyParts()
+                || (PortTls.isEncrypted(channel) && estimateChunkBytes(chunkBytes) >= TLS_RECORD_BYTES);
+        if (!isCostly) {
             writeChunk(chunkBytes);
             return;
         }
-        EncryptionTurns turns = server.encryptionTurns(channel.eventLoop());
+        OutputTurns turns = server.outputTurns(channel.eventLoop());
         if (turns.hasTime()) {
             long startNs = System.nanoTime();
             writeChunk(chunkBytes);
@@ -404,6 +419,27 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
                 resume();
             });
         }
+    }
+
+    private boolean needsEncoderThread() {
+        return largeReply == null && outgoing.element().hasManyParts();
+    }
+
+    private void encodeOnOtherThread(Outgoing.Reply reply) {
+        awaitsTurn = true;
+        CompletableFuture.supplyAsync(() -> channel.isOpen() ? reply.inPieces() : null, server.encoderThread())
+                .whenCompleteAsync(
+                        (pieces, failed) -> {
+                            awaitsTurn = false;
+                            if (failed != null) {
+                                closeOnError(failed);
+                            } else if (pieces != null && phase != Phase.CLOSING) {
+                                largeReply = pieces;
+                                meter.onReply(reply, pieces.remainingBytes(), System.nanoTime());
+                                resume();
+                            }
+                        },
+                        this::onChannelThread);
     }
 
     private void writeChunk(int chunkBytes) {
@@ -446,7 +482,10 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
         long nowNs = System.nanoTime();
         long bytes = 0;
         int sharingReplies = 0;
-        while (!outgoing.isEmpty() && out.readableBytes() < chunkBytes && phase != Phase.CLOSING) {
+        while (!outgoing.isEmpty()
+                && out.readableBytes() < chunkBytes
+                && phase != Phase.CLOSING
+                && !needsEncoderThread()) {
             Outgoing next = outgoing.element();
             encode(next, out, chunkBytes, nowNs);
             if (largeReply == null) {
@@ -460,7 +499,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
 
     private void encodePiece(Outgoing.Reply reply, ByteBuf out, int chunkBytes, long nowNs) {
         if (largeReply == null) {
-            largeReply = new LargeReply(reply.xid(), reply.zxid(), reply.response());
+            largeReply = reply.inPieces();
             meter.onReply(reply, largeReply.remainingBytes(), nowNs);
         }
         largeReply.writeTo(out, chunkBytes - out.readableBytes());

@@ -25,6 +25,8 @@ import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +51,17 @@ public final class ClientServer implements AutoCloseable {
     private final ClientPortLog log;
     private final WordAnswers wordAnswers;
     private final Map<InetAddress, Integer> perAddress = new ConcurrentHashMap<>();
-    private final Map<EventLoop, EncryptionTurns> encryptionTurns = new ConcurrentHashMap<>();
+    private final Map<EventLoop, OutputTurns> outputTurns = new ConcurrentHashMap<>();
+
+    /** Its thread ends when it is idle, so it needs no shutdown. */
+    private final Executor encoderThread = new ThreadPoolExecutor(
+            0,
+            1,
+            10,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            Thread.ofPlatform().daemon().name("reply-encoder").factory());
+
     private volatile int connectionsPerAddress;
     private final AcceptLimit descriptors = new AcceptLimit(this::onOutOfDescriptors);
     private final ListeningPort port;
@@ -218,10 +230,14 @@ public final class ClientServer implements AutoCloseable {
     }
 
     /** Stops accepting connections. Open connections stay open. */
-    @Override
-    public void close() {
+    public void stopAccepting() {
         port.close();
         securePort.close();
+    }
+
+    @Override
+    public void close() {
+        stopAccepting();
         socketMemory.close();
     }
 
@@ -243,9 +259,14 @@ public final class ClientServer implements AutoCloseable {
 
     /** Netty runs a scheduled task only after it has read its sockets, unlike one that is merely queued. */
     @SuppressWarnings("FutureReturnValueIgnored") // a turn is never cancelled
-    EncryptionTurns encryptionTurns(EventLoop thread) {
-        return encryptionTurns.computeIfAbsent(
-                thread, _ -> new EncryptionTurns(turn -> thread.schedule(turn, 0, TimeUnit.NANOSECONDS)));
+    OutputTurns outputTurns(EventLoop thread) {
+        return outputTurns.computeIfAbsent(
+                thread, _ -> new OutputTurns(turn -> thread.schedule(turn, 0, TimeUnit.NANOSECONDS)));
+    }
+
+    /** Encodes the replies that {@linkplain Outgoing#hasManyParts have many parts}. */
+    Executor encoderThread() {
+        return encoderThread;
     }
 
     WordAnswers wordAnswers() {

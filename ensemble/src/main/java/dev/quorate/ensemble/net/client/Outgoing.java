@@ -2,7 +2,9 @@ package dev.quorate.ensemble.net.client;
 
 import dev.quorate.ensemble.member.client.admission.ClientLimits;
 import dev.quorate.ensemble.tree.model.Bytes;
+import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.ensemble.tree.model.Response;
+import dev.quorate.ensemble.wire.LargeReply;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -13,9 +15,20 @@ sealed interface Outgoing {
         return 0;
     }
 
+    /** Whether encoding it in one step would hold up the socket's thread. */
+    default boolean hasManyParts() {
+        return this instanceof Reply reply
+                && reply.response() instanceof Response.Multi multi
+                && multi.parts().size() > Request.MultiRead.MAX_UNSLICED_OPS;
+    }
+
     record Connected(int timeoutMs, long sessionId, byte[] password, boolean readOnly) implements Outgoing {}
 
     record Reply(int xid, long zxid, Response response, long bytes) implements Outgoing {
+        LargeReply inPieces() {
+            return new LargeReply(xid, zxid, response);
+        }
+
         /** Returns the content of a large reply, which the replies to other clients may share. */
         @Nullable
         Bytes sharedContent() {

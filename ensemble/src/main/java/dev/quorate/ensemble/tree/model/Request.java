@@ -43,8 +43,15 @@ public sealed interface Request {
      *     operation is answered with its own opcode
      */
     record MultiRead(List<ReadOp> ops, boolean keeperDialect) implements Read {
+        /** The event loop goes through at most this many operations of a multiRead in one step. */
+        public static final int MAX_UNSLICED_OPS = 8_192;
+
         public MultiRead(List<ReadOp> ops) {
             this(ops, false);
+        }
+
+        public boolean isLarge() {
+            return ops.size() > MAX_UNSLICED_OPS;
         }
     }
 

@@ -39,11 +39,6 @@ public sealed interface Response {
             case Created created -> FIXED_BYTES + created.path().length();
             case CreatedWithStat created -> FIXED_BYTES + created.path().length();
             case Synced synced -> FIXED_BYTES + synced.path().length();
-            case Multi multi ->
-                FIXED_BYTES
-                        + multi.parts().stream()
-                                .mapToLong(part -> part.response().bytes())
-                                .sum();
             default -> FIXED_BYTES;
         };
     }
@@ -101,10 +96,21 @@ public sealed interface Response {
     /** The reply to addWatch, whose body is an error code. */
     record WatchAdded() implements Response {}
 
-    /** One part for each operation: a result, or {@link Failed}. */
-    record Multi(List<Part> parts) implements Response {
-        @Override
-        public @Nullable Refusal refusal() {
+    /** One part for each operation: a result, or {@link Failed}. It keeps its totals, because the parts can be many. */
+    record Multi(List<Part> parts, long bytes, @Nullable Refusal refusal) implements Response {
+        public Multi(List<Part> parts) {
+            this(parts, totalBytes(parts), firstRefusal(parts));
+        }
+
+        private static long totalBytes(List<Part> parts) {
+            long bytes = FIXED_BYTES;
+            for (Part part : parts) {
+                bytes += part.response().bytes();
+            }
+            return bytes;
+        }
+
+        private static @Nullable Refusal firstRefusal(List<Part> parts) {
             for (Part part : parts) {
                 if (part.response().refusal() != null) {
                     return part.response().refusal();

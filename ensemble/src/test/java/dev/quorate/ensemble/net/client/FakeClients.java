@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * A fake for the member behind the client port. It grants or refuses sessions, and answers every request at once or on
  * demand. Runs on the test's loop.
  */
-final class FakeClients implements ClientListener {
+public final class FakeClients implements ClientListener {
     final List<ClientConnection> connections = new CopyOnWriteArrayList<>();
     final List<Integer> xids = new CopyOnWriteArrayList<>();
     final AtomicInteger disconnected = new AtomicInteger();

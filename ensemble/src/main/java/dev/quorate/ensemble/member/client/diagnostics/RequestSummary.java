@@ -21,15 +21,12 @@ record RequestSummary(String operation, String path, long bytes) {
         if (request instanceof Request.ReadOp read) {
             return named(read, read.path(), 0);
         }
+        if (request instanceof Request.MultiRead multi) {
+            return ofReads(multi.ops());
+        }
         return switch (request) {
             case Request.WriteMulti write ->
-                several(
-                        "multi",
-                        write.multi().ops().stream().map(RequestSummary::of).toList());
-            case Request.MultiRead multi ->
-                several(
-                        "multiRead",
-                        multi.ops().stream().map(RequestSummary::of).toList());
+                ofWrites(write.multi().ops().stream().map(RequestSummary::of).toList());
             case Request.GetAcl read -> named(read, read.path(), 0);
             case Request.GetAllChildrenNumber read -> named(read, read.path(), 0);
             case Request.AddWatch watch -> named(watch, watch.path(), 0);
@@ -58,9 +55,20 @@ record RequestSummary(String operation, String path, long bytes) {
         return named(command, command instanceof Command.SetAcl set ? set.path() : "", 0);
     }
 
-    private static RequestSummary several(String operation, List<RequestSummary> parts) {
+    private static RequestSummary ofReads(List<Request.ReadOp> reads) {
+        long bytes = 0;
+        for (Request.ReadOp read : reads) {
+            bytes += read.path().length();
+        }
         return new RequestSummary(
-                operation,
+                "multiRead",
+                reads.isEmpty() ? "" : RequestSample.shorten(reads.getFirst().path()),
+                bytes);
+    }
+
+    private static RequestSummary ofWrites(List<RequestSummary> parts) {
+        return new RequestSummary(
+                "multi",
                 parts.isEmpty() ? "" : parts.getFirst().path(),
                 parts.stream().mapToLong(RequestSummary::bytes).sum());
     }

@@ -2,6 +2,8 @@ package dev.quorate.ensemble.member.client.fairness;
 
 import dev.quorate.ensemble.member.port.TurnLimits;
 import dev.quorate.ensemble.tree.model.Request;
+import java.util.LinkedHashSet;
+import java.util.SequencedSet;
 
 /**
  * Limits the time that reads take in one batch. Every other request passes through the loop several times, and waits for
@@ -13,8 +15,15 @@ public final class ReadScheduler {
 
     private static final long NS_PER_REPLY_BYTE = 1;
 
+    /** The least time that a slice of a large multiRead counts. */
+    private static final long NS_PER_SLICE = 100_000;
+
     private final TurnLimits limits;
     private final Turns turns;
+
+    /** Only the first of these prepares its large multiRead, because no limit counts a reply before it is complete. */
+    private final SequencedSet<Turns.Ticket> largeReaders = new LinkedHashSet<>();
+
     private long spentNs;
 
     public ReadScheduler(TurnLimits limits) {
@@ -31,6 +40,23 @@ public final class ReadScheduler {
     public boolean tryAdmit(Turns.Ticket client, Request.Read read, int unansweredRequests) {
         return (unansweredRequests <= limits.lightRequests() && isLookup(read))
                 || turns.tryEnter(client, spentNs < limits.readBatchNs());
+    }
+
+    /** Returns false if the client must wait for the large multiReads of others. It is then resumed after those. */
+    public boolean tryBeginLargeRead(Turns.Ticket client) {
+        largeReaders.add(client);
+        return largeReaders.getFirst() == client;
+    }
+
+    /** Gives up the client's place among the large multiReads, if it has one. */
+    public void endLargeRead(Turns.Ticket client) {
+        if (largeReaders.remove(client) && !largeReaders.isEmpty()) {
+            turns.enqueue(largeReaders.getFirst());
+        }
+    }
+
+    public void onSlice(Turns.Ticket client, long treeNs) {
+        onRead(client, Math.max(treeNs, NS_PER_SLICE), 0);
     }
 
     /** Counts a read, also one that could not wait for a turn. */

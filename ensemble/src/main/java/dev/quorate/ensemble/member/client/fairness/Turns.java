@@ -40,6 +40,10 @@ public final class Turns {
         return false;
     }
 
+    void enqueue(Ticket ticket) {
+        queue.add(ticket);
+    }
+
     /** Counts the cost if it arises in the client's turn. Use without a wait harms no other client, and is free. */
     void charge(Ticket ticket, long cost) {
         if (ticket == current) {

@@ -51,6 +51,9 @@ public final class RequestPipeline {
         /** Runs a read against the tree, and charges its time to the ticket. */
         Response read(Request.Read read, Caller caller, Turns.Ticket ticket);
 
+        /** Likewise for a slice of a large multiRead. Returns true if {@link #read} is next. */
+        boolean prepare(Request.MultiRead read, Caller caller, Turns.Ticket ticket);
+
         Forwarder.Unapplied submit(Caller caller, Command command, OutcomeCallback callback);
 
         /** A write was applied. The client may have closed since. */
@@ -189,6 +192,9 @@ public final class RequestPipeline {
     /** The number of connections that are trying to resume this session. */
     private int takeovers;
 
+    /** Whether the oldest request is the large multiRead that the tree prepares. It has passed the limits on output. */
+    private boolean preparesRead;
+
     private boolean closed;
 
     /** When the requests that are being added reached this member. */
@@ -313,6 +319,7 @@ public final class RequestPipeline {
         setPromisedBytes(0);
         queue.clear();
         held.clear();
+        endLargeRead();
         stages.reads().leave(readTicket);
         stages.writes().leave(writeTicket);
         setRateLimit(null, 0);
@@ -475,13 +482,10 @@ public final class RequestPipeline {
         }
         // With a later write in flight, the read must run now so that it does not see that write.
         boolean mayWait = writesInFlight == 0;
-        if (mayWait && connection.hasTooMuchOutput()) {
-            return Wait.OWN_OUTPUT;
-        }
-        if (mayWait
-                && connection.isOutputScarce()
-                && !connection.tryReserveReply(replica.tree().estimateReplyBytes(read, pending.caller))) {
-            return Wait.SHARED_OUTPUT;
+        Wait forOutput = mayWait && !preparesRead ? waitForOutput(read, pending.caller) : Wait.NONE;
+        if (forOutput != Wait.NONE) {
+            endLargeRead(); // other large reads must not wait for this client
+            return forOutput;
         }
         if (pending.awaitedZxid != Zxid.NONE
                 && stages.freshReads()
@@ -495,7 +499,42 @@ public final class RequestPipeline {
             estimateReply(pending, read);
             return Wait.FRESH_STATE;
         }
+        if (mayWait && read instanceof Request.MultiRead multi && multi.isLarge()) {
+            return prepare(multi, pending.caller);
+        }
         return !mayWait || stages.reads().tryAdmit(readTicket, read, queue.size()) ? Wait.NONE : Wait.READ_TURN;
+    }
+
+    private Wait waitForOutput(Request.Read read, Caller caller) {
+        if (connection.hasTooMuchOutput()) {
+            return Wait.OWN_OUTPUT;
+        }
+        return connection.isOutputScarce()
+                        && !connection.tryReserveReply(replica.tree().estimateReplyBytes(read, caller))
+                ? Wait.SHARED_OUTPUT
+                : Wait.NONE;
+    }
+
+    /** Each slice takes a turn. The read takes effect when it is answered, like any other. */
+    private Wait prepare(Request.MultiRead read, Caller caller) {
+        if (!stages.reads().tryBeginLargeRead(readTicket)) {
+            return Wait.LARGE_READ;
+        }
+        preparesRead = true;
+        while (stages.reads().tryAdmit(readTicket, read, queue.size())) {
+            if (executor.prepare(read, caller, readTicket)) {
+                return Wait.NONE;
+            }
+        }
+        return Wait.READ_TURN;
+    }
+
+    private void endLargeRead() {
+        if (preparesRead) {
+            preparesRead = false;
+            replica.tree().abandonPreparedRead();
+        }
+        stages.reads().endLargeRead(readTicket);
     }
 
     private void answer(Pending pending) {
@@ -512,6 +551,9 @@ public final class RequestPipeline {
             barriers--;
         }
         Response response = respond(pending);
+        if (pending.request() instanceof Request.MultiRead) {
+            endLargeRead();
+        }
         long zxid = pending.submitted ? pending.zxid() : replica.tree().lastZxid();
         executor.answer(pending, pending.xid, zxid, response, pending.outcome);
     }

@@ -4,19 +4,19 @@ import java.util.ArrayDeque;
 import java.util.concurrent.Executor;
 
 /**
- * Limits how long one thread encrypts large output before it reads its sockets again. A JVM that has just started
+ * Limits how long one thread encrypts or assembles large output before it reads its sockets again. A JVM that has just started
  * encrypts a few megabytes a second, so a few large replies would hold up all other clients, and the peers too.
  *
  * <p>Only that thread may use it. Invariant: while a connection waits, the next turn is scheduled.
  */
-final class EncryptionTurns {
+final class OutputTurns {
     static final long TURN_NS = 2_000_000;
 
     private final Executor afterSocketReads;
     private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
     private long spentNs;
 
-    EncryptionTurns(Executor afterSocketReads) {
+    OutputTurns(Executor afterSocketReads) {
         this.afterSocketReads = afterSocketReads;
     }
 

@@ -17,9 +17,12 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.AfterEach;
@@ -29,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a TLS port that shares its thread with the loop, as on a member with few CPUs. */
 @Tag("integration")
-class EncryptionTurnsTest {
+class OutputTurnsTest {
     private static final int EXISTS = 3;
     private static final int READERS = 60;
     private static final int REPLY_BYTES = 300_000;
@@ -52,21 +55,10 @@ class EncryptionTurnsTest {
 
     @Test
     void requestIsReadBeforeACrowdsLargeRepliesAreEncrypted(@TempDir Path folder) throws Exception {
-        var limits = new ClientLimits(
-                new ClientLimits.Connections(100, 100, 60_000, 60_000, 60_000, 2000, 16 << 20, 64 << 20),
-                new ClientLimits.Requests(1_048_575, 0, 10, 100, 1 << 20, 1 << 20));
         clients.hold = true;
         clients.response =
                 new Response.Data(new Bytes(new byte[REPLY_BYTES]), new Stat(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0));
-        try (var server = new ClientServer(
-                network,
-                limits,
-                TestTls.port(ca, folder),
-                this::onLoop,
-                clients,
-                (_, _) -> {},
-                new Histogram(),
-                new ClientMetrics())) {
+        try (var server = newServer(folder)) {
             InetSocketAddress address = server.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
             RawClient other = session(address);
             List<RawClient> readers = new ArrayList<>();
@@ -91,6 +83,53 @@ class EncryptionTurnsTest {
                 assertThat(reader.requireReply().body()).hasSizeGreaterThan(REPLY_BYTES);
             }
         }
+    }
+
+    @Test
+    void repliesWithManyPartsAreEncodedOnAnotherThreadAndKeepTheirOrder(@TempDir Path folder) throws Exception {
+        int count = 20_000;
+        Set<Thread> encoders = ConcurrentHashMap.newKeySet();
+        var parts = new AbstractList<Response.Part>() {
+            @Override
+            public Response.Part get(int index) {
+                encoders.add(Thread.currentThread());
+                return new Response.Part(Response.Kind.CHECK, Response.Done.DONE);
+            }
+
+            @Override
+            public int size() {
+                return count;
+            }
+        };
+        clients.response = new Response.Multi(parts);
+        try (var server = newServer(folder)) {
+            RawClient client = session(server.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)));
+            for (int xid = 1; xid <= 3; xid++) {
+                client.send(RawClient.request(xid, EXISTS));
+            }
+            for (int xid = 1; xid <= 3; xid++) {
+                RawClient.Reply reply = client.requireReply();
+                assertThat(reply.xid()).isEqualTo(xid);
+                assertThat(reply.body()).hasSize(9 * (count + 1));
+            }
+            assertThat(encoders)
+                    .doesNotContain(network.loop().submit(Thread::currentThread).get());
+        }
+    }
+
+    private ClientServer newServer(Path folder) throws Exception {
+        var limits = new ClientLimits(
+                new ClientLimits.Connections(100, 100, 60_000, 60_000, 60_000, 2000, 16 << 20, 64 << 20),
+                new ClientLimits.Requests(1_048_575, 0, 10, 100, 1 << 20, 1 << 20));
+        return new ClientServer(
+                network,
+                limits,
+                TestTls.port(ca, folder),
+                this::onLoop,
+                clients,
+                (_, _) -> {},
+                new Histogram(),
+                new ClientMetrics());
     }
 
     private void onLoop(Runnable task) {
