@@ -5,12 +5,14 @@ import io.netty.channel.socket.DuplexChannel;
 import java.util.concurrent.Executor;
 
 /**
- * Runs the computations of one handshake on the shared threads. The oldest handshake goes first, and an abandoned one is
- * skipped. Otherwise a crowd would keep the threads busy with handshakes of which none completes in time.
+ * Runs the computations of one handshake on the shared threads, and skips those of an abandoned one.
+ *
+ * <p>Handshakes that have begun go first, and then the newest. In the order of arrival, a long queue would serve only
+ * clients that are about to give up, and never one whose patience is shorter than the queue.
  */
 final class HandshakeTasks implements Executor {
     /** An element of the threads' priority queue. */
-    record Task(long handshakeStartNs, Runnable work) implements Runnable, Comparable<Task> {
+    record Task(boolean hasBegun, long handshakeStartNs, Runnable work) implements Runnable, Comparable<Task> {
         @Override
         public void run() {
             work.run();
@@ -18,7 +20,11 @@ final class HandshakeTasks implements Executor {
 
         @Override
         public int compareTo(Task other) {
-            return Long.signum(handshakeStartNs - other.handshakeStartNs);
+            if (hasBegun != other.hasBegun) {
+                return hasBegun ? -1 : 1;
+            }
+            int oldestFirst = Long.signum(handshakeStartNs - other.handshakeStartNs);
+            return hasBegun ? oldestFirst : -oldestFirst;
         }
     }
 
@@ -42,7 +48,7 @@ final class HandshakeTasks implements Executor {
         if (unfinished++ == 0) {
             busySinceNs = System.nanoTime();
         }
-        threads.execute(new Task(startNs, () -> run(work, isFirst)));
+        threads.execute(new Task(!isFirst, startNs, () -> run(work, isFirst)));
     }
 
     /** Returns how long the handshake has waited for this member. */

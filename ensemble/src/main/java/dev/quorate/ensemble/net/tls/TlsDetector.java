@@ -12,6 +12,7 @@ final class TlsDetector extends ByteToMessageDecoder {
     private final TlsGate gate;
     private final PortMode mode;
     private final Supplier<SSLEngine> engines;
+    private boolean detected;
 
     TlsDetector(TlsGate gate, PortMode mode, Supplier<SSLEngine> engines) {
         this.gate = gate;
@@ -21,17 +22,28 @@ final class TlsDetector extends ByteToMessageDecoder {
 
     @Override
     protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
-        if (in.readableBytes() < Short.BYTES) {
+        if (detected || in.readableBytes() < Short.BYTES) {
             return;
         }
         if (in.getUnsignedShort(in.readerIndex()) == PortTls.HANDSHAKE_START) {
-            gate.startHandshake(engines.get());
-        } else if (mode == PortMode.BOTH) {
+            detected = true;
+            context.executor().execute(() -> startUnlessClosed(context));
+            return;
+        }
+        if (mode == PortMode.BOTH) {
             gate.open();
         } else {
             in.skipBytes(in.readableBytes());
             gate.fail("it sent plain text, but this port accepts only TLS");
         }
         context.pipeline().remove(this);
+    }
+
+    /** A client that gave up in the backlog has its FIN right behind its hello, and the gate has closed it by now. */
+    private void startUnlessClosed(ChannelHandlerContext context) {
+        if (context.channel().isOpen()) {
+            gate.startHandshake(engines.get());
+            context.pipeline().remove(this);
+        }
     }
 }

@@ -21,6 +21,7 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -48,7 +49,7 @@ class TlsGateTest {
         var threads = (ThreadPoolExecutor) context.handshakeThreads();
         var release = new CompletableFuture<Boolean>();
         for (int i = 0; i < threads.getCorePoolSize(); i++) {
-            threads.execute(new HandshakeTasks.Task(0, release::join));
+            threads.execute(new HandshakeTasks.Task(true, 0, release::join));
         }
         var group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
         try (var client = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -102,6 +103,15 @@ class TlsGateTest {
         assertThat(nettyLog.messages()).isEmpty();
         assertThat(context.failedHandshakes()).isEqualTo(ATTEMPTS);
         assertThat(context.outstandingHandshakes()).isZero();
+    }
+
+    @Test
+    void handshakesThatHaveBegunGoFirstAndThenTheNewest() {
+        List<HandshakeTasks.Task> order = List.of(
+                new HandshakeTasks.Task(true, 2, () -> {}), new HandshakeTasks.Task(true, 3, () -> {}),
+                new HandshakeTasks.Task(false, 4, () -> {}), new HandshakeTasks.Task(false, 1, () -> {}));
+
+        assertThat(order.reversed().stream().sorted()).containsExactlyElementsOf(order);
     }
 
     private InetSocketAddress listen(EventLoopGroup group, TlsContext context, int timeoutMs) throws Exception {
