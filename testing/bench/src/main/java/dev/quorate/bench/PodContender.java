@@ -1,8 +1,11 @@
 package dev.quorate.bench;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.quorate.bench.client.Generator;
 import dev.quorate.bench.client.PacedWriters;
 import dev.quorate.bench.client.Target;
+import dev.quorate.bench.client.TlsSessions;
 import dev.quorate.bench.client.Usage;
 import dev.quorate.bench.client.WatchFanOut;
 import dev.quorate.bench.client.Znodes;
@@ -20,6 +23,9 @@ record PodContender(Side side, ProcessSettings settings, Plan plan) implements C
 
     @Override
     public Sample measure(Workload workload) throws IOException, InterruptedException {
+        if (workload instanceof Workload.TlsSessions sessions) {
+            return tlsSessions(sessions.count());
+        }
         try (Members members = Members.start(side, 3, settings)) {
             Znodes.prepare(members.clients(), Workload.SMALL);
             var target = new Target(
@@ -36,6 +42,14 @@ record PodContender(Side side, ProcessSettings settings, Plan plan) implements C
                 case Workload.Idle idle -> idle(members);
                 default -> throw new IllegalArgumentException("Not a workload for new members: " + workload);
             };
+        }
+    }
+
+    private Sample tlsSessions(int count) throws IOException, InterruptedException {
+        ProcessSettings withTls = settings.withTls();
+        try (Members members = Members.start(side, 3, withTls)) {
+            return Sample.of(
+                    TlsSessions.perSecond(count, members.clients().getFirst(), requireNonNull(withTls.certificate())));
         }
     }
 

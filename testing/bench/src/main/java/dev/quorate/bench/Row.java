@@ -179,6 +179,7 @@ record Row(String name, String title, Stage stage, Workload workload, Figure fig
                 cold("cold-one-write", "one write in flight after a start, p50", coldWrite, Figure.P50),
                 cold("cold-watchers", "1,000 watchers after a start, p50", watchers, Figure.P50),
                 cold("cold-tail", "100 writes a second after a start, p99", new Workload.Paced(100), Figure.P99),
+                cold("cold-tls", "new TLS sessions after a start", new Workload.TlsSessions(400), Figure.RATE),
                 cold("idle-memory", "idle member, resident memory", new Workload.Idle(), Figure.MEMORY),
                 cold("idle-cpu", "idle member, CPU", new Workload.Idle(), Figure.CPU),
                 new Row("capacity", "Pod: znodes that fit", Stage.CAPACITY, OnMember.CAPACITY, Figure.ZNODES),

@@ -76,6 +76,9 @@ sealed interface Workload {
     /** Sessions that connect at once, and then expire at once. */
     record Storm(int sessions) implements Workload {}
 
+    /** Sessions with mutual TLS that connect to one member, a few at a time. */
+    record TlsSessions(int count) implements Workload {}
+
     /** Writes at a fixed rate. */
     record Paced(int writesPerSecond) implements Workload {}
 
