@@ -108,6 +108,7 @@ public final class Server implements AutoCloseable {
     private final SecurityServices security;
     private final WatermarkThread watermarkThread;
     private final CompletableFuture<Restart> restart = new CompletableFuture<>();
+    private final boolean drainIsSet;
     private volatile boolean shuttingDown;
 
     /** Terminates the process. Does not return. */
@@ -131,6 +132,7 @@ public final class Server implements AutoCloseable {
 
     private Server(Config config, Function<LongConsumer, Disk> disk, Fatal fatal) throws IOException {
         build = BuildInfo.load();
+        drainIsSet = config.drainIsSet();
         var random = new SystemRandom();
         // The loop and the member depend on each other. No component posts before the loop exists.
         var loopExecutor = new DeferredExecutor();
@@ -267,7 +269,8 @@ public final class Server implements AutoCloseable {
         try {
             LOG.info("Shutting down");
             shuttingDown = true;
-            new GracefulShutdown(loop::post, this::observe, member::handOver).run(live.get(Settings.DRAIN_MS));
+            new GracefulShutdown(loop::post, this::observe, member, clients)
+                    .run(live.get(Settings.DRAIN_MS), !drainIsSet);
             stop();
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();

@@ -8,6 +8,7 @@ import dev.quorate.ensemble.zab.PeerView;
 import dev.quorate.ensemble.zab.Zxid;
 import dev.quorate.testkit.FreePorts;
 import dev.quorate.testkit.InProcessMembers;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
@@ -17,6 +18,8 @@ import java.util.function.LongConsumer;
 /** Lets the server's tests see the state of in-process members, and control their disks. */
 public final class TestEnsemble extends InProcessMembers<RunningMember> {
     private final Map<Integer, GatedDisk> disks = new TreeMap<>();
+
+    private boolean hasDefaultDrain;
 
     /** Starts no member. */
     TestEnsemble(Path folder) {
@@ -31,6 +34,9 @@ public final class TestEnsemble extends InProcessMembers<RunningMember> {
 
     @Override
     protected RunningMember launch(Path file, Map<String, String> environment) throws Exception {
+        if (hasDefaultDrain) {
+            Files.writeString(file, Files.readString(file).replace("quorate.drainMs=0", ""));
+        }
         Config config = Config.load(file, environment, "127.0.0.1");
         return launch(
                 config,
@@ -44,6 +50,11 @@ public final class TestEnsemble extends InProcessMembers<RunningMember> {
         return new RunningMember(
                 Server.start(config, disk, (code, what, cause) -> onFatalFailure(member + ": " + what + ": " + cause)),
                 config);
+    }
+
+    /** Members that start later shut down as in production. */
+    void useDefaultDrain() {
+        hasDefaultDrain = true;
     }
 
     Config load(String name, String... lines) throws Exception {

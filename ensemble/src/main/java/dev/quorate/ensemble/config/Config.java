@@ -40,6 +40,7 @@ public record Config(
         Ports ports,
         ClientLimits clients,
         boolean noQuorumLimitIsSet,
+        boolean drainIsSet,
         TransportSettings peers,
         TlsSettings tls,
         SecretFiles secrets,

@@ -111,6 +111,7 @@ public final class ConfigReader {
                 ports(own, standalone, secureOnly ? secure : null),
                 clients(budget),
                 file.has(Settings.NO_QUORUM_LIMIT_MS),
+                file.has(Settings.DRAIN_MS),
                 peers(members, standalone ? null : own, tls, budget),
                 tls,
                 secrets,

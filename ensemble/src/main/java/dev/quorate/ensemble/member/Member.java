@@ -209,6 +209,12 @@ public final class Member implements Loop.Handler {
         health.handOver(reason);
     }
 
+    /** Like {@link #handOver}, and other leaders avoid this member as their successor from now on. */
+    public void handOverForShutdown() {
+        health.onShutdown();
+        health.handOver("shutting down");
+    }
+
     /** Like {@link #handOver}, on a leader and to one voter. Returns false if that voter is low on disk space. */
     public boolean handOverTo(int successor, String reason) {
         return health.handOverTo(successor, reason);
@@ -217,6 +223,11 @@ public final class Member implements Loop.Handler {
     /** Closes a few client connections if there are more than the target, and returns how many. */
     public int rebalance(long targetConnections) {
         return clients.rebalance(targetConnections);
+    }
+
+    /** Closes the client connections that are due in one round of a shutdown. */
+    public void disconnectForShutdown(int roundsLeft) {
+        clients.disconnectForShutdown(roundsLeft);
     }
 
     /** Returns why the requests of a session wait on the loop. */

@@ -177,7 +177,8 @@ public final class Settings {
             "quorate.drainMs",
             integer(0, 600_000, "ms"),
             "500",
-            "How long a member keeps serving its clients after SIGTERM.");
+            "How long a member keeps serving its clients after SIGTERM. Unless it is set, a member with many clients "
+                    + "then disconnects them gradually.");
     public static final Setting<String> ZONE = optional(
             "quorate.zone",
             new SettingType<>(

@@ -525,6 +525,11 @@ public final class ClientTable implements ClientListener {
         return selected.size();
     }
 
+    /** Closes the connections that are {@linkplain ShutdownOrder#due due}. Their sessions stay open. */
+    public void disconnectForShutdown(int roundsLeft) {
+        ShutdownOrder.due(byConnection.values(), roundsLeft).forEach(this::close);
+    }
+
     /**
      * Disconnects all clients and refuses new ones, also read-only ones, until this member is in sync again. Replicated
      * sessions stay open.

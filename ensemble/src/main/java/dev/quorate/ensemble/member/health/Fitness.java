@@ -9,6 +9,7 @@ package dev.quorate.ensemble.member.health;
  */
 public record Fitness(boolean lowOnSpace, boolean slowDisk, boolean slowLinks) {
     static final Fitness FIT = new Fitness(false, false, false);
+    static final Fitness WORST = new Fitness(true, true, true);
 
     /**
      * Returns 0 for a fit member, and more for a worse one. A full disk ends a leader, a slow one delays its activation

@@ -26,6 +26,7 @@ public final class MemberHealth {
     private final FitnessExchange exchange;
     private long loggedEpoch = -1;
     private long loggedMs;
+    private boolean shuttingDown;
 
     public MemberHealth(MemberContext context, PeerDriver driver) {
         this.context = context;
@@ -64,7 +65,13 @@ public final class MemberHealth {
             context.storage().checkFreeSpace();
         }
         links.tick(sendsCatchUp, nowMs);
-        exchange.announce(fitness(nowMs));
+        exchange.announce(shuttingDown ? Fitness.WORST : fitness(nowMs));
+    }
+
+    /** Makes this member the last choice as a successor. */
+    public void onShutdown() {
+        shuttingDown = true;
+        exchange.announce(Fitness.WORST);
     }
 
     /** A leader needs every tick while it may have to hand over: it is low on space, or waits for its disk. */

@@ -24,6 +24,10 @@ public final class SessionLease {
         return connectedMs;
     }
 
+    public long lastActiveMs() {
+        return lastActiveMs;
+    }
+
     public long confirmedMs() {
         return confirmedMs;
     }
