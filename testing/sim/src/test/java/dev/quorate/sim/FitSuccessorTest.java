@@ -33,6 +33,13 @@ class FitSuccessorTest extends ThreeMembersTestBase {
         assertPassedOver(member(RoleName.FOLLOWING), 450);
     }
 
+    @Test
+    void memberThatShutsDownIsNotChosen() {
+        SimMember stopping = member(RoleName.FOLLOWING);
+        stopping.process().beginShutdown();
+        assertPassedOver(stopping, 5);
+    }
+
     /** With a delay, it is often the member that the leader has heard last. */
     private void assertPassedOver(SimMember sick, int delayMs) {
         for (SimMember peer : members) {

@@ -283,6 +283,10 @@ public final class SimProcess implements NetworkHost {
         post("hand over", successor, null, () -> started().handOverTo(successor, "requested by an administrator"));
     }
 
+    public void beginShutdown() {
+        post("shut down", 0, null, () -> started().handOverForShutdown());
+    }
+
     void handOver() {
         post("hand over", 0, null, () -> started().handOver("requested by an administrator"));
     }
