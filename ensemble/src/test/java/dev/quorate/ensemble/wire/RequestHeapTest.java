@@ -6,7 +6,6 @@ import dev.quorate.ensemble.tree.model.Request;
 import java.lang.reflect.Field;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -89,7 +88,7 @@ class RequestHeapTest {
         if (!Set.of("MULTI", "MULTI_READ").contains(opcode)) {
             ByteBuffer out = header(opcode, text);
             write(layout(opcode), text, ELEMENTS, out);
-            return List.of(Arrays.copyOf(out.array(), out.position()));
+            return List.of(written(out));
         }
         List<byte[]> packets = new ArrayList<>();
         for (String operation : opcode.equals("MULTI") ? WRITES : READS) {
@@ -103,7 +102,7 @@ class RequestHeapTest {
                             out.putInt(code(operation)).put(new byte[5]));
                 }
                 out.putInt(-1).put((byte) 1).putInt(-1);
-                packets.add(Arrays.copyOf(out.array(), out.position()));
+                packets.add(written(out));
             }
         }
         return packets;
@@ -111,6 +110,12 @@ class RequestHeapTest {
 
     private static ByteBuffer header(String opcode, byte[] text) throws Exception {
         return ByteBuffer.allocate(6 * ELEMENTS * (text.length + 16)).putInt(1).putInt(code(opcode));
+    }
+
+    private static byte[] written(ByteBuffer out) {
+        byte[] bytes = new byte[out.position()];
+        out.get(0, bytes);
+        return bytes;
     }
 
     private static int code(String opcode) throws Exception {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.zab.PeerView.RoleName;
 import dev.quorate.sim.member.SimMember;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /** A member's detectors reach the leader's choice of a successor. */
@@ -36,7 +37,7 @@ class FitSuccessorTest extends ThreeMembersTestBase {
     @Test
     void memberThatShutsDownIsNotChosen() {
         SimMember stopping = member(RoleName.FOLLOWING);
-        stopping.process().beginShutdown();
+        Objects.requireNonNull(stopping.process()).beginShutdown();
         assertPassedOver(stopping, 5);
     }
 

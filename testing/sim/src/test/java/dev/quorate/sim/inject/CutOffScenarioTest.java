@@ -11,6 +11,7 @@ import dev.quorate.sim.client.ClientOptions;
 import dev.quorate.sim.client.SimClient;
 import dev.quorate.sim.member.SimMember;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 class CutOffScenarioTest extends ThreeMembersTestBase {
@@ -41,8 +42,11 @@ class CutOffScenarioTest extends ThreeMembersTestBase {
         SimMember leader = member(RoleName.LEADING);
         List<SimClient> clients = List.of(clientOf(member(RoleName.FOLLOWING)), clientOf(leader));
 
-        assertThatThrownBy(
-                        () -> run(clients, () -> ((ClientTable) leader.process().clients()).rebalance(0)))
+        assertThatThrownBy(() -> run(
+                        clients,
+                        () -> ((ClientTable)
+                                        Objects.requireNonNull(leader.process()).clients())
+                                .rebalance(0)))
                 .hasMessageContaining("disconnected a client");
     }
 
