@@ -25,5 +25,5 @@ public record TlsStatus(
                 + "RetiringOldCa: the old CA is still trusted. Current: nothing is left to do.")
         String certificate,
 
-        @JsonPropertyDescription("When the members' certificate expires.") @Nullable
+        @JsonPropertyDescription("When the members' certificate or its CA expires.") @Nullable
         String notAfter) {}

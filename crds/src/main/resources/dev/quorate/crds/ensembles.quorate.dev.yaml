@@ -2440,7 +2440,7 @@ spec:
                     description: "The same for spec.tls.clients."
                     type: "string"
                   notAfter:
-                    description: "When the members' certificate expires."
+                    description: "When the members' certificate or its CA expires."
                     type: "string"
                   peers:
                     description: "The value of spec.tls.peers that members run with.\

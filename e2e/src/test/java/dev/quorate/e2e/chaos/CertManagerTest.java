@@ -3,9 +3,11 @@ package dev.quorate.e2e.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.crds.Condition;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.TlsSpec;
 import dev.quorate.e2e.Clusters;
+import dev.quorate.e2e.Conditions;
 import dev.quorate.localcluster.Cluster;
 import dev.quorate.testkit.Credential;
 import dev.quorate.testkit.TestCa;
@@ -13,10 +15,14 @@ import io.fabric8.certmanager.api.model.v1.Certificate;
 import io.fabric8.crdv2.generator.CRDGenerator;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceDefinition;
+import io.fabric8.kubernetes.client.dsl.NonDeletingOperation;
+import io.fabric8.kubernetes.client.dsl.Resource;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -33,33 +39,36 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("cluster")
 @EnabledIfSystemProperty(named = "quorate.cluster", matches = "kubernetes")
 class CertManagerTest {
+    /** It expires before the certificates that it signs. */
+    private final TestCa root =
+            TestCa.root("corporate", Instant.EPOCH, Instant.now().plus(Duration.ofDays(30)));
+
     @Test
     void membersUseTheIssuedCertificate(@TempDir Path folder) throws Exception {
         try (var cluster = Clusters.open(folder);
                 var ensemble = new LoadedEnsemble(cluster, "zk")) {
             var tls = new EnsembleTls(cluster, ensemble);
             cluster.startOperator();
-            Ensemble resource = Clusters.ensemble(cluster, "zk", 2);
-            resource.setSpec(resource.getSpec().toBuilder()
-                    .tls(Serialization.unmarshal("issuerRef: {name: corporate}\ncaOverlapSeconds: 0", TlsSpec.class))
-                    .build());
-            cluster.client().resource(resource).create();
+            createEnsemble(cluster, "issuerRef: {name: corporate}\ncaOverlapSeconds: 0");
             tls.awaitStatus(status -> status.conditions().stream()
                     .anyMatch(condition -> condition.message().contains("needs cert-manager")));
 
             var definition = cluster.client().resource(definition(folder));
             definition.create();
             try {
-                var request = cluster.client()
-                        .resources(Certificate.class)
-                        .inNamespace(cluster.namespace())
-                        .withName("zk-issued-cert");
-                Credential issued =
-                        issue(cluster, await().atMost(LoadedEnsemble.LIMIT).until(request::get, Objects::nonNull));
+                var request = request(cluster);
+                Credential issued = issue(
+                        cluster,
+                        await().atMost(LoadedEnsemble.LIMIT).until(request::get, Objects::nonNull),
+                        root,
+                        root);
                 tls.awaitSettled(2);
                 assertThat(tls.awaitOtherThan(Set.of())).containsExactly(issued.certificate());
                 assertThat(tls.publishedCas()).containsExactly(issued.issuer().certificate());
 
+                String caExpiry = root.certificate().getNotAfter().toInstant().toString();
+                tls.awaitStatus(status ->
+                        status.tls() != null && caExpiry.equals(status.tls().notAfter()));
                 List<String> pods = ensemble.uids();
                 ensemble.change("{\"tls\":{\"issuerRef\":null}}");
                 tls.awaitOtherThan(Set.of(issued.certificate()));
@@ -68,9 +77,62 @@ class CertManagerTest {
                 assertThat(ensemble.uids()).isEqualTo(pods);
                 assertThat(request.get()).isNull();
             } finally {
-                definition.delete();
+                definition.withTimeoutInMillis(LoadedEnsemble.LIMIT.toMillis()).delete();
             }
         }
+    }
+
+    @Test
+    @Tag("full")
+    void validCertificateRepairsAnEnsembleWhoseCaHasExpired(@TempDir Path folder) throws Exception {
+        try (var cluster = Clusters.open(folder);
+                var ensemble = new LoadedEnsemble(cluster, "zk")) {
+            var tls = new EnsembleTls(cluster, ensemble);
+            var definition = cluster.client().resource(definition(folder));
+            definition.create();
+            try {
+                cluster.startOperator();
+                createEnsemble(cluster, "issuerRef: {name: corporate}");
+                Certificate request =
+                        await().atMost(LoadedEnsemble.LIMIT).until(request(cluster)::get, Objects::nonNull);
+                Credential first = issue(cluster, request, root, root);
+                tls.awaitSettled(2);
+
+                // The operator reads the Secret every 30 s.
+                TestCa expiring = root.request("CN=expiring")
+                        .valid(Instant.EPOCH, Instant.now().plusSeconds(90))
+                        .issueAuthority();
+                issue(cluster, request, expiring, root);
+                tls.awaitProblem("CertificateExpiring");
+                var expired = tls.awaitOtherThan(Set.of(first.certificate()));
+                tls.awaitProblem("CertificateUnusable");
+                cluster.pod("zk-2").delete();
+                tls.awaitStatus(status -> Conditions.get(status, "Available").status() != Condition.Status.True);
+
+                var next = new TestCa("next");
+                Credential valid = issue(cluster, request, next, next);
+
+                tls.awaitStatus(Conditions::isReady);
+                assertThat(tls.awaitOtherThan(expired)).containsExactly(valid.certificate());
+            } finally {
+                definition.withTimeoutInMillis(LoadedEnsemble.LIMIT.toMillis()).delete();
+            }
+        }
+    }
+
+    private static void createEnsemble(Cluster cluster, String tls) {
+        Ensemble resource = Clusters.ensemble(cluster, "zk", 2);
+        resource.setSpec(resource.getSpec().toBuilder()
+                .tls(Serialization.unmarshal(tls, TlsSpec.class))
+                .build());
+        cluster.client().resource(resource).create();
+    }
+
+    private static Resource<Certificate> request(Cluster cluster) {
+        return cluster.client()
+                .resources(Certificate.class)
+                .inNamespace(cluster.namespace())
+                .withName("zk-issued-cert");
     }
 
     private static CustomResourceDefinition definition(Path folder) throws IOException {
@@ -83,12 +145,11 @@ class CertManagerTest {
                 CustomResourceDefinition.class);
     }
 
-    /** Does what cert-manager does for a Certificate, with its default key format. */
-    private static Credential issue(Cluster cluster, Certificate request) {
+    /** Does what cert-manager does for a Certificate, with its default key format. Its CA issuer ignores when the CA expires. */
+    private static Credential issue(Cluster cluster, Certificate request, TestCa signer, TestCa root) {
         assertThat(request.getSpec().getIssuerRef().getName()).isEqualTo("corporate");
         assertThat(request.getSpec().getUsages()).contains("server auth", "client auth");
-        Credential issued = new TestCa("corporate")
-                .request("O=quorate")
+        Credential issued = signer.request("O=quorate")
                 .hosts(request.getSpec().getDnsNames().toArray(String[]::new))
                 .key("RSA")
                 .issue();
@@ -100,11 +161,11 @@ class CertManagerTest {
                         .endMetadata()
                         .withType("kubernetes.io/tls")
                         .withStringData(Map.of(
-                                "tls.crt", issued.certificatePem(),
+                                "tls.crt", issued.certificatePem() + (signer.equals(root) ? "" : signer.pem()),
                                 "tls.key", issued.traditionalKeyPem(),
-                                "ca.crt", issued.issuer().pem()))
+                                "ca.crt", root.pem()))
                         .build())
-                .create();
+                .createOr(NonDeletingOperation::update);
         return issued;
     }
 }

@@ -44,21 +44,33 @@ public final class TestCa {
     private static final AtomicLong SERIALS = new AtomicLong();
     private static final Duration VALIDITY = Duration.ofDays(90);
 
-    private final KeyPair keys = newKeys("EC");
+    private final KeyPair keys;
     private final X500Principal name;
     private final X509Certificate certificate;
 
     public TestCa(String commonName) {
+        keys = newKeys("EC");
         name = new X500Principal("CN=" + commonName);
         var request = new Request(name.getName());
         request.authority = true;
         certificate = request.sign(keys);
     }
 
-    private TestCa(Request request) {
+    private TestCa(Request request, KeyPair keys) {
+        this.keys = keys;
         name = new X500Principal(request.subject);
         request.authority = true;
         certificate = request.sign(keys);
+    }
+
+    /** Returns this authority, with its name and key, under another certificate. A root is its own signer. */
+    public TestCa reissuedBy(TestCa signer, Instant from, Instant until) {
+        return new TestCa(signer.request(name.getName()).valid(from, until), keys);
+    }
+
+    public static TestCa root(String commonName, Instant from, Instant until) {
+        var root = new TestCa(commonName);
+        return root.reissuedBy(root, from, until);
     }
 
     public X509Certificate certificate() {
@@ -196,7 +208,7 @@ public final class TestCa {
 
         /** Issues the certificate of an intermediate authority. */
         public TestCa issueAuthority() {
-            return new TestCa(this);
+            return new TestCa(this, newKeys("EC"));
         }
 
         public Credential issue() {

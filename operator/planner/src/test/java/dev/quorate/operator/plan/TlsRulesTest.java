@@ -55,13 +55,13 @@ class TlsRulesTest {
         return cluster;
     }
 
-    private static List<Step> change(ClusterModel cluster, @Nullable String yaml) {
+    static List<Step> change(ClusterModel cluster, @Nullable String yaml) {
         cluster.spec =
                 cluster.spec.toBuilder().tls(yaml == null ? null : tls(yaml)).build();
         return after(cluster, Duration.ZERO);
     }
 
-    private static List<Step> after(ClusterModel cluster, Duration time) {
+    static List<Step> after(ClusterModel cluster, Duration time) {
         cluster.nowMs += time.toMillis();
         var steps = new ArrayList<>(cluster.reconcile());
         if (steps.getLast() instanceof Step.Wait wait && wait.until().reason() == Reason.SwitchingTls) {
@@ -71,7 +71,7 @@ class TlsRulesTest {
         return steps;
     }
 
-    private static Problem problem(List<Step> steps) {
+    static Problem problem(List<Step> steps) {
         assertThat(steps.getLast()).isInstanceOf(Step.Wait.class);
         return ((Step.Wait) steps.getLast()).until();
     }
@@ -84,13 +84,13 @@ class TlsRulesTest {
         return Objects.requireNonNull(Diagnosis.tls(cluster.observe())).certificate();
     }
 
-    private static TestCa.Request request(TestCa ca) {
+    static TestCa.Request request(TestCa ca) {
         return ca.request("CN=zk")
                 .hosts(NAMES.anyHost(), NAMES.clientHost())
                 .valid(Instant.EPOCH, Instant.EPOCH.plus(Duration.ofDays(60)));
     }
 
-    private static Secret secret(String name, String certificate, String key, String ca) {
+    static Secret secret(String name, String certificate, String key, String ca) {
         var secret = new SecretBuilder().withNewMetadata().withName(name).endMetadata();
         Map.of("tls.crt", certificate, "tls.key", key, "ca.crt", ca)
                 .forEach((file, text) -> secret.addToData(
@@ -98,7 +98,7 @@ class TlsRulesTest {
         return secret.build();
     }
 
-    private static Secret secret(String name, Credential credential) {
+    static Secret secret(String name, Credential credential) {
         return secret(
                 name,
                 credential.certificatePem(),

@@ -14,8 +14,11 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -23,6 +26,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Parses and validates the certificates of a TLS Secret with {@code tls.crt}, {@code tls.key} and {@code ca.crt}, and
@@ -37,6 +41,7 @@ public record CertificateBundle(
     private static final String SERVER_AUTH = "1.3.6.1.5.5.7.3.1";
     private static final String CLIENT_AUTH = "1.3.6.1.5.5.7.3.2";
     private static final int PEM_LINE_LENGTH = 64;
+    private static final Comparator<X509Certificate> BY_EXPIRY = Comparator.comparing(X509Certificate::getNotAfter);
 
     /**
      * Reads the certificates. The private key is left to {@link #keyEntry}, which costs a signature.
@@ -118,12 +123,50 @@ public record CertificateBundle(
         return chain.getFirst();
     }
 
-    /** Returns when the members' certificate expires. */
+    /** Returns when the members' certificate, or a CA that it depends on, expires. */
     public Instant notAfter() {
-        return certificate().getNotAfter().toInstant();
+        return firstToExpire().getNotAfter().toInstant();
     }
 
-    /** Returns why members cannot use the certificate in these modes now, or empty if they can. */
+    /**
+     * Returns the certificate that limits the chain's validity. Of several paths to a trusted CA, as with a renewed or
+     * cross-signed root, the one that lasts longest counts.
+     */
+    public X509Certificate firstToExpire() {
+        var limits = new ArrayList<X509Certificate>();
+        for (int i = 0; i < chain.size() && (i == 0 || isIssuedBy(chain.get(i - 1), chain.get(i))); i++) {
+            List<X509Certificate> trusted = trustedIssuers(chain.get(i));
+            if (!trusted.isEmpty()) {
+                var path = new ArrayList<>(chain.subList(0, i + 1));
+                path.addAll(trusted);
+                limits.add(Collections.min(path, BY_EXPIRY));
+            }
+        }
+        return Collections.max(limits, BY_EXPIRY);
+    }
+
+    /** Follows the issuers in ca.crt up to a root, because OpenSSL does not stop at a trusted intermediate CA. */
+    private List<X509Certificate> trustedIssuers(X509Certificate certificate) {
+        var path = new ArrayList<X509Certificate>();
+        X509Certificate next = trustedIssuer(certificate);
+        while (next != null && !path.contains(next)) {
+            path.add(next);
+            next = trustedIssuer(next);
+        }
+        return path;
+    }
+
+    private @Nullable X509Certificate trustedIssuer(X509Certificate certificate) {
+        return authorities.stream()
+                .filter(authority -> isIssuedBy(certificate, authority))
+                .max(BY_EXPIRY)
+                .orElse(null);
+    }
+
+    /**
+     * Returns why members cannot use the certificate in these modes now, or empty if they can. An expired CA in ca.crt is
+     * no defect, because Java accepts it.
+     */
     public Optional<String> defect(ResourceNames names, TlsModes modes, Instant now) {
         for (X509Certificate link : chain) {
             if (now.isAfter(link.getNotAfter().toInstant())) {
@@ -160,9 +203,17 @@ public record CertificateBundle(
 
     /** Whether at most one {@code parts}-th of the certificate's lifetime is left. */
     public static boolean isInLastPart(X509Certificate certificate, int parts, Instant now) {
-        Instant end = certificate.getNotAfter().toInstant();
-        Duration lifetime = Duration.between(certificate.getNotBefore().toInstant(), end);
-        return !now.isBefore(end.minus(lifetime.dividedBy(parts)));
+        return !now.isBefore(lastPartStart(certificate, parts));
+    }
+
+    public static Instant lastPartStart(X509Certificate certificate, int parts) {
+        return certificate.getNotAfter().toInstant().minus(lifetime(certificate).dividedBy(parts));
+    }
+
+    public static Duration lifetime(X509Certificate certificate) {
+        return Duration.between(
+                certificate.getNotBefore().toInstant(),
+                certificate.getNotAfter().toInstant());
     }
 
     /** Returns the fingerprints as members report them. */

@@ -13,8 +13,11 @@ import dev.quorate.operator.plan.step.Step;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
+import java.time.temporal.ChronoUnit;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +41,9 @@ import java.util.Set;
 public final class CertificateUpdate {
     /** In the last sixth of the certificate's lifetime, its replacement no longer waits for the overlap. */
     static final int URGENT_PARTS = 6;
+
+    /** The least time between the switch and a CA's expiry. It covers the kubelet's delay, and clocks that are ahead. */
+    private static final Duration MIN_MARGIN = Duration.ofHours(1);
 
     private CertificateUpdate() {}
 
@@ -63,7 +69,9 @@ public final class CertificateUpdate {
         Instant now = observed.planningInputs().time();
         if (!current.authorities().containsAll(source.authorities())) {
             var both = new LinkedHashSet<>(current.authorities());
-            both.removeIf(ca -> now.isAfter(ca.getNotAfter().toInstant()) && !ca.equals(current.issuer()));
+            // Without its expired root, the old chain would look valid, and would stay for the whole overlap.
+            List<X509Certificate> inUse = List.of(current.issuer(), current.firstToExpire());
+            both.removeIf(ca -> now.isAfter(ca.getNotAfter().toInstant()) && !inUse.contains(ca));
             both.addAll(source.authorities());
             return write(overlapping(trusting(new SecretBuilder(mounted), List.copyOf(both)), now), "adding a new CA");
         }
@@ -71,14 +79,16 @@ public final class CertificateUpdate {
             if (current.issuer().equals(source.issuer())) {
                 return write(presenting(observed, new SecretBuilder(mounted), source), "renewing the certificate");
             }
-            // Members with an expired certificate cannot report, and have nothing left to lose.
-            return now.isAfter(current.notAfter()) || mayAdvance(observed, mounted, current)
+            // After an expiry, connections fail already, and members may be unable to report.
+            return now.isAfter(current.notAfter())
+                            || mayAdvance(observed, current, switchTime(observed, mounted, current))
                     ? write(
                             overlapping(presenting(observed, new SecretBuilder(mounted), source), now),
                             "switching to a certificate from the new CA")
                     : Optional.empty();
         }
-        if (!source.authorities().containsAll(current.authorities()) && mayAdvance(observed, mounted, current)) {
+        if (!source.authorities().containsAll(current.authorities())
+                && mayAdvance(observed, current, overlapEnd(observed, mounted))) {
             return write(trusting(new SecretBuilder(mounted), source.authorities()), "removing the old CA");
         }
         return ObservedTls.sourceName(observed).equals(ObservedTls.annotation(mounted, TlsAnnotations.SOURCE))
@@ -88,19 +98,39 @@ public final class CertificateUpdate {
                 : write(presenting(observed, new SecretBuilder(mounted), source), "copying its source again");
     }
 
-    private static boolean mayAdvance(ObservedState observed, Secret mounted, CertificateBundle current) {
+    private static boolean mayAdvance(ObservedState observed, CertificateBundle current, Instant due) {
         Instant now = observed.planningInputs().time();
         return lagging(observed, current).isEmpty()
-                && (!now.isBefore(overlapEnd(observed, mounted))
-                        || CertificateBundle.isInLastPart(current.certificate(), URGENT_PARTS, now));
+                && (!now.isBefore(due) || CertificateBundle.isInLastPart(current.certificate(), URGENT_PARTS, now));
     }
 
-    /** Returns when the current overlap ends. */
+    /**
+     * Returns when the first overlap ends, which is before any certificate of the old chain expires. If a CA expires
+     * first, clients get five sixths of the time that was left to load the new CA.
+     */
+    static Instant switchTime(ObservedState observed, Secret mounted, CertificateBundle current) {
+        Instant end = Collections.min(List.of(
+                overlapEnd(observed, mounted), CertificateBundle.lastPartStart(current.certificate(), URGENT_PARTS)));
+        if (current.firstToExpire().equals(current.certificate())) {
+            return end;
+        }
+        Instant start = overlapStart(mounted).orElse(Instant.EPOCH);
+        Instant expiry = current.notAfter();
+        Duration margin = Collections.max(
+                List.of(MIN_MARGIN, Duration.between(start, expiry).dividedBy(URGENT_PARTS)));
+        return Collections.min(List.of(end, expiry.minus(margin).truncatedTo(ChronoUnit.SECONDS)));
+    }
+
+    /** Returns when the current overlap ends by the spec. */
     static Instant overlapEnd(ObservedState observed, Secret mounted) {
-        return Optional.ofNullable(ObservedTls.annotation(mounted, TlsAnnotations.OVERLAP_SINCE))
-                .flatMap(CertificateUpdate::instant)
+        return overlapStart(mounted)
                 .map(since -> since.plusSeconds(ObservedTls.spec(observed).caOverlapSeconds()))
                 .orElse(Instant.EPOCH);
+    }
+
+    private static Optional<Instant> overlapStart(Secret mounted) {
+        return Optional.ofNullable(ObservedTls.annotation(mounted, TlsAnnotations.OVERLAP_SINCE))
+                .flatMap(CertificateUpdate::instant);
     }
 
     static Optional<Instant> instant(String text) {

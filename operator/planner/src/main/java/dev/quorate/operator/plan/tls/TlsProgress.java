@@ -13,6 +13,10 @@ import dev.quorate.operator.plan.state.ObservedTls;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.state.Problem.Reason;
 import dev.quorate.operator.plan.state.TlsReport;
+import io.fabric8.kubernetes.api.model.Secret;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -94,14 +98,8 @@ public final class TlsProgress {
         if (source == null) {
             return Optional.of(CertificateSource.problem(observed));
         }
-        if (CertificateBundle.isInLastPart(
-                source.certificate(),
-                CertificateUpdate.URGENT_PARTS,
-                observed.planningInputs().time())) {
-            return Optional.of(new Problem(
-                    Reason.CertificateExpiring,
-                    "The certificate in Secret " + ObservedTls.sourceName(observed) + " expires at " + source.notAfter()
-                            + ". Renew it, because members cannot connect to each other afterward"));
+        if (isExpiring(source, observed.planningInputs().time())) {
+            return Optional.of(new Problem(Reason.CertificateExpiring, describeExpiry(observed, source)));
         }
         CertificateBundle current = current(observed).orElse(null);
         return current == null
@@ -109,6 +107,26 @@ public final class TlsProgress {
                         Reason.LoadingCertificates,
                         "Copying the certificate to Secret " + observed.names().memberCertificates()))
                 : rotation(observed, current);
+    }
+
+    /** A CA gives no longer notice than the members' certificate, because a sixth of its own lifetime can be years. */
+    private static boolean isExpiring(CertificateBundle source, Instant now) {
+        int parts = CertificateUpdate.URGENT_PARTS;
+        Duration notice = CertificateBundle.lifetime(source.certificate()).dividedBy(parts);
+        return CertificateBundle.isInLastPart(source.certificate(), parts, now)
+                || (!now.plus(notice).isBefore(source.notAfter())
+                        && CertificateBundle.isInLastPart(source.firstToExpire(), parts, now));
+    }
+
+    private static String describeExpiry(ObservedState observed, CertificateBundle source) {
+        String expiry = " in Secret " + ObservedTls.sourceName(observed)
+                + (observed.planningInputs().time().isAfter(source.notAfter()) ? " expired at " : " expires at ")
+                + source.notAfter();
+        X509Certificate first = source.firstToExpire();
+        return first.equals(source.certificate())
+                ? "The certificate" + expiry + ". Renew it, because members cannot connect to each other afterward"
+                : "The CA " + first.getSubjectX500Principal().getName() + expiry
+                        + ". Replace the CA and then renew the certificate, because connections can fail after that time";
     }
 
     private static Optional<Problem> rotation(ObservedState observed, CertificateBundle current) {
@@ -132,16 +150,16 @@ public final class TlsProgress {
                     "Adding the new CA to Secrets " + observed.names().memberCertificates() + " and "
                             + observed.names().binding()));
         }
-        String end = CertificateUpdate.overlapEnd(
-                        observed, ObservedTls.mounted(observed).orElseThrow())
-                .toString();
+        Secret mounted = ObservedTls.mounted(observed).orElseThrow();
         return Optional.of(new Problem(
                 Reason.CaOverlap,
                 phase == Phase.TrustingNewCa
-                        ? "Members switch to a certificate from a new CA at " + end
+                        ? "Members switch to a certificate from a new CA at "
+                                + CertificateUpdate.switchTime(observed, mounted, current)
                                 + " at the latest. Before then, clients must load ca.crt from Secret "
                                 + observed.names().binding()
-                        : "Members use a certificate from the new CA, and trust the old CA until " + end));
+                        : "Members use a certificate from the new CA, and trust the old CA until "
+                                + CertificateUpdate.overlapEnd(observed, mounted)));
     }
 
     private static boolean isNewCaPublished(ObservedState observed, CertificateBundle current) {
