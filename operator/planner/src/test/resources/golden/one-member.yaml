@@ -56,6 +56,7 @@ metadata:
     app.kubernetes.io/managed-by: "quorate-operator"
     app.kubernetes.io/name: "quorate"
     quorate.dev/ensemble: "zk"
+    velero.io/exclude-from-backup: "true"
   name: "zk-members"
   namespace: "prod"
   ownerReferences:
@@ -127,6 +128,7 @@ metadata:
     app.kubernetes.io/managed-by: "quorate-operator"
     app.kubernetes.io/name: "quorate"
     quorate.dev/ensemble: "zk"
+    velero.io/exclude-from-backup: "true"
   name: "zk-client"
   namespace: "prod"
   ownerReferences:
@@ -157,6 +159,7 @@ metadata:
     app.kubernetes.io/managed-by: "quorate-operator"
     app.kubernetes.io/name: "quorate"
     quorate.dev/ensemble: "zk"
+    velero.io/exclude-from-backup: "true"
   name: "zk-leader"
   namespace: "prod"
   ownerReferences:
@@ -188,6 +191,7 @@ metadata:
     app.kubernetes.io/managed-by: "quorate-operator"
     app.kubernetes.io/name: "quorate"
     quorate.dev/ensemble: "zk"
+    velero.io/exclude-from-backup: "true"
   name: "zk-metrics"
   namespace: "prod"
   ownerReferences:

@@ -49,6 +49,7 @@ metadata:
     app.kubernetes.io/managed-by: "quorate-operator"
     app.kubernetes.io/name: "quorate"
     quorate.dev/ensemble: "zk"
+    velero.io/exclude-from-backup: "true"
   name: "zk-members"
   namespace: "prod"
   ownerReferences:
@@ -121,6 +122,7 @@ metadata:
     app.kubernetes.io/managed-by: "quorate-operator"
     app.kubernetes.io/name: "quorate"
     quorate.dev/ensemble: "zk"
+    velero.io/exclude-from-backup: "true"
   name: "zk-client"
   namespace: "prod"
   ownerReferences:
@@ -151,6 +153,7 @@ metadata:
     app.kubernetes.io/managed-by: "quorate-operator"
     app.kubernetes.io/name: "quorate"
     quorate.dev/ensemble: "zk"
+    velero.io/exclude-from-backup: "true"
   name: "zk-leader"
   namespace: "prod"
   ownerReferences:
@@ -182,6 +185,7 @@ metadata:
     app.kubernetes.io/managed-by: "quorate-operator"
     app.kubernetes.io/name: "quorate"
     quorate.dev/ensemble: "zk"
+    velero.io/exclude-from-backup: "true"
   name: "zk-metrics"
   namespace: "prod"
   ownerReferences:

@@ -16,9 +16,17 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** Runs {@code kubectl quorate} in this JVM, on the namespace of a real Kubernetes. */
-record KubectlQuorate(Cluster cluster, Path kubeconfig) {
+record KubectlQuorate(Cluster cluster, Path kubeconfig, String namespace) {
+    KubectlQuorate(Cluster cluster, Path kubeconfig) {
+        this(cluster, kubeconfig, cluster.namespace());
+    }
+
     KubectlQuorate(Cluster cluster) {
         this(cluster, KubernetesNodes.running().kubeconfig());
+    }
+
+    KubectlQuorate in(String other) {
+        return new KubectlQuorate(cluster, kubeconfig, other);
     }
 
     record Result(int exitCode, byte[] bytes, String err) {
@@ -53,8 +61,7 @@ record KubectlQuorate(Cluster cluster, Path kubeconfig) {
     private int run(byte[] input, OutputStream out, OutputStream err, String... args) {
         var pipes = new Terminal.Devices(Terminal.Device.PIPE, Terminal.Device.PIPE, Terminal.Device.PIPE);
         var terminal = new Terminal(new ByteArrayInputStream(input), out, err, pipes, Map.of("QUORATE_TIMEOUT", "30s"));
-        String[] all = Stream.concat(
-                        Stream.of(args), Stream.of("--kubeconfig=" + kubeconfig, "-n", cluster.namespace()))
+        String[] all = Stream.concat(Stream.of(args), Stream.of("--kubeconfig=" + kubeconfig, "-n", namespace))
                 .toArray(String[]::new);
         return Main.run(terminal, true, all);
     }

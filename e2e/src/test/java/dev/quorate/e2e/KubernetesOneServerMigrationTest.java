@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.marcnuri.helm.Helm;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.crds.Ensemble;
 import dev.quorate.e2e.applications.Application;
 import dev.quorate.testkit.ChildProcess;
 import dev.quorate.testkit.FreePorts;
@@ -11,6 +12,8 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -121,6 +124,40 @@ class KubernetesOneServerMigrationTest extends KubernetesMigrationTestBase {
         assertThat(release.getRevision()).isEqualTo("2");
         assertThat(client.configMaps().withName("zookeeper-scripts").get()).isNull();
         finish("data-zookeeper-0");
+    }
+
+    @Test
+    void oldNamesLeadToTheCopyInARestoreDrill() throws Exception {
+        String drill = cluster.createNamespace("drill");
+        cluster.startOperatorAlsoFor(List.of(drill));
+        start(manifests("pinot"), spec -> spec.replicas(1));
+        migrate(ExitCode.OK);
+        assertThat(plugin.ok("migrate", "zk").err()).doesNotContain("Pointed");
+        assertThat(client.discovery()
+                        .v1()
+                        .endpointSlices()
+                        .withName("zookeeper-headless.quorate.zookeeper-0")
+                        .require()
+                        .getMetadata()
+                        .getLabels())
+                .containsEntry("velero.io/exclude-from-backup", "true");
+        var application =
+                new RestoredApplication(cluster.client(), drill, "zookeeper", "zookeeper-0.zookeeper-headless");
+
+        new NamespaceSnapshot(cluster).restoreAsVelero(drill, NamespaceSnapshot.excludedByTheManual(), application);
+        var copy = client.resources(Ensemble.class).inNamespace(drill).withName("zk");
+        copy.waitUntilCondition(
+                seen -> String.valueOf(seen.getStatus()).contains("until you authorize it"),
+                LIMIT.toSeconds(),
+                TimeUnit.SECONDS);
+        copy.patch(PatchContext.of(PatchType.JSON_MERGE), "{\"spec\":{\"recovery\":{\"lostMembers\":[1]}}}");
+        copy.waitUntilCondition(seen -> Conditions.isReady(seen.getStatus()), LIMIT.toSeconds(), TimeUnit.SECONDS);
+        assertThat(plugin.in(drill).ok("migrate", "zk").err())
+                .contains("Pointed the name zookeeper-0.zookeeper-headless");
+
+        List<String> written = application.awaitWrites();
+        assertThat(plugin.in(drill).ok("ls", "zk", "/").out()).contains(written);
+        assertThat(plugin.ok("ls", "zk", "/").out()).doesNotContain(drill);
     }
 
     /** Solr runs beside the test, and reaches ZooKeeper's Service through a node port. */

@@ -6,6 +6,7 @@ import dev.quorate.crds.EnsembleTenant;
 import dev.quorate.localcluster.Cluster;
 import dev.quorate.operator.plan.state.ObservedPod;
 import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.Endpoints;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
@@ -16,17 +17,23 @@ import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceAccount;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
+import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
-/** The objects and volumes of Ensemble {@code zk} at one moment. It stands in for Velero and a CSI driver. */
+/** The objects and volumes of Ensemble {@code zk}, with its old names, at one moment. It stands in for Velero and a CSI driver. */
 final class NamespaceSnapshot {
     /** In the order in which Velero restores them. */
     private static final List<Class<? extends HasMetadata>> KINDS = List.of(
@@ -35,8 +42,10 @@ final class NamespaceSnapshot {
             Secret.class,
             ConfigMap.class,
             Pod.class,
+            Endpoints.class,
             Service.class,
             CronJob.class,
+            EndpointSlice.class,
             EnsembleBackup.class,
             Ensemble.class,
             EnsembleTenant.class,
@@ -54,7 +63,7 @@ final class NamespaceSnapshot {
         client = cluster.client();
         for (var kind : KINDS) {
             client.resources(kind).inNamespace(cluster.namespace()).list().getItems().stream()
-                    .filter(object -> object.getMetadata().getName().matches("(data-)?zk.*"))
+                    .filter(object -> object.getMetadata().getName().matches("(data-)?zk.*|zookeeper.*"))
                     .filter(object -> !(object instanceof Pod pod && ObservedPod.isTerminal(pod)))
                     .forEach(objects::add);
         }
@@ -114,11 +123,34 @@ final class NamespaceSnapshot {
                 .create();
     }
 
-    void restoreAsVelero(String namespace) {
-        restore(
-                namespace,
-                object -> !object.getMetadata().getLabels().containsKey("velero.io/exclude-from-backup"),
-                Map.of("velero.io/restore-name", "drill"));
+    /** Returns the resources that the manual's command for a drill excludes. */
+    static Set<String> excludedByTheManual() throws IOException {
+        return Pattern.compile("velero restore create[^`]*?(--exclude-resources (\\S+)|`)")
+                .matcher(Files.readString(Path.of("../docs/operate/restore-drill.md")))
+                .results()
+                .findFirst()
+                .map(command -> command.group(2))
+                .map(resources -> Set.of(resources.split(",")))
+                .orElse(Set.of());
+    }
+
+    /**
+     * Velero restores EndpointSlices with their addresses. The application knows its Services by then, which is the worst case.
+     *
+     * @param excluded the values of {@code --exclude-resources}
+     */
+    void restoreAsVelero(String namespace, Set<String> excluded, RestoredApplication application) {
+        for (var kind : KINDS) {
+            if (kind == EndpointSlice.class) {
+                application.awaitServices();
+            }
+            restore(
+                    namespace,
+                    object -> kind.isInstance(object)
+                            && !excluded.contains(object.getPlural())
+                            && !"true".equals(object.getMetadata().getLabels().get("velero.io/exclude-from-backup")),
+                    Map.of("velero.io/restore-name", "drill"));
+        }
     }
 
     /** Creates the objects without their owners, statuses and whatever the cluster has assigned. */

@@ -44,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs the manual's restore drill in five ways beside an original under load. After each, the original must have had no
- * election, no change of a link, no refused peer and no changed backup.
+ * election, no change of a link, no refused peer, no changed backup and no write from the drill's application.
  */
 @Tag("cluster")
 @Tag("full")
@@ -81,6 +81,7 @@ class RestoreDrillTest extends ClusterTestBase {
     void takeSnapshotsAndStartTheLoad() throws Exception {
         assumeTrue(nodes.gateway().isPresent(), "skipped: the Pods cannot reach this machine");
         s3 = new TestS3(folder, nodes.gateway().orElseThrow(), null);
+        ZooKeeperImage.load(nodes);
         cluster.startOlderOperator(OLD_RELEASE);
         client.resourceList(original()).inNamespace(namespace).create();
         shell(namespace, "kubectl wait --for=condition=Ready ens/zk ensembletenant/zk-app --timeout=4m");
@@ -151,6 +152,7 @@ class RestoreDrillTest extends ClusterTestBase {
         assertThat(load.expired()).isZero();
         try (var zookeeper = CuratorClients.startPinned(cluster.connectString(MEMBERS))) {
             assertThat(zookeeper.getData().forPath("/mark")).asString(UTF_8).isEqualTo("original");
+            assertThat(zookeeper.getChildren().forPath("/")).noneMatch(child -> child.contains("drill"));
         }
     }
 
@@ -158,34 +160,40 @@ class RestoreDrillTest extends ClusterTestBase {
     @Order(1)
     void veleroRestoresTheObjectsAndVolumesOfAnOldRelease() throws Exception {
         String drill = drills.removeFirst();
-        old.restoreAsVelero(drill);
-        startAndCheck(drill, "old");
+        var application = startApplication(drill);
+        old.restoreAsVelero(drill, NamespaceSnapshot.excludedByTheManual(), application);
+        startAndCheck(drill, "old", application);
     }
 
     @Test
     @Order(2)
     void oneVolumeOfAnOldReleaseIsRestoredByHand() throws Exception {
         String drill = drills.removeFirst();
+        var application = startApplication(drill);
         restoreByHand(old, drill, List.of("zk-1"));
-        startAndCheck(drill, "old");
+        startAndCheck(drill, "old", application);
     }
 
     @Test
     @Order(3)
-    void veleroRestoresFinishedBackupsButNoBinding() throws Exception {
+    void veleroRestoresFinishedBackupsButNoBindingOrEndpoints() throws Exception {
         String drill = drills.removeFirst();
-        current.restoreAsVelero(drill);
+        var application = startApplication(drill);
+        current.restoreAsVelero(drill, Set.of(), application);
         for (String backup : List.of("zk-requested", "zk-scheduled")) {
             assertThat(awaitFile(drill, backup)).isEqualTo(awaitFile(namespace, backup));
         }
-        startAndCheck(drill, "current");
+        startAndCheck(drill, "current", application);
     }
 
     @Test
     @Order(4)
     void restoredPodsAndJobsRunBeforeTheOperatorSeesTheEnsemble() throws Exception {
         String drill = drills.removeFirst();
-        current.restore(drill, object -> !(object instanceof Ensemble), Map.of());
+        var application = startApplication(drill);
+        Set<String> excluded = NamespaceSnapshot.excludedByTheManual();
+        current.restore(
+                drill, object -> !(object instanceof Ensemble) && !excluded.contains(object.getPlural()), Map.of());
         shell(drill, "kubectl create job zk-early --from=cronjob/zk-backup");
         eventually()
                 .untilAsserted(() -> assertThat(
@@ -198,15 +206,16 @@ class RestoreDrillTest extends ClusterTestBase {
                                 .getOrDefault("job-name", pod.getMetadata().getName()))
                         .contains("zk-1", "zk-2", "zk-3", "zk-early"));
         current.restore(drill, object -> object instanceof Ensemble, Map.of());
-        startAndCheck(drill, "current");
+        startAndCheck(drill, "current", application);
     }
 
     @Test
     @Order(5)
     void allVolumesAreRestoredByHand() throws Exception {
         String drill = drills.removeFirst();
+        var application = startApplication(drill);
         restoreByHand(current, drill, MEMBERS);
-        startAndCheck(drill, "current");
+        startAndCheck(drill, "current", application);
     }
 
     @Test
@@ -226,6 +235,10 @@ class RestoreDrillTest extends ClusterTestBase {
                                 .isEqualTo(Credentials.peerKeyIds(secret(namespace, "zk-credentials")))));
     }
 
+    private RestoredApplication startApplication(String drill) throws IOException {
+        return new RestoredApplication(client, drill, "zk-client", "zk-leader");
+    }
+
     private void restoreByHand(NamespaceSnapshot snapshot, String drill, List<String> members) throws Exception {
         for (String member : members) {
             String pvc = "data-" + member;
@@ -239,7 +252,7 @@ class RestoreDrillTest extends ClusterTestBase {
                 Map.of());
     }
 
-    private void startAndCheck(String drill, String mark) throws Exception {
+    private void startAndCheck(String drill, String mark, RestoredApplication application) throws Exception {
         var copy = client.resources(Ensemble.class).inNamespace(drill).withName("zk");
         eventually()
                 .untilAsserted(() -> assertThat(String.valueOf(copy.require().getStatus()))
@@ -266,7 +279,9 @@ class RestoreDrillTest extends ClusterTestBase {
         try (var ports = new PodPorts(client, drill, nodes.address());
                 var zookeeper = CuratorClients.startPinned(ports.address("zk-1"))) {
             assertThat(zookeeper.getData().forPath("/mark")).asString(UTF_8).isEqualTo(mark);
+            List<String> written = application.awaitWrites();
             zookeeper.setData().forPath("/mark", drill.getBytes(UTF_8));
+            assertThat(zookeeper.getChildren().forPath("/")).containsAll(written);
             assertThat(zookeeper.getConfig().forEnsemble())
                     .asString(UTF_8)
                     .contains(drill + ".svc")

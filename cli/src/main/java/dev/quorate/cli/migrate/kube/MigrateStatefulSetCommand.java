@@ -110,6 +110,7 @@ public final class MigrateStatefulSetCommand extends KubeCommand {
             follow();
         } else if (state.phase() == Phase.RETIRED) {
             objects().deleteBridge(state.plan());
+            objects().repairNames(state, terminal());
             terminal().println("The migration is complete");
         } else {
             options.confirm().require(terminal(), "Resume the migration, which stops ZooKeeper?");
@@ -332,6 +333,7 @@ public final class MigrateStatefulSetCommand extends KubeCommand {
         String outcome = switch (state.phase()) {
             case RETIRED -> {
                 objects().deleteBridge(state.plan());
+                objects().repairNames(state, terminal()); // The Job may be of an older release.
                 yield "The Ensemble serves the clients";
             }
             case UNTOUCHED -> {

@@ -1,17 +1,22 @@
 package dev.quorate.cli.migrate.kube;
 
+import dev.quorate.cli.kube.KubernetesErrors;
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.Terminal;
 import io.fabric8.kubernetes.api.model.DeletionPropagation;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.Resource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /**
  * Builds and deletes the Kubernetes objects that support the migration Job: the state ConfigMap, RBAC objects, alias
@@ -77,6 +82,49 @@ record MigrationObjects(KubernetesClient client, MigrationNames names) {
                 .reversed()
                 .forEach(object -> client.resource(object).delete());
         deletePolicies(names.bridgeLabels());
+    }
+
+    /**
+     * Points the old names of a complete migration to this namespace's aliases, which have other cluster IPs after a
+     * restore. A Service that was deleted, or has lost the migration's label, gets no names.
+     */
+    void repairNames(MigrationState state, Terminal terminal) {
+        var routes = new Routes(names, state.plan().source());
+        Map<String, String> addresses =
+                client.services().withLabel(MigrationNames.MIGRATED_TO, names.ensemble()).list().getItems().stream()
+                        .filter(service -> service.getSpec().getClusterIP() != null)
+                        .collect(Collectors.toMap(
+                                service -> service.getMetadata().getName(),
+                                service -> service.getSpec().getClusterIP()));
+        for (String service : state.plan().headlessServices()) {
+            for (ZooKeeperPod pod : state.plan().source().pods()) {
+                String address = addresses.get(names.alias(pod));
+                if (address != null
+                        && addresses.containsKey(service)
+                        && repair(
+                                routes.name(service, state.originalService(service), pod.name(), address), terminal)) {
+                    terminal.note(
+                            "Pointed the name " + pod.name() + "." + service + " to the Ensemble " + names.ensemble());
+                }
+            }
+        }
+    }
+
+    /** Returns whether the name was missing or led elsewhere. A slice from before 0.7.0 lacks only a label. */
+    private boolean repair(EndpointSlice wanted, Terminal terminal) {
+        EndpointSlice live = client.resource(wanted).get();
+        boolean broken = live == null || !live.getEndpoints().equals(wanted.getEndpoints());
+        try {
+            Patches.apply(client, wanted);
+        } catch (KubernetesClientException e) {
+            if (broken) {
+                throw e;
+            }
+            terminal.note("Warning: Cannot label the EndpointSlice "
+                    + wanted.getMetadata().getName() + ": "
+                    + KubernetesErrors.explain(e).getMessage());
+        }
+        return broken;
     }
 
     /** Stops the old names from resolving to the aliases, after ZooKeeper was restored. */

@@ -1,6 +1,7 @@
 package dev.quorate.cli.migrate.kube;
 
 import dev.quorate.crds.EnsembleNames;
+import dev.quorate.operator.desired.meta.Labels;
 import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceBuilder;
@@ -24,7 +25,6 @@ import java.util.TreeSet;
  * the aliases current. An EndpointSlice may hold a cluster IP here, because only DNS reads those of a headless Service.
  */
 record Routes(MigrationNames names, SourceStatefulSet source) {
-    /** Members accept plain text and TLS on the same port. */
     static final String MANAGED_BY = "endpointslice.kubernetes.io/managed-by";
 
     static final String MANAGER = "quorate.dev";
@@ -78,12 +78,16 @@ record Routes(MigrationNames names, SourceStatefulSet source) {
                 .build();
     }
 
-    /** Returns the EndpointSlice that makes {@code hostname.service} resolve to an address. */
+    /**
+     * Returns the EndpointSlice that makes {@code hostname.service} resolve to an address. No controller corrects it, so
+     * in a restored namespace it would lead to the original permanently.
+     */
     EndpointSlice name(String service, ServiceSpec spec, String hostname, String address) {
         return new EndpointSliceBuilder()
                 .withNewMetadataLike(names.metadata(names.slice(service, hostname)))
                 .addToLabels("kubernetes.io/service-name", service)
                 .addToLabels(MANAGED_BY, MANAGER)
+                .addToLabels(Labels.NOT_IN_BACKUPS, "true")
                 .addToLabels("service.kubernetes.io/headless", "")
                 .endMetadata()
                 .withAddressType(address.contains(":") ? "IPv6" : "IPv4")

@@ -5,6 +5,7 @@ import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.desired.meta.ResourceNames;
 import io.fabric8.kubernetes.api.model.IntOrString;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceAccount;
 import io.fabric8.kubernetes.api.model.ServiceAccountBuilder;
@@ -23,7 +24,7 @@ public final class Services {
      */
     public static Service members(ResourceNames names, Owner owner) {
         return new ServiceBuilder()
-                .withMetadata(owner.metadata(names, names.members()))
+                .withMetadata(metadata(names, owner, names.members()))
                 .withNewSpec()
                 .withClusterIP("None")
                 .withPublishNotReadyAddresses(true)
@@ -38,7 +39,7 @@ public final class Services {
 
     public static Service client(ResourceNames names, Owner owner) {
         return new ServiceBuilder()
-                .withMetadata(owner.metadata(names, names.client()))
+                .withMetadata(metadata(names, owner, names.client()))
                 .withNewSpec()
                 .withSelector(Labels.selector(names))
                 .withPorts(opaquePort("client", ServerConfig.CLIENT_PORT))
@@ -51,7 +52,7 @@ public final class Services {
         Map<String, String> selector = new TreeMap<>(Labels.selector(names));
         selector.put(Labels.ROLE, Labels.LEADER);
         return new ServiceBuilder()
-                .withMetadata(owner.metadata(names, names.leader()))
+                .withMetadata(metadata(names, owner, names.leader()))
                 .withNewSpec()
                 .withSelector(selector)
                 .withPorts(opaquePort("client", ServerConfig.CLIENT_PORT))
@@ -65,7 +66,7 @@ public final class Services {
                 .withName("metrics")
                 .build();
         return new ServiceBuilder()
-                .withMetadata(owner.metadata(names, names.metrics()))
+                .withMetadata(metadata(names, owner, names.metrics()))
                 .withNewSpec()
                 .withClusterIP("None")
                 .withPublishNotReadyAddresses(true)
@@ -80,6 +81,17 @@ public final class Services {
         return new ServiceAccountBuilder()
                 .withMetadata(owner.metadata(names, names.serviceAccount()))
                 .withAutomountServiceAccountToken(false)
+                .build();
+    }
+
+    /**
+     * Kubernetes copies the label to the Service's EndpointSlices. Velero would restore those with the original's
+     * addresses, and a client that connects before Kubernetes corrects them stays with the original.
+     */
+    private static ObjectMeta metadata(ResourceNames names, Owner owner, String name) {
+        return owner.metadata(names, name)
+                .edit()
+                .addToLabels(Labels.NOT_IN_BACKUPS, "true")
                 .build();
     }
 
