@@ -24,15 +24,18 @@ public final class Proxies {
             return Optional.of(normalize(proxyUrl));
         }
         String proxy = variable(environment, server.getScheme() + "_proxy");
+        return proxy.isEmpty() || isExempt(server, environment) ? Optional.empty() : Optional.of(normalize(proxy));
+    }
+
+    /** Returns whether the server is on loopback, or {@code NO_PROXY} lists it. */
+    public static boolean isExempt(URI server, Map<String, String> environment) {
         String host = String.valueOf(server.getHost()).toLowerCase(Locale.ROOT).replaceAll("[\\[\\]]", "");
         int port =
                 server.getPort() >= 0 ? server.getPort() : server.getScheme().equals("http") ? HTTP_PORT : HTTPS_PORT;
-        boolean isDirect = proxy.isEmpty()
-                || host.equals("localhost")
+        return host.equals("localhost")
                 || address(host).filter(InetAddress::isLoopbackAddress).isPresent()
                 || Stream.of(variable(environment, "no_proxy").split(","))
                         .anyMatch(entry -> matches(entry.strip().toLowerCase(Locale.ROOT), host, port));
-        return isDirect ? Optional.empty() : Optional.of(normalize(proxy));
     }
 
     private static String variable(Map<String, String> environment, String name) {

@@ -1,7 +1,5 @@
 package dev.quorate.cli.backup.store;
 
-import dev.quorate.cli.connect.Proxies;
-import dev.quorate.cli.terminal.CliException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.Authenticator;
@@ -11,7 +9,6 @@ import java.net.Proxy;
 import java.net.URI;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.HttpsURLConnection;
@@ -27,12 +24,13 @@ import software.amazon.awssdk.http.SdkHttpService;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.utils.AttributeMap;
 
-/** The AWS SDK's HTTP client, extended by {@code HTTPS_PROXY}. The SDK itself reads only {@code HTTP_PROXY}. */
+/** The AWS SDK's HTTP client, which sends each request by its {@link ProxyRoute}. */
 final class AwsHttpClient implements SdkHttpClient {
     static final Duration SOCKET_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
-    private final SdkHttpClient standard;
+    private final SdkHttpClient direct;
+    private final SdkHttpClient viaHttpProxy;
     private final SSLSocketFactory tls;
     /** Spares each later request the wait for a proxy that cannot reach the host. */
     private final Set<String> unproxiedHosts = ConcurrentHashMap.newKeySet();
@@ -76,7 +74,10 @@ final class AwsHttpClient implements SdkHttpClient {
         if (trusted != null) {
             builder.tlsTrustManagersProvider(() -> trusted);
         }
-        standard = builder.buildWithDefaults(defaults);
+        direct = builder.proxyConfiguration(proxy -> proxy.useEnvironmentVariablesValues(false))
+                .buildWithDefaults(defaults);
+        viaHttpProxy = builder.proxyConfiguration(proxy -> proxy.nonProxyHosts(Set.of()))
+                .buildWithDefaults(defaults);
         try {
             var context = SSLContext.getInstance("TLS");
             context.init(null, trusted, null);
@@ -88,29 +89,21 @@ final class AwsHttpClient implements SdkHttpClient {
 
     @Override
     public ExecutableHttpRequest prepareRequest(HttpExecuteRequest request) {
-        var standardRequest = new EarlyRefusalRetry(standard, request);
-        String host = request.httpRequest().host();
-        Optional<URI> proxy = httpsProxy(request.httpRequest().getUri());
-        if (proxy.isEmpty() || unproxiedHosts.contains(host)) {
-            return standardRequest;
-        }
-        SdkHttpClient tunneling = UrlConnectionHttpClient.create(server -> tunnel(server, proxy.get()));
-        return new ProxyFallback(
-                new EarlyRefusalRetry(tunneling, request), standardRequest, () -> unproxiedHosts.add(host));
+        return switch (ProxyRoute.select(request.httpRequest().getUri(), System.getenv(), System.getProperties())) {
+            case ProxyRoute.Direct() -> new EarlyRefusalRetry(direct, request);
+            case ProxyRoute.HttpProxy() -> new EarlyRefusalRetry(viaHttpProxy, request);
+            case ProxyRoute.HttpsProxy(URI proxy) -> prepareTunneled(request, proxy);
+        };
     }
 
-    /** Java's own properties go first, as in the SDK. */
-    private static Optional<URI> httpsProxy(URI server) {
-        if (!server.getScheme().equals("https")
-                || System.getProperty("https.proxyHost") != null
-                || System.getProperty("http.proxyHost") != null) {
-            return Optional.empty();
+    private ExecutableHttpRequest prepareTunneled(HttpExecuteRequest request, URI proxy) {
+        var fallback = new EarlyRefusalRetry(viaHttpProxy, request);
+        String host = request.httpRequest().host();
+        if (unproxiedHosts.contains(host)) {
+            return fallback;
         }
-        try {
-            return Proxies.select(server, null, System.getenv()).map(URI::create);
-        } catch (CliException unsupported) {
-            return Optional.empty(); // The variable may be meant for other programs, and the storage within reach.
-        }
+        SdkHttpClient tunneling = UrlConnectionHttpClient.create(server -> tunnel(server, proxy));
+        return new ProxyFallback(new EarlyRefusalRetry(tunneling, request), fallback, () -> unproxiedHosts.add(host));
     }
 
     private HttpsURLConnection tunnel(URI server, URI proxy) {
@@ -147,6 +140,7 @@ final class AwsHttpClient implements SdkHttpClient {
 
     @Override
     public void close() {
-        standard.close();
+        direct.close();
+        viaHttpProxy.close();
     }
 }

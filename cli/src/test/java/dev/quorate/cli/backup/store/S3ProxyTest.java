@@ -61,16 +61,20 @@ class S3ProxyTest {
     @CsvSource({
         "HTTPS_PROXY, u:p%40@, '', s3.corp.test sts.test",
         "https_proxy, '', .corp.test, sts.test",
-        "HTTP_PROXY, '', '', s3.corp.test sts.test"
+        "HTTP_PROXY, '', '', s3.corp.test sts.test",
+        "HTTP_PROXY HTTPS_PROXY, '', '.svc,.corp.test', sts.test"
     })
     void storageAndCredentialsUseTheProxy(
-            String variable, String login, String noProxy, String hosts, @TempDir Path folder) throws Exception {
+            String variables, String login, String noProxy, String hosts, @TempDir Path folder) throws Exception {
         try (var proxy = TestProxy.start(port, request -> {
             tunneledHosts.add(request.split("[ :]", 3)[1]);
             return login.isEmpty() || request.contains("Basic dTpwQA==");
         })) {
             ProcessBuilder command = listBackups(folder);
-            command.environment().putAll(Map.of(variable, "http://" + login + proxy.address(), "NO_PROXY", noProxy));
+            for (String variable : variables.split(" ")) {
+                command.environment().put(variable, "http://" + login + proxy.address());
+            }
+            command.environment().put("NO_PROXY", noProxy);
 
             var finished = Programs.run(command, Duration.ofMinutes(2));
 
