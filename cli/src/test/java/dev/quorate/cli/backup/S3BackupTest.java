@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("integration")
 class S3BackupTest {
     /** The first link of the SDK's credential chain. The last property keeps it from looking any further. */
-    private static final Map<String, String> PROPERTIES = Map.of(
+    static final Map<String, String> PROPERTIES = Map.of(
             "aws.accessKeyId", TestS3.ACCESS_KEY,
             "aws.secretAccessKey", TestS3.SECRET_KEY,
             "aws.disableEc2Metadata", "true");
