@@ -149,6 +149,7 @@ final class FaultInjectingProxy implements AutoCloseable {
     private final AtomicLong slowestStatusRetryNs = new AtomicLong();
     private volatile boolean leaseCallsHang;
     private volatile boolean nodesForbidden;
+    private volatile CountDownLatch pvcEvents = new CountDownLatch(0);
     private volatile Consumer<String> beforeChange = path -> {};
 
     private FaultInjectingProxy(String server, Rules rules, HttpServer http) {
@@ -217,6 +218,11 @@ final class FaultInjectingProxy implements AutoCloseable {
     /** Holds each change back until the action, which gets its path, has returned. */
     void beforeChange(Consumer<String> action) {
         beforeChange = action;
+    }
+
+    /** Holds the watch events of PVCs back until the latch opens. */
+    void holdPvcEvents(CountDownLatch until) {
+        pvcEvents = until;
     }
 
     /** Makes every call fail once more. */
@@ -418,6 +424,9 @@ final class FaultInjectingProxy implements AutoCloseable {
         }
         var buffer = new byte[8192];
         for (int read = body.read(buffer); read >= 0 && !lastCall.isDone(); read = body.read(buffer)) {
+            if (exchange.getRequestURI().getPath().endsWith("/persistentvolumeclaims")) {
+                pvcEvents.await();
+            }
             out.write(buffer, 0, read);
             out.flush();
         }

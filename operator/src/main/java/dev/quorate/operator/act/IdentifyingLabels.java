@@ -11,9 +11,12 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,13 +34,17 @@ public final class IdentifyingLabels {
         this.client = client;
     }
 
-    /** Returns whether the observed state is outdated: a label was restored, or the cache does not show that yet. */
-    public boolean restore(ObservedState observed) {
-        boolean outdated = false;
+    /**
+     * Returns the objects whose observed state is outdated: a label was restored, or the cache does not show that yet.
+     */
+    public List<String> restore(ObservedState observed) {
+        var outdated = new ArrayList<String>();
         for (ObservedPod pod : observed.pods().values()) {
             if (pod.ours() && !pod.terminating()) {
-                outdated |= restorePod(observed, pod);
-                outdated |= restorePvcs(observed, pod.id());
+                if (restorePod(observed, pod)) {
+                    outdated.add("Pod " + pod.name());
+                }
+                outdated.addAll(restorePvcs(observed, pod.id()));
             }
         }
         return outdated;
@@ -54,7 +61,7 @@ public final class IdentifyingLabels {
                         .orElse(false);
     }
 
-    private boolean restorePvcs(ObservedState observed, int id) {
+    private List<String> restorePvcs(ObservedState observed, int id) {
         Optional<HasMetadata> data = findPvc(observed, observed.names().pvc(id));
         Optional<HasMetadata> log = data.filter(pvc -> ApiCalls.annotation(pvc, Labels.SEPARATE_LOG) != null)
                 .flatMap(pvc -> findPvc(observed, observed.names().logPvc(id)));
@@ -63,11 +70,12 @@ public final class IdentifyingLabels {
         // Log PVCs are observed only once the cluster identity is known.
         boolean logUnseen = !observed.planningInputs().logPvcs().containsKey(id)
                 && IdentityResolver.of(observed).isPresent();
-        boolean outdated = data.map(pvc -> has(pvc, labels) ? dataUnseen : restore(pvc, labels))
-                .orElse(false);
-        return log.map(pvc -> has(pvc, labels) ? logUnseen : restore(pvc, labels))
-                        .orElse(false)
-                || outdated;
+        return Stream.of(
+                        data.filter(pvc -> has(pvc, labels) ? dataUnseen : restore(pvc, labels)),
+                        log.filter(pvc -> has(pvc, labels) ? logUnseen : restore(pvc, labels)))
+                .flatMap(Optional::stream)
+                .map(pvc -> "PVC " + pvc.getMetadata().getName())
+                .toList();
     }
 
     private Optional<HasMetadata> findPvc(ObservedState observed, String name) {

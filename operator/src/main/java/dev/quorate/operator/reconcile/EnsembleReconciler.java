@@ -79,6 +79,8 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
             StalledCondition.TYPE,
             Status.True);
 
+    private static final long LABEL_WAIT_LIMIT_MS = 10_000;
+
     private static final Logger LOG = LoggerFactory.getLogger(EnsembleReconciler.class);
 
     private final StepRunner steps;
@@ -207,7 +209,7 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
         var rollout = new RolloutFollower(fleet, ensemble);
         ObservedState observed = observe(ensemble, state, rollout);
         state.admin().update(observed);
-        if (identifyingLabels.restore(observed)
+        if (awaitsLabels(observed, state)
                 || recordExits(observed)
                 || (!polled && !observed.pods().isEmpty())) {
             poller.setPods(id, observed.pods().values());
@@ -237,6 +239,18 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
             poller.pollAfter(id, next.pollAfter());
         }
         return next.delay();
+    }
+
+    /** A plan would take a PVC that is in no cache for a lost one, so a wait that lasts fails the reconciliation. */
+    private boolean awaitsLabels(ObservedState observed, EnsembleState state) {
+        List<String> outdated = identifyingLabels.restore(observed);
+        if (state.timers().labelWaitMs(!outdated.isEmpty(), observed.nowMs()) > LABEL_WAIT_LIMIT_MS) {
+            throw new UnreadableObjectException("Its watch has not shown the labels of " + String.join(", ", outdated)
+                    + " for " + LABEL_WAIT_LIMIT_MS / 1000
+                    + " s. If another controller removes them, stop that controller."
+                    + " Otherwise restart the operator");
+        }
+        return !outdated.isEmpty();
     }
 
     /** Returns whether the observed state is outdated now. A plan from it would report that the old process may run. */

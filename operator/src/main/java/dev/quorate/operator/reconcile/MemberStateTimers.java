@@ -36,6 +36,13 @@ final class MemberStateTimers {
     private final Map<String, Long> unreadySinceMs = new HashMap<>();
 
     private @Nullable Epoch epoch;
+    private @Nullable Long relabeledSinceMs;
+
+    /** Returns how long every reconciliation has had to wait for restored labels. */
+    long labelWaitMs(boolean waiting, long nowMs) {
+        relabeledSinceMs = waiting ? Objects.requireNonNullElse(relabeledSinceMs, nowMs) : null;
+        return relabeledSinceMs == null ? 0 : nowMs - relabeledSinceMs;
+    }
 
     /** Returns how long a Pod has not been Ready, or 0 if it is Ready. */
     long unreadyMs(Pod pod, long nowMs) {

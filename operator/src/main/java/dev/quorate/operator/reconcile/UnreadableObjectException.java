@@ -3,9 +3,13 @@ package dev.quorate.operator.reconcile;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.util.function.Supplier;
 
-/** An object that a resource depends on has content that the operator cannot interpret. */
+/** The operator cannot see or interpret an object that a resource depends on. The message goes into the status. */
 final class UnreadableObjectException extends RuntimeException {
     private static final long serialVersionUID = 1;
+
+    UnreadableObjectException(String message) {
+        super(message);
+    }
 
     private UnreadableObjectException(HasMetadata object, RuntimeException cause) {
         super(

@@ -79,7 +79,9 @@ class IdentifyingLabelsTest {
             }
             return Reply.refusal(404);
         })) {
-            return new IdentifyingLabels(api.client()).restore(observed(cached));
+            return !new IdentifyingLabels(api.client())
+                    .restore(observed(cached))
+                    .isEmpty();
         }
     }
 
