@@ -254,6 +254,23 @@ class BuildToolsTest {
         assertThat(run(". bin/lib/build-proxy; proxy_settings")).isEqualTo(new Result(1, ""));
     }
 
+    @Test
+    void mavenGetsTheProxyUnlessItHasOtherSettings() throws Exception {
+        program("path/mvn", """
+                [ "$2" != --version ] || { echo "Apache Maven 3.9.16"; exit; }
+                [ "$1" != --settings ] || { grep '<host>' "$2"; shift 2; }
+                echo "$*"; exit 7""");
+        Path temporary = Files.createDirectory(machine.resolve("tmp"));
+        String maven = "TMPDIR=$MACHINE/tmp JAVA_HOME=$MACHINE/jdk HTTPS_PROXY=http://proxy.test:3128 bin/maven ";
+
+        assertThat(run(maven + "verify")).isEqualTo(new Result(7, "<host>proxy.test</host>\nverify\n"));
+        assertThat(temporary).as("the settings may hold a password").isEmptyDirectory();
+        assertThat(run(maven + "-s own.xml").output()).isEqualTo("-s own.xml\n");
+        assertThat(run(maven.replace("http:", "socks5:") + "verify").output()).isEqualTo("verify\n");
+        Files.createFile(Files.createDirectories(machine.resolve("home/.m2")).resolve("settings.xml"));
+        assertThat(run(maven + "verify").output()).isEqualTo("verify\n");
+    }
+
     private void addApt() throws IOException {
         program("path/apt-cache", "case $2 in openjdk-25-jdk-headless | maven) echo '  Candidate: 1.0' ;; esac");
         program("path/apt-get", """
