@@ -44,6 +44,9 @@ class DockerEnginesTest {
                 for layer in ${LAYERS:-1 2}; do echo layer >"$files/blobs/$layer"; done
                 tar -cf "$2" -C "$files" manifest.json blobs
                 ;;
+              *deployment/coredns*) [ -z "$SLOW_DNS" ] || [ -e "$CALLS.dns" ] || { touch "$CALLS.dns"; exit 1; } ;;
+              *kube-system*events*) echo "Failed to pull image" ;;
+              */proc/sys/net/bridge) [ -z "$NO_BRIDGE" ] ;;
               build*) exit 1 ;;
             esac
             """;
@@ -68,6 +71,19 @@ class DockerEnginesTest {
                 .containsSubsequence("docker start", "k3s runs", "docker exec", "docker build ")
                 .doesNotContain("docker pull");
         assertThat(calls().indexOf("docker exec")).isGreaterThan(calls().indexOf("k3s runs"));
+    }
+
+    @Test
+    void trialWaitsForDnsBeforeTheBuildAndSaysWhatHoldsItUp() throws Exception {
+        assertThat(shell().attempt("SLOW_DNS=true " + TRIAL).output())
+                .contains("waiting for CoreDNS: Failed to pull image")
+                .doesNotContain("br_netfilter");
+        assertThat(calls()).containsSubsequence("deployment/coredns", "deployment/coredns", "docker build ");
+    }
+
+    @Test
+    void trialNamesAMissingKernelModule() throws Exception {
+        assertThat(shell().attempt("NO_BRIDGE=true " + TRIAL).output()).contains("modprobe br_netfilter");
     }
 
     @ParameterizedTest

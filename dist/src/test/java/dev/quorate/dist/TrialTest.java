@@ -78,8 +78,11 @@ class TrialTest {
                 git clone --quiet origin.git quorate && mkdir quorate/.trial && mv release quorate/.trial
                 docker run --detach --name $CONTAINER --hostname node --privileged --cgroupns private --tmpfs /run \\
                   --tmpfs /var/run --publish 127.0.0.1::6443 --label io.x-k8s.kind.cluster=test \\
-                  --label io.x-k8s.kind.role=control-plane "${K3S_IMAGE:-rancher/k3s:v1.34.1-k3s1}" \\
-                  server --disable=traefik,servicelb,metrics-server
+                  --label io.x-k8s.kind.role=control-plane "${K3S_IMAGE:-rancher/k3s:v1.36.5-k3s1}" \\
+                  server --disable=traefik,servicelb,metrics-server --kubelet-arg=image-gc-high-threshold=100 \\
+                  '--kubelet-arg=eviction-hard=imagefs.available<100Mi,nodefs.available<100Mi' --kubelet-arg=fail-cgroupv1=false
+                # Until k3s logs, it empties its root cgroup, which fails if "docker exec" adds a process.
+                until [ -n "$(docker logs --tail 1 $CONTAINER 2>&1)" ]; do sleep 1; done
                 until docker exec $CONTAINER kubectl wait --for=condition=Ready node/node; do sleep 1; done
                 docker exec $CONTAINER iptables -w -I FORWARD -d 10.43.0.0/16 -j REJECT
                 docker exec $CONTAINER cat /etc/rancher/k3s/k3s.yaml |

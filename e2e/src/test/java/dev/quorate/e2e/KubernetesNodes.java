@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -95,12 +96,12 @@ public final class KubernetesNodes {
                 .withNetwork(network)
                 .withEnv("K3S_TOKEN", token)
                 .withCreateContainerCmdModifier(command -> shareCpu(command, SERVER_CPU_SHARES));
-        server.start();
+        start(server);
         var nodes = new KubernetesNodes(
                 Files.writeString(Path.of("target", "kubeconfig"), server.getKubeConfigYaml()), server);
         for (var name : AGENTS) {
             var agent = agent(image, network, token, name, address(server));
-            agent.start();
+            start(agent);
             nodes.agents.put(name, agent);
         }
         nodes.awaitReady();
@@ -202,9 +203,21 @@ public final class KubernetesNodes {
         });
     }
 
+    /** Starts a node whose kubelet neither evicts Pods nor deletes the loaded images while Docker's disk is nearly full. */
+    static void start(GenericContainer<?> node) {
+        var command = new ArrayList<>(List.of(node.getCommandParts()));
+        command.add("--kubelet-arg=eviction-hard=imagefs.available<100Mi,nodefs.available<100Mi");
+        command.add("--kubelet-arg=image-gc-high-threshold=100");
+        if (System.getenv("K3S_IMAGE") == null) {
+            command.add("--kubelet-arg=fail-cgroupv1=false"); // Another image may be too old to know this flag.
+        }
+        node.setCommand(command.toArray(String[]::new));
+        node.start();
+    }
+
     /** Returns the image of a node. */
     public static DockerImageName image() {
-        return DockerImageName.parse(System.getenv().getOrDefault("K3S_IMAGE", "rancher/k3s:v1.34.1-k3s1"))
+        return DockerImageName.parse(System.getenv().getOrDefault("K3S_IMAGE", "rancher/k3s:v1.36.5-k3s1"))
                 .asCompatibleSubstituteFor("rancher/k3s");
     }
 

@@ -18,7 +18,7 @@ final class OneNode implements AutoCloseable {
 
     OneNode(Path folder) throws IOException, InterruptedException {
         this.folder = folder;
-        node.start();
+        KubernetesNodes.start(node);
         Files.writeString(folder.resolve("kubeconfig"), node.getKubeConfigYaml());
         // A packet for a cluster IP that no Service has would leave the cluster.
         runInNode("iptables", "-w", "-I", "FORWARD", "-d", KubernetesNodes.SERVICE_RANGE, "-j", "REJECT");
