@@ -45,7 +45,7 @@
     <simpleclient.version>0.16.0</simpleclient.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.8</logback.version>
-    <jackson.version>2.22.4</jackson.version>
+    <jackson.version>2.23.0</jackson.version>
     <fabric8.version>7.9.0</fabric8.version>
     <certmanager-model.version>7.9.0</certmanager-model.version>
     <josdk.version>5.3.2</josdk.version>
@@ -65,9 +65,10 @@
     <kerby.version>2.1.2</kerby.version>
     <!-- The release that the tests and the benchmark compare with, and the client in the command-line tool. -->
     <zookeeper.version>3.9.5</zookeeper.version>
-    <zookeeper.client.version>3.9.6</zookeeper.client.version>
-    <zookeeper.metrics.version>4.1.12.1</zookeeper.metrics.version>
-    <zookeeper.cli.version>1.5.0</zookeeper.cli.version>
+    <zookeeper.client.version>3.9.7</zookeeper.client.version>
+    <zookeeper.metrics.version>4.2.40</zookeeper.metrics.version>
+    <zookeeper.cli.version>1.11.0</zookeeper.cli.version>
+    <zookeeper.io.version>2.22.0</zookeeper.io.version>
     <zookeeper.snappy.version>1.1.10.12</zookeeper.snappy.version>
     <curator.version>5.9.0</curator.version>
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
@@ -324,6 +325,11 @@
         <groupId>commons-cli</groupId>
         <artifactId>commons-cli</artifactId>
         <version>${zookeeper.cli.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>commons-io</groupId>
+        <artifactId>commons-io</artifactId>
+        <version>${zookeeper.io.version}</version>
       </dependency>
       <dependency>
         <groupId>org.xerial.snappy</groupId>

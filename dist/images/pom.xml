@@ -109,7 +109,7 @@
                 <artifactItem>
                   <groupId>commons-cli</groupId>
                   <artifactId>commons-cli</artifactId>
-                  <version>1.5.0</version>
+                  <version>${zookeeper.cli.version}</version>
                 </artifactItem>
                 <artifactItem>
                   <groupId>org.jline</groupId>
