@@ -13,6 +13,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -154,6 +155,33 @@ class AlertsTest {
     static boolean onPath(String program) {
         return Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
                 .anyMatch(folder -> Files.isExecutable(Path.of(folder, program)));
+    }
+
+    @Test
+    void dashboardShowsTheCurrentLatencyAndTheResourcesThatRunOut() throws IOException {
+        assertThat(dashboardQueries())
+                .flatMap(AlertsTest::metrics)
+                .contains(
+                        "quorate_request_duration_seconds_bucket",
+                        "disk_usable_bytes",
+                        "jvm_memory_bytes_used",
+                        "tree_size_bytes")
+                .doesNotContain("request_latency_ms");
+    }
+
+    /** Grafana's $__rate_interval would depend on a setting of the data source, which defaults to 15 s. */
+    @Test
+    void dashboardRangesSpanFourScrapesOfAMinute() throws IOException {
+        assertThat(Pattern.compile("\\[(.*?)]")
+                        .matcher(String.join(" ", dashboardQueries()))
+                        .results())
+                .map(range -> Duration.parse("PT" + range.group(1)))
+                .isNotEmpty()
+                .allMatch(range -> range.toMinutes() >= 4);
+    }
+
+    private static List<String> dashboardQueries() throws IOException {
+        return new ObjectMapper().readTree(Chart.file("files/dashboard.json")).findValuesAsText("expr");
     }
 
     @Test
