@@ -16,27 +16,21 @@ spec:
   - additionalPrinterColumns:
     - jsonPath: ".status.conditions[?(@.type==\"Ready\")].status"
       name: "Ready"
-      priority: 0
       type: "string"
     - jsonPath: ".status.conditions[?(@.type==\"Ready\")].reason"
       name: "Reason"
-      priority: 0
       type: "string"
     - jsonPath: ".status.wave"
       name: "Wave"
-      priority: 0
       type: "string"
     - jsonPath: ".status.updatedOfTotal"
       name: "Updated"
-      priority: 0
       type: "string"
     - jsonPath: ".spec.image"
       name: "Image"
-      priority: 0
       type: "string"
     - jsonPath: ".metadata.creationTimestamp"
       name: "Age"
-      priority: 0
       type: "date"
     name: "v1alpha1"
     schema:

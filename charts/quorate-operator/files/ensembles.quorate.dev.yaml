@@ -20,35 +20,27 @@ spec:
   - additionalPrinterColumns:
     - jsonPath: ".status.conditions[?(@.type==\"Ready\")].status"
       name: "Ready"
-      priority: 0
       type: "string"
     - jsonPath: ".spec.replicas"
       name: "Replicas"
-      priority: 0
       type: "integer"
     - jsonPath: ".status.leader"
       name: "Leader"
-      priority: 0
       type: "string"
     - jsonPath: ".status.version"
       name: "Version"
-      priority: 0
       type: "string"
     - jsonPath: ".status.readyOfDesired"
       name: "Members"
-      priority: 0
       type: "string"
     - jsonPath: ".status.conditions[?(@.type==\"Available\")].status"
       name: "Available"
-      priority: 0
       type: "string"
     - jsonPath: ".status.conditions[?(@.type==\"Ready\")].reason"
       name: "Reason"
-      priority: 0
       type: "string"
     - jsonPath: ".metadata.creationTimestamp"
       name: "Age"
-      priority: 0
       type: "date"
     - jsonPath: ".status.image"
       name: "Image"

@@ -18,35 +18,27 @@ spec:
   - additionalPrinterColumns:
     - jsonPath: ".spec.ensemble"
       name: "Ensemble"
-      priority: 0
       type: "string"
     - jsonPath: ".status.conditions[?(@.type==\"Ready\")].status"
       name: "Ready"
-      priority: 0
       type: "string"
     - jsonPath: ".status.conditions[?(@.type==\"Ready\")].reason"
       name: "Reason"
-      priority: 0
       type: "string"
     - jsonPath: ".status.usage.znodes"
       name: "Znodes"
-      priority: 0
       type: "integer"
     - jsonPath: ".status.limits.znodes"
       name: "Max-Znodes"
-      priority: 0
       type: "integer"
     - jsonPath: ".status.usage.bytes"
       name: "Bytes"
-      priority: 0
       type: "integer"
     - jsonPath: ".status.limits.bytes"
       name: "Max-Bytes"
-      priority: 0
       type: "integer"
     - jsonPath: ".metadata.creationTimestamp"
       name: "Age"
-      priority: 0
       type: "date"
     name: "v1alpha1"
     schema:

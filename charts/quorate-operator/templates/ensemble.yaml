@@ -22,6 +22,9 @@ metadata:
   namespace: {{ .Release.Namespace | quote }}
   labels:
     {{- $labels | nindent 4 }}
+  annotations:
+    {{- /* Argo CD compares no hooks, so every change of the Ensemble must also change an ordinary object. */}}
+    checksum/ensemble: {{ toJson $ensemble | sha256sum | quote }}
 automountServiceAccountToken: false
 {{- if .Values.rbac.create }}
 ---

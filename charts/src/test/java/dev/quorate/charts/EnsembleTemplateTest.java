@@ -8,7 +8,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests the RBAC Role of the Helm hook that applies the chart's Ensemble. The Helm library renders no hooks, so
+ * Tests the account and the Role of the Helm hook that applies the chart's Ensemble. The Helm library renders no hooks, so
  * {@code ReleaseInstallTest} covers the hook itself.
  */
 class EnsembleTemplateTest {
@@ -24,6 +24,18 @@ class EnsembleTemplateTest {
 
         assertThat(role.getMetadata().getNamespace()).isEqualTo("team-a");
         assertThat(role.<List<String>>get("rules", 0, "resourceNames")).containsExactly("main");
+    }
+
+    /** Argo CD syncs only if an object other than a hook differs. */
+    @Test
+    void changedSpecChangesOnlyTheServiceAccountOfTheHook() {
+        var before = Chart.objects(Chart.render("ensemble.create=true", "ensemble.spec.replicas=3"));
+
+        assertThat(Chart.objects(Chart.render("ensemble.create=true", "ensemble.spec.replicas=5")))
+                .filteredOn(object -> !before.contains(object))
+                .extracting(
+                        object -> object.getKind() + "/" + object.getMetadata().getName())
+                .containsExactly("ServiceAccount/quorate-quorate-operator-ensemble");
     }
 
     @Test

@@ -16,23 +16,18 @@ spec:
   - additionalPrinterColumns:
     - jsonPath: ".spec.ensemble"
       name: "Ensemble"
-      priority: 0
       type: "string"
     - jsonPath: ".status.phase"
       name: "Phase"
-      priority: 0
       type: "string"
     - jsonPath: ".status.znodes"
       name: "Znodes"
-      priority: 0
       type: "integer"
     - jsonPath: ".status.file"
       name: "File"
-      priority: 0
       type: "string"
     - jsonPath: ".metadata.creationTimestamp"
       name: "Age"
-      priority: 0
       type: "date"
     name: "v1alpha1"
     schema:

@@ -92,6 +92,10 @@ final class DefinitionGenerator {
                 .toList();
         version.getAdditionalPrinterColumns()
                 .sort(Comparator.comparingInt(column -> columns.indexOf(column.getName())));
+        // The API server drops a priority of 0, which Argo CD would report as a difference.
+        version.getAdditionalPrinterColumns().stream()
+                .filter(column -> column.getPriority() == 0)
+                .forEach(column -> column.setPriority(null));
         return crd;
     }
 

@@ -52,6 +52,14 @@ class DefinitionTest {
         assertThat(TENANT_FILE).content().isEqualTo(TENANT_YAML);
     }
 
+    /** Argo CD reports a field that the API server drops as a difference, after every sync. */
+    @Test
+    void noFieldHasAZeroValueThatTheApiServerDrops() {
+        assertThat((YAML + BACKUP_YAML + ROLLOUT_YAML + TENANT_YAML).lines().map(String::strip))
+                .filteredOn(line -> line.matches("[^:]+: (0|false|\"\"|\\[])"))
+                .allMatch(line -> line.matches("(default|minimum|observedGeneration):.*"));
+    }
+
     @Test
     void everyFieldIsDescribed() {
         describe("", schema());
