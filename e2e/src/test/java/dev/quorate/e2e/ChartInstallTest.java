@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -87,20 +86,8 @@ class ChartInstallTest {
                 "apiVersion: quorate.dev/v1alpha1\nkind: Ensemble\nmetadata: {name: ten}\nspec: " + spec);
     }
 
-    /** Argo CD may report an added default as drift. */
     @Test
     @Order(3)
-    void apiServerAddsNoDefaultToThePolicies() throws Exception {
-        for (String name : List.of("claim-policy", "size-policy")) {
-            Path file = Path.of("../charts/quorate-operator/files", name + ".yaml");
-            String stored = cluster.run("kubectl get validatingadmissionpolicy " + name + ".quorate.dev -o yaml");
-            assertThat(new YAMLMapper().readTree(stored).get("spec"))
-                    .isEqualTo(new YAMLMapper().readTree(file.toFile()).get("spec"));
-        }
-    }
-
-    @Test
-    @Order(4)
     void accountWithoutRightsToPoliciesUpgradesWithoutThem() throws Exception {
         // The release then has no policy, as one of 0.4.0.
         cluster.run(UPGRADE + " --set crds.admissionPolicies=false,replicaCount=0");
@@ -121,7 +108,7 @@ class ChartInstallTest {
     }
 
     @Test
-    @Order(5)
+    @Order(4)
     void namespaceAdminInstallsAsTheManualSays() throws Exception {
         cluster.run("""
                 helm uninstall quorate

@@ -138,7 +138,7 @@ public final class KubernetesNodes {
                 .withCommand("agent", "--server", "https://" + serverAddress + ":" + API_PORT, "--node-name", name);
     }
 
-    private static String address(GenericContainer<?> node) {
+    static String address(GenericContainer<?> node) {
         return Objects.requireNonNull(node.getContainerInfo()
                 .getNetworkSettings()
                 .getNetworks()

@@ -29,6 +29,24 @@ final class OneNode implements AutoCloseable {
         runInNode("ctr", "-n", "k8s.io", "images", "import", "/image.tar");
     }
 
+    /** Loads this build's server and operator. */
+    void loadOwnImages() throws IOException, InterruptedException {
+        load(Path.of("../dist/images/target/ensemble.tar"));
+        load(Path.of("../dist/images/target/operator.tar"));
+    }
+
+    Path folder() {
+        return folder;
+    }
+
+    String containerId() {
+        return node.getContainerId();
+    }
+
+    String address() {
+        return KubernetesNodes.address(node);
+    }
+
     private void runInNode(String... command) throws IOException, InterruptedException {
         var result = node.execInContainer(command);
         assertThat(result.getExitCode()).as(result.getStderr()).isZero();

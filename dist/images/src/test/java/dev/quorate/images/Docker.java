@@ -9,8 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Runs the {@code docker} command with additional variables. */
+/** Runs the {@code docker} command, or the one in {@code QUORATE_TEST_ENGINE}, with additional variables. */
 record Docker(Map<String, String> variables) {
+    private static final String ENGINE = System.getenv().getOrDefault("QUORATE_TEST_ENGINE", "docker");
 
     /** Returns the output, and fails unless the command succeeds. */
     String run(List<String> start, String... arguments) throws IOException, InterruptedException {
@@ -30,7 +31,7 @@ record Docker(Map<String, String> variables) {
     }
 
     Programs.Finished attempt(List<String> start, String... arguments) throws IOException, InterruptedException {
-        var command = new ArrayList<>(List.of("docker"));
+        var command = new ArrayList<>(List.of(ENGINE));
         command.addAll(start);
         command.addAll(List.of(arguments));
         var builder = new ProcessBuilder(command);
