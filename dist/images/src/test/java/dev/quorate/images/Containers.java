@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.UUID;
 
@@ -19,7 +20,7 @@ final class Containers {
 
     private final Docker docker = new Docker(Map.of());
     private final String prefix = "quorate-test-" + UUID.randomUUID();
-    private final Set<String> names = new LinkedHashSet<>();
+    private final SequencedSet<String> names = new LinkedHashSet<>();
     private final Set<String> volumes = new LinkedHashSet<>();
 
     static void loadImage() throws Exception {
@@ -54,6 +55,10 @@ final class Containers {
         if (options.stream().noneMatch(option -> option.startsWith("--network"))) {
             run.addAll(List.of("--network", prefix, "--network-alias", name, "--hostname", name));
         }
+        if (Docker.ENGINE.equals("podman")) {
+            // Its defaults exceed the hard limits of some machines.
+            run.addAll(List.of("--ulimit=nofile=16384", "--ulimit=nproc=16384"));
+        }
         run.addAll(options);
         run.add(DROP_IN);
         docker.run(run, command);
@@ -83,7 +88,8 @@ final class Containers {
     }
 
     void removeAll() throws Exception {
-        for (var name : names) {
+        // Podman keeps a container whose network a later one shares.
+        for (var name : names.reversed()) {
             docker.attempt(List.of("rm", "--force", "--volumes", id(name)));
         }
         for (var volume : volumes) {

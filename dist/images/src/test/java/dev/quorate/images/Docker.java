@@ -11,7 +11,7 @@ import java.util.Map;
 
 /** Runs the {@code docker} command, or the one in {@code QUORATE_TEST_ENGINE}, with additional variables. */
 record Docker(Map<String, String> variables) {
-    private static final String ENGINE = System.getenv().getOrDefault("QUORATE_TEST_ENGINE", "docker");
+    static final String ENGINE = System.getenv().getOrDefault("QUORATE_TEST_ENGINE", "docker");
 
     /** Returns the output, and fails unless the command succeeds. */
     String run(List<String> start, String... arguments) throws IOException, InterruptedException {
