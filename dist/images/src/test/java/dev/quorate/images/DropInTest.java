@@ -8,6 +8,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfEnvironmentVariable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -195,6 +196,10 @@ class DropInTest {
     }
 
     @Test
+    @DisabledIfEnvironmentVariable(
+            named = "QUORATE_TEST_ENGINE",
+            matches = "podman",
+            disabledReason = "Docker's firewall rules drop the packets within an internal network of Podman")
     void podCommandsThatWriteTheConfigurationFormAnEnsembleWithoutAKey() throws Exception {
         var lastLines = List.of(
                 "exec zkServer.sh start-foreground",
