@@ -93,6 +93,7 @@ public final class KubernetesNodes {
         var token = UUID.randomUUID().toString();
         var network = Network.newNetwork();
         var server = new K3sContainer(image)
+                .withStartupTimeout(Duration.ofMinutes(5))
                 .withNetwork(network)
                 .withEnv("K3S_TOKEN", token)
                 .withCreateContainerCmdModifier(command -> shareCpu(command, SERVER_CPU_SHARES));
