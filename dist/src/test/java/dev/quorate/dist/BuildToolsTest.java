@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(300)
 class BuildToolsTest {
     private static final String BASIC_PROGRAMS =
-            "sh cat cp date dirname env grep gzip ln mkdir mktemp mv readlink rm sed "
+            "sh cat cp date dirname env grep gzip ln mkdir mktemp mv readlink rm sed sleep "
                     + "sha256sum sha512sum tar tee tr uname";
     private static final String SCRIPTS = "maven release lib/find-java lib/package-managers lib/build-tools lib/build "
             + "lib/build-in-docker lib/build-proxy lib/build-push";
@@ -259,11 +259,16 @@ class BuildToolsTest {
         program("path/mvn", """
                 [ "$2" != --version ] || { echo "Apache Maven 3.9.16"; exit; }
                 [ "$1" != --settings ] || { grep '<host>' "$2"; shift 2; }
+                [ "$1" != pid ] || set -- $$
                 echo "$*"; exit 7""");
         Path temporary = Files.createDirectory(machine.resolve("tmp"));
         String maven = "TMPDIR=$MACHINE/tmp JAVA_HOME=$MACHINE/jdk HTTPS_PROXY=http://proxy.test:3128 bin/maven ";
 
         assertThat(run(maven + "verify")).isEqualTo(new Result(7, "<host>proxy.test</host>\nverify\n"));
+        assertThat(run(maven + "pid & wait; echo $!").output())
+                .as("signals reach Maven itself")
+                .matches("(?s).*\\n(\\d+)\\n\\1\\n");
+        run("for i in 1 2 3 4 5 6 7 8 9; do for file in ../tmp/*; do [ ! -e $file ] || sleep $i; done; done");
         assertThat(temporary).as("the settings may hold a password").isEmptyDirectory();
         assertThat(run(maven + "-s own.xml").output()).isEqualTo("-s own.xml\n");
         assertThat(run(maven.replace("http:", "socks5:") + "verify").output()).isEqualTo("verify\n");
