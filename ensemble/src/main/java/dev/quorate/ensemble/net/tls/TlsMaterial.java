@@ -65,9 +65,16 @@ public final class TlsMaterial {
 
     /** Returns the member's certificates, followed by their issuers as far as the files contain them. */
     public List<X509Certificate> ownAndIssuers() {
-        var own = chains.stream().flatMap(List::stream).toList();
-        var roots = trusted.stream().filter(authority -> own.stream().anyMatch(each -> isIssuer(authority, each)));
-        return Stream.concat(own.stream(), roots).distinct().toList();
+        var found =
+                new ArrayList<>(chains.stream().flatMap(List::stream).distinct().toList());
+        for (int i = 0; i < found.size(); i++) {
+            for (var authority : trusted) {
+                if (!found.contains(authority) && isIssuer(authority, found.get(i))) {
+                    found.add(authority);
+                }
+            }
+        }
+        return found;
     }
 
     public List<X509Certificate> trusted() {

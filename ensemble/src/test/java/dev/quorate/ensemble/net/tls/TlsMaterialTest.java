@@ -99,6 +99,17 @@ class TlsMaterialTest {
         assertRefused("", "", "it looks like a trust store");
     }
 
+    @Test
+    void rootAboveATrustedIntermediateIsAnIssuer() throws Exception {
+        TestCa middle = ca.request("CN=middle").issueAuthority();
+        Credential issued = middle.issue("CN=member");
+        issued.writeKeyStore(keys, "PKCS12", "");
+        Files.writeString(trust, ca.pem() + new TestCa("other").pem() + middle.pem());
+
+        assertThat(load("", "").ownAndIssuers())
+                .containsExactly(issued.certificate(), middle.certificate(), ca.certificate());
+    }
+
     private void assertRefused(String keyPassword, String trustPassword, String message) {
         assertThatThrownBy(() -> load(keyPassword, trustPassword)).hasMessageContaining(message);
     }

@@ -13,6 +13,7 @@ import dev.quorate.testkit.TestCa;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -107,6 +108,28 @@ class CaExpiryTest {
 
         supply(other, other.reissuedBy(old, LONG_AGO, FAR).pem(), old.pem() + other.pem());
         assertThat(problem(at(day(32))).reason()).as("a cross-signed root").isEqualTo(Reason.CaOverlap);
+    }
+
+    @Test
+    void rootThatExpiredLongAgoKeepsTheWholeOverlap() {
+        X509Certificate old = start(Expiring.ROOT);
+        supplyFromNewRoot();
+
+        assertThat(problem(at(day(40))).message()).contains("from a new CA at " + LocalDate.ofEpochDay(47));
+        assertThat(cluster.tls.mounted().certificate()).isEqualTo(old);
+    }
+
+    @Test
+    void renewedIntermediateDoesNotHideTheOneThatMembersPresent() {
+        TestCa root = TestCa.root("root", LONG_AGO, FAR);
+        TestCa middle = root.request("CN=middle").valid(LONG_AGO, EXPIRY).issueAuthority();
+        supply(
+                middle,
+                middle.pem(),
+                root.pem() + middle.reissuedBy(root, LONG_AGO, FAR).pem());
+        start();
+
+        assertThat(cluster.tls.mounted().notAfter()).isEqualTo(EXPIRY);
     }
 
     private X509Certificate start(Expiring expiring) {

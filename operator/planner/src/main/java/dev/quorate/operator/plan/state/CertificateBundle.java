@@ -130,14 +130,14 @@ public record CertificateBundle(
 
     /**
      * Returns the certificate that limits the chain's validity. Of several paths to a trusted CA, as with a renewed or
-     * cross-signed root, the one that lasts longest counts.
+     * cross-signed root, the one that lasts longest counts. All that members present counts on each.
      */
     public X509Certificate firstToExpire() {
         var limits = new ArrayList<X509Certificate>();
         for (int i = 0; i < chain.size() && (i == 0 || isIssuedBy(chain.get(i - 1), chain.get(i))); i++) {
             List<X509Certificate> trusted = trustedIssuers(chain.get(i));
             if (!trusted.isEmpty()) {
-                var path = new ArrayList<>(chain.subList(0, i + 1));
+                var path = new ArrayList<>(chain);
                 path.addAll(trusted);
                 limits.add(Collections.min(path, BY_EXPIRY));
             }

@@ -45,6 +45,9 @@ public final class CertificateUpdate {
     /** The least time between the switch and a CA's expiry. It covers the kubelet's delay, and clocks that are ahead. */
     private static final Duration MIN_MARGIN = Duration.ofHours(1);
 
+    /** If a trusted CA has been expired for this long without a replacement, the clients accept it, as Java does. */
+    private static final Duration TOLERATED_AFTER = Duration.ofDays(7);
+
     private CertificateUpdate() {}
 
     public static Optional<Step> next(ObservedState observed) {
@@ -80,7 +83,7 @@ public final class CertificateUpdate {
                 return write(presenting(observed, new SecretBuilder(mounted), source), "renewing the certificate");
             }
             // After an expiry, connections fail already, and members may be unable to report.
-            return now.isAfter(current.notAfter())
+            return now.isAfter(expiry(mounted, current))
                             || mayAdvance(observed, current, switchTime(observed, mounted, current))
                     ? write(
                             overlapping(presenting(observed, new SecretBuilder(mounted), source), now),
@@ -111,14 +114,26 @@ public final class CertificateUpdate {
     static Instant switchTime(ObservedState observed, Secret mounted, CertificateBundle current) {
         Instant end = Collections.min(List.of(
                 overlapEnd(observed, mounted), CertificateBundle.lastPartStart(current.certificate(), URGENT_PARTS)));
-        if (current.firstToExpire().equals(current.certificate())) {
+        Instant expiry = expiry(mounted, current);
+        if (expiry.equals(current.certificate().getNotAfter().toInstant())) {
             return end;
         }
         Instant start = overlapStart(mounted).orElse(Instant.EPOCH);
-        Instant expiry = current.notAfter();
         Duration margin = Collections.max(
                 List.of(MIN_MARGIN, Duration.between(start, expiry).dividedBy(URGENT_PARTS)));
         return Collections.min(List.of(end, expiry.minus(margin).truncatedTo(ChronoUnit.SECONDS)));
+    }
+
+    /** Returns when the old chain stops working for this ensemble's clients. */
+    private static Instant expiry(Secret mounted, CertificateBundle current) {
+        Instant earliest = current.notAfter();
+        return overlapStart(mounted)
+                        .filter(earliest.plus(TOLERATED_AFTER)::isBefore)
+                        .isEmpty()
+                ? earliest
+                : Collections.min(current.chain().stream()
+                        .map(link -> link.getNotAfter().toInstant())
+                        .toList());
     }
 
     /** Returns when the current overlap ends by the spec. */
