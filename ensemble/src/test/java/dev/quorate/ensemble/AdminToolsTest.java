@@ -109,6 +109,23 @@ class AdminToolsTest {
         }
     }
 
+    /** ZooKeeper's Nagios plug-in reads 2,048 bytes, and collectd 4,096. Counters grow, so each gets 19 digits. */
+    @Test
+    void mntrStartsWithTheBasicValues() throws Exception {
+        try (var ensemble = new TestEnsemble(folder, 2)) {
+            String names = """
+                    version avg_latency min_latency max_latency packets_received packets_sent num_alive_connections
+                    outstanding_requests server_state znode_count watch_count ephemerals_count approximate_data_size
+                    open_file_descriptor_count max_file_descriptor_count learners synced_followers pending_syncs
+                    last_proposal_size min_proposal_size max_proposal_size""";
+            String start = word(ensemble.socketAddress(ensemble.leader()), "mntr")
+                    .replaceAll("\t-?\\d+\n", "\t" + Long.MAX_VALUE + "\n")
+                    .substring(0, 2048);
+            assertThat(names.split("\\s+"))
+                    .allSatisfy(name -> assertThat(start).containsPattern("zk_" + name + "\t.+\n"));
+        }
+    }
+
     @Test
     void mntrCountsFiredWatchesAndEnsembleAuthentications() throws Exception {
         try (var ensemble = new TestEnsemble(folder, 1, "ensembleAuthName=blue");

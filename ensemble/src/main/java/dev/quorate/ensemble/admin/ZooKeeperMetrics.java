@@ -31,10 +31,6 @@ public record ZooKeeperMetrics(
         addQuorumMetrics(view, out);
         addTrafficMetrics(view.traffic(), out);
         addDataMetrics(view, out);
-        addClientMetrics(out);
-        addRequestCounts(out);
-        addSessionMetrics(out);
-        addReplicationMetrics(out);
         if (view.isLeader()) {
             addLeaderMetrics(view, out);
         }
@@ -45,6 +41,11 @@ public record ZooKeeperMetrics(
                     unix.getOpenFileDescriptorCount());
             out.gauge("max_file_descriptor_count", "Limit on open file descriptors.", unix.getMaxFileDescriptorCount());
         }
+        // ZooKeeper's Nagios plug-in reads only 2,048 bytes of mntr, so the values above must fit into those.
+        addClientMetrics(out);
+        addRequestCounts(out);
+        addSessionMetrics(out);
+        addReplicationMetrics(out);
         out.summary("fsynctime", "Duration of fsync calls since the start, in milliseconds.", latencies.fsync);
         out.lastDuration("snapshottime", "snapshot", view.status().work().snapshotMs(), latencies.snapshot);
     }
