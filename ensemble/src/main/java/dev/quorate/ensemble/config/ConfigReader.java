@@ -88,6 +88,10 @@ public final class ConfigReader {
         List<ServerLine> members = standalone ? List.of() : servers;
         if (!standalone) {
             checkServers(identity.id(), own);
+        } else if (!values.get(Settings.STANDALONE_ENABLED)) {
+            file.safetyWarning(
+                    "standaloneEnabled=false has no effect, because no server.N line names a host. Unless its"
+                            + " data belongs to an ensemble, this member serves alone: add the lines, or remove the setting");
         }
         checkPeerType(own);
         checkSessionTimeouts();

@@ -5,16 +5,18 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
  * The JVM flags that the start scripts of ZooKeeper and Kafka take from environment variables. Their {@code -D} flags
- * count as if they were on the command line, however the member is started. Other flags were written for another JVM
- * and are reported. No message quotes a value, which may be a password.
+ * count as if they were on the command line, however the member is started. Other flags were written for another JVM.
+ * Each flag and variable takes effect, or is reported. No message quotes a value, which may be a password.
  */
 public final class ScriptFlags {
     /** In the order of the scripts' command lines, so a later one takes precedence. bin/quorate-server has a copy. */
@@ -34,18 +36,30 @@ public final class ScriptFlags {
     /** Is set by bin/quorate-server, which has run the {@link #FILES}. */
     private static final String FILES_SOURCED = "quorate.envFilesSourced";
 
+    /** Is set by the scripts of the drop-in image. */
+    private static final String DROP_IN = "quorate.dropIn";
+
     private static final Pattern PROPERTY = Pattern.compile("(?<![\\w-])-D([\\w.-]+)");
     /** A word that may hide a {@code -D} flag. */
     private static final Pattern OPAQUE = Pattern.compile("@.*|-XX:VMOptionsFile=.*|[\"']+-D.*");
 
-    /** Ignoring the initial heap size needs no warning, because the heap grows on demand. */
-    private static final Pattern JVM_OPTION = Pattern.compile("-(X(?!ms)|javaagent|agent).*");
-
     private final Map<String, String> properties = new TreeMap<>();
     private final List<String> problems = new ArrayList<>();
-    private final List<String> warnings = new ArrayList<>();
+    private final Map<String, List<String>> wordsByVariable = new LinkedHashMap<>();
+    private final UnusedFlags unusedFlags;
+    private final UnusedVariables unusedVariables;
 
     public ScriptFlags(Map<String, String> environment) {
+        this(environment, () -> ManagementFactory.getRuntimeMXBean().getInputArguments());
+    }
+
+    ScriptFlags(Map<String, String> environment, Supplier<List<String>> jvmArguments) {
+        unusedFlags = new UnusedFlags(jvmArguments);
+        unusedVariables = new UnusedVariables(environment, unusedFlags);
+        var heapMiB = environment.getOrDefault("ZK_SERVER_HEAP", "").strip();
+        if (!heapMiB.isEmpty()) {
+            wordsByVariable.put("ZK_SERVER_HEAP", List.of("-Xmx" + heapMiB + "m"));
+        }
         if (!environment.getOrDefault("ZOO_DATADIR_AUTOCREATE_DISABLE", "").isEmpty()) {
             properties.put("zookeeper.datadir.autocreate", "false");
         }
@@ -64,8 +78,9 @@ public final class ScriptFlags {
 
     /** Splits at whitespace only, as the scripts do. */
     private void parse(String variable, String text) {
-        var unused = new ArrayList<String>();
-        for (var word : text.split("\\s+", -1)) {
+        var words = List.of(text.split("\\s+", -1));
+        wordsByVariable.put(variable, words);
+        for (var word : words) {
             if (word.startsWith("-D")) {
                 int equals = word.indexOf('=');
                 properties.put(
@@ -74,14 +89,7 @@ public final class ScriptFlags {
             } else if (OPAQUE.matcher(word).matches()) {
                 problems.add(variable + " has a flag in quotes, or names a file of flags, which would not take effect:"
                         + " write each flag into the variable, without quotes");
-            } else if (JVM_OPTION.matcher(word).matches()
-                    && !ManagementFactory.getRuntimeMXBean().getInputArguments().contains(word)) {
-                unused.add(word.replaceFirst("=.*", ""));
             }
-        }
-        if (!unused.isEmpty()) {
-            warnings.add(variable + ": " + String.join(", ", unused) + " has no effect: pass JVM options in"
-                    + " QUORATE_JVM_FLAGS, or in JAVA_TOOL_OPTIONS for the image");
         }
     }
 
@@ -96,26 +104,51 @@ public final class ScriptFlags {
     /** Reports the flags in the variables that do not take effect. */
     void check(ConfigFile file) {
         problems.forEach(file::problem);
-        warnings.forEach(file::warning);
+        wordsByVariable.forEach(
+                (variable, words) -> unusedFlags.warnings(variable, words).forEach(file::warning));
     }
 
-    /** Also reports the flags in a shell script that was not run. */
+    /** Also reports the variables that have no effect, and the flags in a shell script that was not run. */
     public void check(ConfigFile file, Path directory, Properties flags) {
         check(file);
-        if (!flags.containsKey(FILES_SOURCED)) {
+        boolean sourced = flags.containsKey(FILES_SOURCED);
+        checkVariables(file, directory, sourced, Boolean.parseBoolean(flags.getProperty(DROP_IN)));
+        if (!sourced) {
             missingSettings(file, directory)
                     .forEach((script, names) -> file.problem(script + " sets " + names + ", but only bin/quorate-server"
                             + " runs that file: move the settings to zoo.cfg, or pass them in SERVER_JVMFLAGS"));
         }
     }
 
+    /** The drop-in image exports all that the scripts set, and its zkServer.sh writes a PID file and a log file. */
+    private void checkVariables(ConfigFile file, Path directory, boolean sourced, boolean dropIn) {
+        var exempt = new ArrayList<>(file.ignoredKeys());
+        if (dropIn) {
+            exempt.addAll(List.of("ZOOPIDFILE", "ZOO_LOG_DIR"));
+        }
+        unusedVariables.inEnvironment(exempt).forEach(file::warning);
+        for (var script : dropIn ? List.<Path>of() : scriptsIn(directory)) {
+            try {
+                unusedVariables
+                        .inScript(script.toString(), TextFiles.read(script), sourced)
+                        .forEach(file::warning);
+            } catch (IOException unreadable) {
+                file.warning("Cannot check the variables in " + script + ": " + TextFiles.describe(unreadable));
+            }
+        }
+    }
+
+    private static List<Path> scriptsIn(Path directory) {
+        return FILES.stream()
+                .map(directory::resolve)
+                .filter(Files::isRegularFile)
+                .toList();
+    }
+
     /** Returns the flags of each script in the directory that would matter, and that the configuration lacks. */
     static Map<Path, String> missingSettings(ConfigFile file, Path directory) {
         var missing = new TreeMap<Path, String>();
-        for (var script : FILES.stream()
-                .map(directory::resolve)
-                .filter(Files::isRegularFile)
-                .toList()) {
+        for (var script : scriptsIn(directory)) {
             try {
                 var names = TextFiles.read(script)
                         .lines()

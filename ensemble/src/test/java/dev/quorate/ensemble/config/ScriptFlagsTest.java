@@ -82,13 +82,117 @@ class ScriptFlagsTest {
                 .hasMessageContaining(message);
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "-Xms123m",
+                "-verbose:gc",
+                "-loggc",
+                "--add-opens=a/b=hunter2",
+                "-Dcom.sun.management.jmxremote.port=hunter2",
+                "-Djava.library.path=hunter2",
+                "-Dlog4j.configuration=hunter2",
+                "-Dzookeeper.root.logger=hunter2"
+            })
+    void flagWithoutEffectGetsAWarning(String flag) throws Exception {
+        assertThat(load("", Map.of("KAFKA_OPTS", flag)).warnings())
+                .singleElement()
+                .asString()
+                .startsWith("KAFKA_OPTS: " + flag.replace("=a/b", "").replace("=hunter2", "") + " has no effect: ")
+                .doesNotContain("hunter2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "JMXPORT",
+                "JMX_PORT",
+                "ZOO_LOG_DIR",
+                "ZOO_LOG4J_PROP",
+                "KAFKA_LOG4J_OPTS",
+                "LOG_DIR",
+                "KAFKA_GC_LOG_OPTS",
+                "ZOOPIDFILE",
+                "CLASSPATH"
+            })
+    void variableWithoutEffectGetsAWarning(String name) throws Exception {
+        assertThat(load("", Map.of(name, "hunter2")).warnings())
+                .singleElement()
+                .asString()
+                .startsWith("The environment sets " + name + ", which has no effect: ")
+                .doesNotContain("hunter2");
+    }
+
+    @Test
+    void variablesThatAScriptCannotPassGetAWarning() throws Exception {
+        var script = Files.writeString(folder.resolve("java.env"), """
+                # ZOOPIDFILE=/run/zk.pid
+                CLASSPATH=""
+                HEAP=3g # was PIDDIR=/run
+                JVMFLAGS="-Xmx$HEAP -DLOG_DIR=/log"
+                export JAVA_HOME=/java8 ZOO_LOG_DIR="/log"
+                if true; then JMXPORT=9999;JMXSSL=true; fi
+                export QUORATE_JVM_FLAGS=-Xss1m
+                """);
+        assertThat(load("", Map.of(), "quorate.envFilesSourced", "true").warnings())
+                .map(warning -> warning.replace(script + " sets ", "").replaceFirst(", which has no effect: .+", ""))
+                .containsExactly("ZOO_LOG_DIR", "JMXPORT, JMXSSL", "JAVA_HOME", "QUORATE_JVM_FLAGS");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            JVMFLAGS       | -Xmx3g              | -Xmx3g -Xmx2g             | -Xmx3g has no effect: -Xmx2g overrides it
+            JVMFLAGS       | -Xmx3g              | -Xmx3g -XX:MaxHeapSize=1g | -XX:MaxHeapSize=1g overrides it
+            JVMFLAGS       | -Xmx3g              | -Xmx2g -Xmx3g             | ''
+            ZK_SERVER_HEAP | 2048                | -Xmx2048m -Xmx2G          | ''
+            ZK_SERVER_HEAP | 3000                | -Xmx3000m -Xmx2g          | -Xmx2g overrides it
+            ZK_SERVER_HEAP | 3000                | -Xss1m                    | JAVA_TOOL_OPTIONS for the image
+            JVMFLAGS       | -Djute.maxbuffer=9  | -Djute.maxbuffer=8        | the JVM got another value
+            JVMFLAGS       | -Djava.io.tmpdir=/a | -Djava.io.tmpdir=/a       | ''
+            JMXPORT        | 9999                | -Dcom.sun.management.jmxremote.port=9999 | ''
+            """)
+    void argumentsOfTheJvmDecideWhatTookEffect(String name, String value, String arguments, String warning) {
+        var file = new ConfigFile(Map.of());
+        new ScriptFlags(Map.of(name, value), () -> List.of(arguments.split(" "))).check(file, folder, new Properties());
+        assertThat(file.warnings()).hasSize(warning.isEmpty() ? 0 : 1).allMatch(text -> text.contains(warning));
+    }
+
+    @Test
+    void whatTheDropInImagesScriptsUseGetsNoWarning() throws Exception {
+        Files.writeString(folder.resolve("java.env"), "JVMFLAGS=-Da\nTZ=UTC\n");
+        var environment = Map.of("JVMFLAGS", "-Da", "TZ", "UTC", "ZOOPIDFILE", "/run/zk.pid");
+        assertThat(load("", environment, "quorate.dropIn", "true").warnings()).isEmpty();
+    }
+
+    @Test
+    void standaloneServerWarnsThatItWasDisabled() throws Exception {
+        var flag = Map.of("JVMFLAGS", "-Dzookeeper.standaloneEnabled=false", "QUORATE_ID", "1");
+        for (var config : List.of(load("standaloneEnabled=false", Map.of()), load("server.1=0.0.0.0:2:3", flag))) {
+            assertThat(config.safetyWarnings())
+                    .singleElement()
+                    .asString()
+                    .contains("standaloneEnabled=false", "serves alone");
+        }
+        assertThat(load("server.1=127.0.0.1:2:3", flag).warnings()).isEmpty();
+    }
+
     @Test
     void variablesThatAskForNothingAreAccepted() throws Exception {
         var environment = Map.of(
-                "ZOO_ENABLE_AUTH", "no",
-                "ZOOKEEPER_SECURE_CLIENT_PORT", "tcp://10.0.0.1:2281",
-                "ZOO_CFG_EXTRA", "clientPort=1 forceSync=no",
-                "EXTRA_ARGS", "-name zookeeper -loggc -Dgroup=a");
+                "ZOO_ENABLE_AUTH",
+                "no",
+                "ZOOKEEPER_SECURE_CLIENT_PORT",
+                "tcp://10.0.0.1:2281",
+                "ZOO_CFG_EXTRA",
+                "clientPort=1 forceSync=no",
+                "EXTRA_ARGS",
+                "-name zookeeper -server -Dgroup=a -Dfile.encoding=UTF-8 -Dcom.sun.management.jmxremote",
+                "JMX_PORT",
+                "tcp://10.0.0.1:9999",
+                "ZOO_LOG_DIR",
+                "",
+                "JAVA_HOME",
+                "/java");
         assertThat(load("", environment).warnings()).isEmpty();
     }
 
@@ -106,7 +210,10 @@ class ScriptFlagsTest {
     void scriptThatWasNotRunPreventsTheStart(String name) throws Exception {
         var script = Files.writeString(
                 folder.resolve(name), "# -Dzookeeper.sslQuorum=true\nJVMFLAGS=\"-Xmx1g -Dzookeeper.log.dir=/log\"\n");
-        assertThat(load("", Map.of()).warnings()).isEmpty();
+        assertThat(load("", Map.of()).warnings())
+                .singleElement()
+                .asString()
+                .startsWith(script + " sets JVMFLAGS, which has no effect");
 
         Files.writeString(script, "export SERVER_JVMFLAGS=\"" + REQUIRE_SASL + "\"\n");
         assertThatThrownBy(() -> load("", Map.of()))

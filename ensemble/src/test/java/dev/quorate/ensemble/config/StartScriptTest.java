@@ -169,9 +169,33 @@ class StartScriptTest {
         }
     }
 
+    /** A real JVM gets the script's flags for the heap, on a host with 32 GiB. */
+    @ParameterizedTest
+    @CsvSource({
+        "'', '', 2048",
+        "JVMFLAGS=-Xmx3g, '', 3072",
+        "ZK_SERVER_HEAP=512, '', 512",
+        "'', -Xmx4g, 4096",
+        "'', -Da=b, 8192"
+    })
+    void heapOfTheSystemdUnitIsOnlyADefault(String javaEnv, String editedFlags, long heapMiB) throws Exception {
+        Files.writeString(folder.resolve("my conf/java.env"), javaEnv + "\n");
+        var environment = environmentOfTheUnit();
+        if (!editedFlags.isEmpty()) {
+            environment.put("QUORATE_JVM_FLAGS", editedFlags);
+        }
+        var java = new ProcessBuilder(System.getProperty("java.home") + "/bin/java").redirectErrorStream(true);
+        java.environment().clear();
+        run(environment).lines().stream().filter(line -> line.startsWith("-X")).forEach(java.command()::add);
+        java.command().addAll(List.of("-XX:MaxRAM=32g", "-XX:+PrintCommandLineFlags", "-version"));
+
+        assertThat(java.start().getInputStream())
+                .asString(StandardCharsets.UTF_8)
+                .contains("-XX:MaxHeapSize=" + (heapMiB << 20) + " ");
+    }
+
     /** Does what systemd does for a user without a home directory. */
-    @Test
-    void systemdUnitGetsTheCache() throws Exception {
+    private Map<String, String> environmentOfTheUnit() throws Exception {
         var environment = new HashMap<>(Map.of("HOME", "/nonexistent"));
         for (String line : Files.readAllLines(Path.of("../dist/src/main/tarball/systemd/quorate.service"))) {
             String[] parts =
@@ -182,6 +206,12 @@ class StartScriptTest {
                 environment.put(parts[1], parts[2]);
             }
         }
+        return environment;
+    }
+
+    @Test
+    void systemdUnitGetsTheCache() throws Exception {
+        var environment = environmentOfTheUnit();
         Path cache = writeRequestedCache(environment);
         assertThat(cache).startsWith(folder.resolve("quorate"));
         assertThat(cacheFlags(environment)).containsExactly("-XX:AOTCache=" + cache);

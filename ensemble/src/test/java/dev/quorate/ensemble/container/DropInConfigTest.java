@@ -301,7 +301,7 @@ class DropInConfigTest {
                 "ZOO_USER=zookeeper",
                 "ZOO_AUTOPURGE_PURGE_INTERVAL=1",
                 "ZOO_AUTOPURGE_SNAP_RETAIN_COUNT=5",
-                "JVMFLAGS=-Xms256m");
+                "JVMFLAGS=-server");
         assertThat(config.warnings()).isEmpty();
     }
 
