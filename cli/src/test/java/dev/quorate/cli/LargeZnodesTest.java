@@ -11,9 +11,34 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that the tool reads znodes above the 2 MB that ZooKeeper's library accepts by default. */
+/** Tests the tool on znodes above the 2 MB that ZooKeeper's library accepts by default, and on long child lists. */
 @Tag("integration")
 class LargeZnodesTest {
+    @Test
+    void childListAboveTheLimitIsExplained(@TempDir Path folder) throws Exception {
+        try (var ensemble = new InProcessEnsemble(folder, 1, "quorate.replyBytesLimit=65536")) {
+            Cli cli = ensemble.cli();
+            cli.ok("create", "/leak");
+            cli.ok("create", "/leak/" + "a".repeat(32_768 - 4));
+            cli.ok("create", "/leak/" + "b".repeat(32_768 - 4));
+            assertThat(cli.ok("ls", "/leak").out()).hasLineCount(2);
+            cli.ok("create", "/leak/c");
+
+            for (String line : List.of(
+                    "ls /leak",
+                    "ls -l /leak",
+                    "tree /",
+                    "du /",
+                    "delete /leak --recursive --yes",
+                    "acl /leak --recursive --yes --set world:anyone:r")) {
+                assertThat(cli.fails(ExitCode.FAILED, line.split(" ")))
+                        .as(line)
+                        .contains("names below /leak exceed", "quorate.replyBytesLimit", "zoo.cfg", "spec.config");
+            }
+            assertThat(cli.ok("stat", "/leak").out()).containsPattern("(?i)children\\W+3");
+        }
+    }
+
     @Test
     void getPrintsALargeZnode(@TempDir Path folder) throws Exception {
         String data = "x".repeat(3_000_000);

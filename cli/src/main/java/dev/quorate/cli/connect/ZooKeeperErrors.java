@@ -57,6 +57,15 @@ public final class ZooKeeperErrors {
                 : failure;
     }
 
+    /** Explains the {@code MarshallingError} of a request for children. For a write, that code has other causes. */
+    public static CliException childListTooLong(ExitCode exitCode, String path) {
+        return new CliException(
+                exitCode,
+                "The names below " + path + " exceed the member's quorate.replyBytesLimit. Raise it in zoo.cfg and"
+                        + " restart the member, or raise it in the Ensemble's spec.config. Each child takes the length"
+                        + " of its name plus 4 bytes, and the stat command shows their number");
+    }
+
     private static CliException conflict(String message, KeeperException cause) {
         return new CliException(ExitCode.CONFLICT, message, cause);
     }

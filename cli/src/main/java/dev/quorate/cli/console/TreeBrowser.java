@@ -1,6 +1,6 @@
 package dev.quorate.cli.console;
 
-import dev.quorate.cli.terminal.CliException;
+import dev.quorate.cli.connect.ZooKeeperErrors;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Units;
 import dev.quorate.cli.znode.AclText;
@@ -92,10 +92,7 @@ final class TreeBrowser {
         try {
             return lists.get(zooKeeper, path).sorted();
         } catch (KeeperException.MarshallingErrorException e) {
-            throw new CliException(
-                    ExitCode.CONFLICT,
-                    "The names below " + path + " exceed the member's quorate.replyBytesLimit. Raise it to list them",
-                    e);
+            throw ZooKeeperErrors.childListTooLong(ExitCode.CONFLICT, path);
         }
     }
 

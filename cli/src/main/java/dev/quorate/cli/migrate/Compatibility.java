@@ -9,6 +9,7 @@ import dev.quorate.ensemble.config.ConfigReview;
 import dev.quorate.ensemble.tree.ZnodePaths;
 import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.ServerLine;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,6 +33,10 @@ public final class Compatibility {
     private final List<MemberStatus> members;
     private final Map<Finding, Affected> affected = new LinkedHashMap<>();
     private int largestZnodeBytes;
+    private ChildList longestList = new ChildList("/", 0, 0);
+
+    /** @param bytes what counts against {@code quorate.replyBytesLimit} */
+    record ChildList(String parent, int children, long bytes) {}
 
     private record Affected(long znodes, String example) {}
 
@@ -57,6 +62,7 @@ public final class Compatibility {
                     "jute.maxbuffer=" + (check.largestZnodeBytes + REQUEST_OVERHEAD_BYTES)
                             + " or more, to write the largest znode"));
         }
+        ofLongestList(check.longestList).ifPresent(findings::add);
         long hurried = state.sessions().values().stream()
                 .filter(timeoutMs -> timeoutMs < SHORT_TIMEOUT_MS)
                 .count();
@@ -67,6 +73,24 @@ public final class Compatibility {
                             + " the move"));
         }
         return findings;
+    }
+
+    /** Members do not report this limit, so the finding also appears if they have raised it. */
+    static Optional<Finding> ofLongestList(ChildList list) {
+        if (list.bytes() <= ConfigReview.DEFAULT_REPLY_BYTES) {
+            return Optional.empty();
+        }
+        String names = "the " + Units.count(list.children(), "znode") + " below " + list.parent();
+        return Optional.of(
+                ConfigReview.acceptsReplyBytes(list.bytes())
+                        ? new Finding(
+                                Kind.SETTING,
+                                "quorate.replyBytesLimit=" + list.bytes() + " or more, to list " + names
+                                        + " (or delete some of them first)")
+                        : new Finding(
+                                Kind.WARNING,
+                                "no client can list " + names + ", whose names exceed the highest"
+                                        + " quorate.replyBytesLimit: delete some of them first"));
     }
 
     private boolean allMembers(Predicate<MemberStatus> test) {
@@ -83,6 +107,13 @@ public final class Compatibility {
     private void visit(ZooKeeperState state, String path, DataNode node) {
         byte[] data = node.getData();
         largestZnodeBytes = Math.max(largestZnodeBytes, path.length() + (data == null ? 0 : data.length));
+        long listBytes = 0;
+        for (String name : node.getChildren()) {
+            listBytes += Integer.BYTES + name.getBytes(StandardCharsets.UTF_8).length;
+        }
+        if (listBytes > longestList.bytes()) {
+            longestList = new ChildList(path, node.getChildren().size(), listBytes);
+        }
         if (!ZnodePaths.isValid(path)) {
             add(
                     Kind.PROBLEM,

@@ -4,6 +4,8 @@ import dev.quorate.cli.command.CliCommand;
 import dev.quorate.cli.command.Connects;
 import dev.quorate.cli.command.Examples;
 import dev.quorate.cli.command.OutputOption;
+import dev.quorate.cli.connect.ZooKeeperErrors;
+import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Table;
 import dev.quorate.cli.terminal.Units;
 import java.util.List;
@@ -41,12 +43,21 @@ public final class ListCommand extends CliCommand {
             listDetails();
             return;
         }
-        List<String> names =
-                target().zooKeeper().getChildren(path, false).stream().sorted().toList();
+        List<String> names = sortedNames();
         if (output.isJson()) {
             terminal().printJson(names);
         } else {
             names.forEach(terminal()::println);
+        }
+    }
+
+    private List<String> sortedNames() throws KeeperException, InterruptedException {
+        try {
+            return target().zooKeeper().getChildren(path, false).stream()
+                    .sorted()
+                    .toList();
+        } catch (KeeperException.MarshallingErrorException tooLong) {
+            throw ZooKeeperErrors.childListTooLong(ExitCode.FAILED, path);
         }
     }
 

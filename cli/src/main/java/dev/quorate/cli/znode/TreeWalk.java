@@ -1,6 +1,7 @@
 package dev.quorate.cli.znode;
 
 import dev.quorate.cli.connect.Denials;
+import dev.quorate.cli.connect.ZooKeeperErrors;
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Feedback;
@@ -53,7 +54,9 @@ public final class TreeWalk {
                     continue;
                 }
                 Reply reply = (code, children, stat) -> {
-                    if (next.depth() > 0 && Pipeline.isDenied(code)) {
+                    if (code == KeeperException.Code.MARSHALLINGERROR.intValue()) {
+                        throw ZooKeeperErrors.childListTooLong(ExitCode.FAILED, next.path());
+                    } else if (next.depth() > 0 && Pipeline.isDenied(code)) {
                         denied.add(next.path());
                         visitor.accept(next);
                     } else if (next.depth() == 0 || !Pipeline.isGone(code)) {

@@ -216,6 +216,26 @@ class ImportTest {
     }
 
     @Test
+    void checkNamesTheLimitThatTheLongestChildListNeeds() throws IOException {
+        WrittenServer server = server("leak").create("/leak");
+        for (int child = 100; child < 700; child++) {
+            server.create("/leak/" + child + "é".repeat(30_000));
+        }
+        assertThat(check(server.stop()).toString())
+                .contains("quorate.replyBytesLimit=" + 600 * (4 + 3 + 60_000) + " or more", "600 znodes below /leak");
+    }
+
+    @Test
+    void childListNeedsASettingOnlyWithinItsRange() {
+        assertThat(Compatibility.ofLongestList(new Compatibility.ChildList("/a", 9, 32 << 20)))
+                .isEmpty();
+        assertThat(Compatibility.ofLongestList(new Compatibility.ChildList("/a", 9, (1 << 30) + 1))
+                        .orElseThrow()
+                        .toString())
+                .startsWith("warning: no client can list the 9 znodes below /a");
+    }
+
+    @Test
     void damagedSnapshotIsRefusedAndAnIncompleteOneIsSkipped() throws IOException {
         var server = server("zk").create("/a").snapshot(0x100000002L).stop();
         server.overwrite("snapshot.100000002", 21, 0x55);

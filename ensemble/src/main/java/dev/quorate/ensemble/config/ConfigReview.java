@@ -32,6 +32,14 @@ public record ConfigReview(
     /** The value of {@code jute.maxbuffer} if the file sets none. */
     public static final int DEFAULT_MAX_BUFFER_BYTES = SettingValues.DEFAULTS.get(Settings.JUTE_MAXBUFFER);
 
+    /** The value of {@code quorate.replyBytesLimit} if the file sets none. */
+    public static final int DEFAULT_REPLY_BYTES = SettingValues.DEFAULTS.get(Settings.REPLY_BYTES);
+
+    /** Returns whether {@code quorate.replyBytesLimit} accepts this value. */
+    public static boolean acceptsReplyBytes(long bytes) {
+        return Settings.REPLY_BYTES.parse(Long.toString(bytes)) != null;
+    }
+
     /**
      * Returns all lines of the file and of its dynamic configuration, without judging them. A TLS port that all
      * {@code server.N} lines share is also returned as {@code secureClientPort}.
