@@ -21,6 +21,7 @@ import java.util.regex.Pattern;
  *   history-N/                N is decimal
  *     snapshot-ZXID           16 hex digits
  *     snapshot.tmp            a snapshot that is being written
+ *     snapshot.damaged        the last damaged snapshot, kept for inspection
  *     log-is-in-dataLogDir    present only with a separate dataLogDir
  *     epoch.0, epoch.1        present only in a quarantined history
  *   disputed/                 see {@link DisputedHistory}; has the layout of a dataDir

@@ -161,7 +161,7 @@ final class DataDirRecovery {
         }
         LogFormat.SegmentHeader newest = state.newest();
         if (newest != null && !layout.isLogInPlace(state.history())) {
-            throw new UnusableDataDirException(missingLogMessage(state.history()));
+            throw new UnusableDataDirException(missingLogMessage(state.history(), newest.number()));
         }
         if (newest != null && layout.hasStaleLog(state.history(), newest.number())) {
             throw new UnusableDataDirException("The log in " + layout.logDir(state.history())
@@ -172,8 +172,12 @@ final class DataDirRecovery {
         return recover(state);
     }
 
-    private String missingLogMessage(long history) {
+    private String missingLogMessage(long history, long newestSegment) throws IOException {
         String logs = layout.logDir(history);
+        if (layout.hasStaleLog(history, newestSegment)) {
+            return "The log is still in " + layout.snapshotDir(history) + ", not in dataLogDir. Remove the dataLogDir"
+                    + " setting, or create " + logs + " and move the \"" + Segment.PREFIX + "*\" files there.";
+        }
         return settings.dataDir().equals(settings.dataLogDir())
                 ? "The log is not in " + logs + " but in the former dataLogDir. Set dataLogDir again. If you have moved"
                         + " the log here, delete " + logs + "/" + DataDirLayout.SEPARATE_LOG_MARKER + "."
@@ -199,6 +203,7 @@ final class DataDirRecovery {
         freeSpace.refresh();
         if (freeSpace.isLow()) {
             // Startup itself needs some space.
+            snapshots.deleteQuarantined();
             PurgeSummary purged = new PurgeSummary();
             purged.measure(history, snapshots::purgeOlder);
             purged.logAndReset(history);

@@ -460,6 +460,7 @@ final class HistoryStore implements Closeable {
                     "The snapshot at " + Zxid.text(finished.zxid()) + " is beyond the durable " + current.log());
         }
         snapshot = null;
+        current.snapshots().quarantineDamaged(); // the new snapshot may have the name of a damaged one
         finished.finish(snapshotTimeMs);
         current.snapshots().add(finished.zxid(), snapshotTimeMs);
         purged.measure(current, () -> purge(readFrom));
@@ -475,6 +476,9 @@ final class HistoryStore implements Closeable {
                         current.snapshots().list(), current.log().end().timeMs(), limits.logRetentionMs());
         Long oldest =
                 current.snapshots().purge(freeSpace.isLow() ? 1 : limits.snapshotsKept(), retention.snapshotZxids());
+        if (freeSpace.isLow() || snapshotDidNotFit) {
+            current.snapshots().deleteQuarantined();
+        }
         if (oldest == null) {
             return;
         }
@@ -494,6 +498,7 @@ final class HistoryStore implements Closeable {
      * @param readFrom the lowest zxid after which a reader still needs the log
      */
     void reclaimSpace(long readFrom) throws IOException {
+        current.snapshots().deleteQuarantined();
         purged.measure(current, () -> {
             Long start = current.snapshots().purgeOlder();
             if (start != null && recoveredLog.isComplete()) {

@@ -285,6 +285,27 @@ class EpochFileTest {
     }
 
     @Test
+    void addedDataLogDirSettingIsRejectedUntilTheLogHasMoved() throws IOException {
+        FakeDisk disk = new FakeDisk();
+        StorageSettings without =
+                new StorageSettings("data", "data", 1, "cluster", "", false, StorageRig.SMALL, () -> 1);
+        new StorageRig(disk, without).append(StorageRig.entries(1, 1, 2));
+        disk.restart();
+        assertThatThrownBy(() -> StorageRig.open(disk))
+                .isInstanceOf(UnusableDataDirException.class)
+                .hasMessageContainingAll(
+                        "still in data/history-1", "create log/history-1 and move the \"log-*\" files");
+
+        disk.createDirs("log/history-1");
+        for (String name : disk.list("data/history-1")) {
+            disk.create("log/history-1/" + name).close();
+            disk.damage("log/history-1/" + name, disk.bytes("data/history-1/" + name));
+            disk.delete("data/history-1/" + name);
+        }
+        assertThat(StorageRig.open(disk).load().loaded).isEqualTo(StorageRig.entries(1, 1, 2));
+    }
+
+    @Test
     void removedDataLogDirSettingIsRejectedWithoutChangingData() {
         FakeDisk disk = written();
         StorageSettings without =

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.ensemble.storage.io.StorageSettings;
 import dev.quorate.ensemble.zab.Zxid;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests storage on a disk that is low on free space. */
 class FreeSpaceTest {
@@ -120,6 +122,24 @@ class FreeSpaceTest {
         StorageRig last = new StorageRig(disk, StorageRig.settings("cluster", "", false, LIMITS)).load();
         assertThat(last.snapshot()).isEqualTo("first");
         assertThat(last.loadedZxid).isEqualTo(Zxid.of(1, 30));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void damagedSnapshotIsDeletedWhenSpaceIsLow(boolean atStart) {
+        rig.appendEach(entries(1, 1, 5)).takeSnapshot(Zxid.of(1, 2), "first");
+        disk.damage("data/history-1/snapshot-0000000100000002", new byte[100]);
+        assertThat(rig.readSnapshot(1, 1000)).isEmpty();
+        rig.takeSnapshot(Zxid.of(1, 4), "second");
+        assertThat(disk.files()).contains("data/history-1/snapshot.damaged");
+        if (atStart) {
+            disk.restart();
+            disk.usableBytes(0);
+            new StorageRig(disk, StorageRig.settings("cluster", "", false, LIMITS)).load();
+        } else {
+            checkFreeSpace(RESERVE_BYTES - 1);
+        }
+        assertThat(disk.files()).doesNotContain("data/history-1/snapshot.damaged");
     }
 
     @Test

@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Writing, loading and purging snapshot files. */
 class SnapshotStorageTest {
@@ -170,6 +172,38 @@ class SnapshotStorageTest {
         assertThat(rig.readSnapshot(1, 2)).isEqualTo("four");
         assertThat(rig.snapshotReadZxid).isEqualTo(Zxid.of(1, 4));
         assertThat(rig.failures).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 7", "true, 8", "false, 7", "false, 8"})
+    void damagedSnapshotOutlastsPurgesAndRestarts(boolean foundAtStart, int nextSnapshot) {
+        StorageRig rig = StorageRig.open(new FakeDisk()).appendEach(StorageRig.entries(1, 1, 20));
+        rig.takeSnapshot(Zxid.of(1, 4), "four").takeSnapshot(Zxid.of(1, 7), "seven");
+        rig.disk.damage(files(rig.disk, "snapshot-").getLast(), new byte[100]);
+        rig = foundAtStart ? reopen(rig) : rig;
+        assertThat(rig.readSnapshot(1, 1000)).isEqualTo("four");
+        for (int counter = nextSnapshot; counter < 12; counter++) {
+            rig = reopen(rig.takeSnapshot(Zxid.of(1, counter), "at " + counter));
+            assertThat(rig.snapshot()).isEqualTo("at " + counter);
+        }
+        assertThat(files(rig.disk, "snapshot.damaged")).map(rig.disk::bytes).containsExactly(new byte[100]);
+
+        rig.disk.damage(files(rig.disk, "snapshot-").getLast(), new byte[200]);
+        reopen(rig).takeSnapshot(Zxid.of(1, 20), "last");
+        assertThat(files(rig.disk, "snapshot.damaged")).map(rig.disk::bytes).containsExactly(new byte[200]);
+        assertThat(files(rig.disk, "snapshot-")).hasSize(2);
+    }
+
+    @Test
+    void administratorMayMoveADamagedSnapshotAway() throws Exception {
+        StorageRig rig = StorageRig.open(new FakeDisk()).appendEach(StorageRig.entries(1, 1, 10));
+        String path =
+                files(rig.takeSnapshot(Zxid.of(1, 4), "four").disk, "snapshot-").getLast();
+        rig.disk.damage(path, new byte[100]);
+        StorageRig again = reopen(rig);
+        again.disk.delete(path);
+        assertThat(again.takeSnapshot(Zxid.of(1, 7), "seven").failures).isEmpty();
+        assertThat(reopen(again).snapshot()).isEqualTo("seven");
     }
 
     @Test

@@ -28,6 +28,7 @@ public final class SnapshotFormat {
     static final int MAX_CHUNK_BYTES = 256 << 10;
 
     public static final String TEMP_FILE_NAME = "snapshot.tmp";
+    static final String DAMAGED_FILE_NAME = "snapshot.damaged";
     private static final String PREFIX = "snapshot-";
     private static final Pattern NAME = Pattern.compile(PREFIX + "[0-9a-f]{16}");
 

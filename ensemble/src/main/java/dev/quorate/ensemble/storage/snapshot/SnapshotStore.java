@@ -8,10 +8,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -27,8 +27,10 @@ public final class SnapshotStore implements Closeable {
     /** Maps the zxid of each verified snapshot to the time of its last transaction. */
     private final Map<Long, Long> intact = new HashMap<>();
 
-    private final Set<Long> damaged = new HashSet<>();
+    private final Set<Long> damaged = new TreeSet<>();
     private final Map<Long, OpenRead> openReads = new HashMap<>();
+    /** At most one damaged snapshot is kept, and never instead of free space that the member needs. */
+    private boolean hasQuarantined;
 
     /** A verified snapshot and the time of its last transaction. */
     public record Intact(long zxid, long timeMs) {}
@@ -43,6 +45,7 @@ public final class SnapshotStore implements Closeable {
         this.disk = disk;
         this.dir = dir;
         for (String name : disk.list(dir)) {
+            hasQuarantined |= name.equals(SnapshotFormat.DAMAGED_FILE_NAME);
             Long zxid = SnapshotFormat.zxid(name);
             if (zxid != null) {
                 zxids.add(zxid);
@@ -120,7 +123,7 @@ public final class SnapshotStore implements Closeable {
         for (Long zxid : List.copyOf(zxids).reversed()) {
             try {
                 if (zxid >= atLeast && zxid <= atMost && isIntact(zxid)) {
-                    unreadable.forEach(this::ignore);
+                    unreadable.forEach(this::skip);
                     return zxid;
                 }
             } catch (IOException e) {
@@ -158,8 +161,53 @@ public final class SnapshotStore implements Closeable {
         intact.put(zxid, timeMs);
     }
 
-    /** Stops using an unreadable snapshot. Its file is kept for inspection. */
+    /** Stops using a snapshot in which a read has found damage. */
     public void ignore(long zxid) {
+        skip(zxid);
+        damaged.add(zxid);
+    }
+
+    /** Renames the damaged snapshots that are not being read, so that the newest outlasts purges and restarts. */
+    public void quarantineDamaged() throws IOException {
+        for (long zxid : List.copyOf(damaged)) {
+            if (isBeingRead(zxid)) {
+                continue;
+            }
+            // A truncation or the administrator may have removed the file.
+            if (disk.list(dir).contains(SnapshotFormat.name(zxid))) {
+                disk.rename(path(zxid), quarantinePath());
+                disk.syncDir(dir);
+                hasQuarantined = true;
+                LOG.info(
+                        "Keeping the damaged snapshot at zxid {} as {}, which you may delete",
+                        Zxid.text(zxid),
+                        quarantinePath());
+            }
+            zxids.remove((Object) zxid);
+            damaged.remove(zxid);
+        }
+    }
+
+    /** Frees the space of the damaged snapshot that was kept. */
+    public void deleteQuarantined() throws IOException {
+        if (hasQuarantined) {
+            disk.delete(quarantinePath());
+            disk.syncDir(dir);
+            hasQuarantined = false;
+            LOG.info("Deleted {} to free disk space", quarantinePath());
+        }
+    }
+
+    private String quarantinePath() {
+        return dir + "/" + SnapshotFormat.DAMAGED_FILE_NAME;
+    }
+
+    private boolean isBeingRead(long zxid) {
+        return openReads.values().stream().anyMatch(each -> each.zxid == zxid);
+    }
+
+    /** Stops using a snapshot, and leaves its file in place. */
+    private void skip(long zxid) {
         if (zxids.remove((Object) zxid) && !damaged.contains(zxid)) {
             LOG.warn("Skipping the snapshot at zxid {}: {} is damaged or unreadable", Zxid.text(zxid), path(zxid));
         }
@@ -192,11 +240,12 @@ public final class SnapshotStore implements Closeable {
 
     /**
      * Deletes all snapshots except the newest {@code kept}, {@code alsoKept} and those being read. Snapshots known to be
-     * damaged do not count and are deleted.
+     * damaged do not count and are quarantined.
      *
      * @return the zxid of the oldest remaining snapshot, or null if no usable one remains
      */
     public @Nullable Long purge(int kept, List<Long> alsoKept) throws IOException {
+        quarantineDamaged();
         List<Long> good = zxids.stream().filter(zxid -> !damaged.contains(zxid)).toList();
         List<Long> newest = good.subList(Math.max(0, good.size() - kept), good.size());
         delete(zxid -> !newest.contains(zxid) && !alsoKept.contains(zxid));
@@ -219,7 +268,7 @@ public final class SnapshotStore implements Closeable {
     private void delete(LongPredicate unneeded) throws IOException {
         boolean deleted = false;
         for (long zxid : List.copyOf(zxids)) {
-            if (!unneeded.test(zxid) || openReads.values().stream().anyMatch(each -> each.zxid == zxid)) {
+            if (!unneeded.test(zxid) || isBeingRead(zxid)) {
                 continue;
             }
             disk.delete(path(zxid));
