@@ -9,6 +9,8 @@ import dev.quorate.cli.connect.DirectTarget;
 import dev.quorate.cli.connect.Target;
 import dev.quorate.cli.kube.KubeTarget;
 import dev.quorate.cli.terminal.Terminal;
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -69,6 +71,7 @@ public final class CommandTree {
             root.addSubcommand(new AutoComplete.GenerateCompletion());
         }
         return root.registerConverter(Duration.class, new DurationConverter())
+                .registerConverter(URI.class, CommandTree::url)
                 .registerConverter(Long.class, LONGS)
                 .registerConverter(Long.TYPE, LONGS)
                 .registerConverter(Integer.class, INTEGERS)
@@ -89,6 +92,15 @@ public final class CommandTree {
                         "'" + text + (text.matches("[-+]?[0-9]+") ? "' is out of range" : "' is not a whole number"));
             }
         };
+    }
+
+    /** The message does not quote the text, which may hold a password. */
+    private static URI url(String text) {
+        try {
+            return new URI(text);
+        } catch (URISyntaxException e) {
+            throw new TypeConversionException("expected a URL such as https://HOST:PORT");
+        }
     }
 
     private static String commandList(CommandLine.Help help, Map<String, String> groupByCommand) {

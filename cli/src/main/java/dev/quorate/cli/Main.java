@@ -55,9 +55,19 @@ public final class Main {
                     }
                     return report(terminal, failure);
                 });
-        int exitCode = root.execute(args.length == 0 ? new String[] {"--help"} : args);
+        int exitCode = root.execute(withHelpAsOption(root, args));
         root.getOut().flush();
         return exitCode;
+    }
+
+    /** Turns {@code help get} into {@code get --help}. An unknown command stays a mistake. */
+    private static String[] withHelpAsOption(CommandLine root, String[] args) {
+        if (args.length > 0 && !args[0].equals("help")) {
+            return args;
+        } else if (args.length < 2 || args[1].startsWith("-") || args[1].equals("help")) {
+            return new String[] {"--help"};
+        }
+        return root.getSubcommands().containsKey(args[1]) ? new String[] {args[1], "--help"} : new String[] {args[1]};
     }
 
     /** picocli skips unknown words before a command, and checks that command's arguments first. */
@@ -69,7 +79,10 @@ public final class Main {
     private static int reportUsage(Terminal terminal, ParameterException failure) {
         String message = failure instanceof UnmatchedArgumentException unmatched
                 ? Suggestions.describe(unmatched)
-                : String.valueOf(failure.getMessage()).replaceFirst("^Error: ", "") + ".";
+                : String.valueOf(failure.getMessage())
+                                .replaceFirst("^Error: ", "")
+                                .replaceFirst("positional parameter at index \\S+ \\((.*?)\\)", "$1")
+                        + ".";
         terminal.note("Error: " + message + " See '"
                 + failure.getCommandLine().getCommandSpec().qualifiedName() + " --help'.");
         return ExitCode.USAGE.code();

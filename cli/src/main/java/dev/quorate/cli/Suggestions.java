@@ -56,8 +56,8 @@ final class Suggestions {
         if (failure.isUnknownOption()) {
             String option = word.replaceFirst("=.*", ""); // the value may be a password
             return "Unknown option '" + option + "'." + question(forOption(command, option));
-        } else if (command.parent() != null || word.isEmpty()) {
-            return failure.getMessage() + ".";
+        } else if (command.parent() != null) {
+            return "Unexpected argument '" + word + "'.";
         }
         return "Unknown command '" + word + "'." + question(forCommand(command, words));
     }

@@ -57,6 +57,15 @@ class MainTest {
     }
 
     @Test
+    void helpIsAlsoACommand() {
+        for (Cli tool : List.of(cli, cli.asPlugin())) {
+            assertThat(tool.ok("help").out()).isEqualTo(tool.ok("--help").out());
+            assertThat(tool.ok("help", "get").out())
+                    .isEqualTo(tool.ok("get", "--help").out());
+        }
+    }
+
+    @Test
     void helpGroupsTheCommands() {
         assertThat(cli.ok("--help").out())
                 .containsSubsequence("Znodes:", " ls ", "Diagnosis:", " status ", "Backups:", " restore ");
@@ -67,7 +76,12 @@ class MainTest {
             stauts                     | Unknown command 'stauts'. Did you mean status?
             version                    | Did you mean --version, which prints
             snapshot save x            | Did you mean backup?
-            help get                   | Unknown command 'help'. Did you mean --help?
+            help stauts                | Unknown command 'stauts'. Did you mean status?
+            get app                    | Invalid value for PATH: 'app'
+            ls app                     | Invalid value for PATH: 'app'
+            get /a /b                  | Unexpected argument '/b'. See
+            status a b                 | Unexpected argument 'a'. See
+            backups --s3-endpoint=1:^  | '--s3-endpoint': expected a URL
             -s a get /b                | Unknown option '-s'. Did you mean -s, after the command?
             -server a get /b           | Unknown option '-server'. Did you mean --server, after the command?
             rm /a                      | Did you mean delete?
@@ -82,7 +96,9 @@ class MainTest {
             ui --port 99999999999      | '99999999999' is out of range
             """)
     void mistakeGetsTheRightSuggestion(String line, String expected) {
-        assertThat(unreachable().fails(ExitCode.USAGE, line.split(" "))).contains(expected);
+        assertThat(unreachable().fails(ExitCode.USAGE, line.split(" ")))
+                .contains(expected)
+                .doesNotContain(" index ");
     }
 
     @Test
