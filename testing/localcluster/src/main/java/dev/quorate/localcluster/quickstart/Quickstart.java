@@ -1,7 +1,6 @@
 package dev.quorate.localcluster.quickstart;
 
 import dev.quorate.admin.BuildInfo;
-import dev.quorate.admin.MalformedBodyException;
 import dev.quorate.crds.Condition;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleStatus;
@@ -9,12 +8,10 @@ import dev.quorate.crds.MemberStatus;
 import dev.quorate.localcluster.LocalCluster;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
@@ -93,6 +90,7 @@ public final class Quickstart implements Callable<Integer> {
             throws InterruptedException, IOException {
         var ensemble = first;
         var shell = new ShellFile(cluster);
+        var poller = new MemberPoller(cluster::memberStatus);
         var told = "";
         while (!stopRequested.await(REFRESH_MS, TimeUnit.MILLISECONDS)) {
             if (source.hasChanged()) {
@@ -103,7 +101,7 @@ public final class Quickstart implements Callable<Integer> {
                     screen.print("not applied: " + refused.getMessage());
                 }
             }
-            var rows = pods(cluster).stream().map(pod -> row(cluster, pod)).toList();
+            var rows = pods(cluster).stream().map(poller::row).toList();
             screen.show(rows);
             var summary = state(cluster, ensemble, shell, rows.stream().allMatch(Row::answers));
             if (!summary.equals(told)) {
@@ -166,25 +164,6 @@ public final class Quickstart implements Callable<Integer> {
         return cluster.client().pods().inNamespace(cluster.namespace()).list().getItems().stream()
                 .sorted(Comparator.comparing(pod -> pod.getMetadata().getName()))
                 .toList();
-    }
-
-    private static Row row(LocalCluster cluster, Pod pod) {
-        boolean ready = pod.getStatus().getConditions().stream()
-                .anyMatch(condition -> condition.getType().equals("Ready")
-                        && condition.getStatus().equals("True"));
-        var name = pod.getMetadata().getName();
-        try {
-            var status = cluster.memberStatus(name);
-            return new Row(
-                    name,
-                    status.role().name().toLowerCase(Locale.ROOT),
-                    "0x" + Long.toHexString(status.lastLoggedZxid()),
-                    ready);
-        } catch (UncheckedIOException | IllegalStateException silent) {
-            return new Row(name, pod.getMetadata().getDeletionTimestamp() == null ? "starting" : "stopping", "", ready);
-        } catch (MalformedBodyException unreadable) {
-            return new Row(name, "unreadable", "", ready);
-        }
     }
 
     @SuppressWarnings("SystemConsoleNull") // since JDK 25 it is null again when there is no terminal
