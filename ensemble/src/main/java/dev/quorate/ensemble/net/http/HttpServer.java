@@ -18,6 +18,7 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpDecoderConfig;
@@ -168,7 +169,12 @@ public final class HttpServer implements AutoCloseable {
                 .group(network.clients())
                 .channel(network.serverChannel())
                 .option(ChannelOption.SO_REUSEADDR, true)
-                .handler(descriptors)
+                .handler(new ChannelInitializer<Channel>() {
+                    @Override
+                    protected void initChannel(Channel port) {
+                        port.pipeline().addLast(new WarmUpGate(HttpServer.this::warmUp), descriptors);
+                    }
+                })
                 .childHandler(new Initializer())
                 .bind(address)
                 .awaitUninterruptibly();
@@ -256,19 +262,30 @@ public final class HttpServer implements AutoCloseable {
                 warn(connections.max() < MAX_CONNECTIONS ? Limit.DESCRIPTORS : Limit.CONNECTIONS, evicted);
             }
             tls.accept(channel, reason -> warnOfTls(channel.remoteAddress(), reason));
-            var limits = new HttpDecoderConfig()
-                    .setMaxInitialLineLength(MAX_LINE_BYTES)
-                    .setMaxHeaderSize(MAX_HEADER_BYTES);
-            channel.pipeline()
-                    .addLast(
-                            new ReadTimeoutHandler(IDLE_MS, TimeUnit.MILLISECONDS),
-                            new HttpServerCodec(limits),
-                            new HttpServerKeepAliveHandler(),
-                            new LargeBodyAggregator(),
-                            new BodyAggregator(MAX_BODY_BYTES, Limit.BODY),
-                            new FlowControlHandler(),
-                            new RequestHandler());
+            addHandlers(channel);
         }
+    }
+
+    /** Answers a request in memory. Its method is refused, so the {@link Handler} gets no request. */
+    private void warmUp() {
+        var channel = new EmbeddedChannel();
+        addHandlers(channel);
+        channel.writeInbound(Unpooled.copiedBuffer("PUT / HTTP/1.1\r\nHost: a\r\n\r\n", StandardCharsets.US_ASCII));
+        channel.finishAndReleaseAll();
+    }
+
+    private void addHandlers(Channel channel) {
+        var limits =
+                new HttpDecoderConfig().setMaxInitialLineLength(MAX_LINE_BYTES).setMaxHeaderSize(MAX_HEADER_BYTES);
+        channel.pipeline()
+                .addLast(
+                        new ReadTimeoutHandler(IDLE_MS, TimeUnit.MILLISECONDS),
+                        new HttpServerCodec(limits),
+                        new HttpServerKeepAliveHandler(),
+                        new LargeBodyAggregator(),
+                        new BodyAggregator(MAX_BODY_BYTES, Limit.BODY),
+                        new FlowControlHandler(),
+                        new RequestHandler());
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the channel
