@@ -173,6 +173,22 @@ groups:
         annotations:
           summary: A second process claims to be a member of ensemble {{ $labels.namespace }}/{{ $labels.quorate_dev_ensemble }}
           description: kubectl quorate status names its address. Stop it, or block its access to the peer ports.
+      - alert: QuorateSeparateTrees
+        expr: quorate_problem{code="SeparateTrees"}
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: Member {{ $labels.instance }} and a server in its zoo.cfg serve separate trees
+          description: A lock can have several holders. Run quorate status on that host for the next step.
+      - alert: QuorateServerLinesNotApplied
+        expr: quorate_problem{code="ServerLinesNotApplied"}
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: The edited server lines of member {{ $labels.instance }} have not changed the membership
+          description: Apply them with quorate members --config zoo.cfg, or undo the edit.
       - alert: QuorateAtLimit
         expr: max by (namespace, quorate_dev_ensemble, limit, tenant) (quorate_problem{code="AtLimit"})
         labels:

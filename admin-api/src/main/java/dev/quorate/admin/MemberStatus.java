@@ -52,6 +52,7 @@ import org.jspecify.annotations.Nullable;
  * @param divergence the members whose trees differ; null if none is known to, and before release 0.4.0
  * @param slowLinks the member's links that are slow or flapping; null before release 0.6.0
  * @param twins the twins that the member has refused in the last 30 s; null before release 0.6.0
+ * @param serverLines how the config file compares with the ensemble; null under the operator, and before release 0.7.0
  * @param settings the runtime settings that are set, by zoo.cfg key
  */
 @Builder(style = BuilderStyle.STAGED)
@@ -106,6 +107,7 @@ public record MemberStatus(
         @MayBeAbsent @Nullable Divergence divergence,
         @MayBeAbsent @Nullable List<SlowLink> slowLinks,
         @MayBeAbsent @Nullable List<Twin> twins,
+        @MayBeAbsent @Nullable ServerLines serverLines,
         SortedMap<String, String> settings) {
 
     /** The version of the admin API. */
@@ -135,6 +137,17 @@ public record MemberStatus(
      * @param host the IP address that its connections come from
      */
     public record Twin(int member, String host) {}
+
+    /**
+     * The {@code server.N} lines with which a member has started.
+     *
+     * @param unapplied the ids of the lines that were added, changed or deleted without effect
+     * @param separateTrees the ids of the listed servers that serve another tree than this lone member
+     */
+    public record ServerLines(List<Line> listed, List<Integer> unapplied, List<Integer> separateTrees) {
+        /** @param address the text after {@code server.N=} */
+        public record Line(int id, String address) {}
+    }
 
     /**
      * A difference between the members' trees. All members report the same one, except for {@code quarantined}.

@@ -41,7 +41,7 @@ class AdminJsonTest {
                                 "\"treeSize\":null,\"tls\":null,\"peerKeyIds\":null,\"heap\":null,"
                                         + "\"memoryBudget\":null,\"migration\":null,\"zone\":null,\"diskSlow\":null,"
                                         + "\"handedOverEpoch\":null,\"limits\":null,\"divergence\":null,\"slowLinks\":null,"
-                                        + "\"twins\":null,\"settings\":"));
+                                        + "\"twins\":null,\"serverLines\":null,\"settings\":"));
     }
 
     @Test

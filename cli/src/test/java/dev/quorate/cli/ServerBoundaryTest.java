@@ -15,6 +15,7 @@ import dev.quorate.ensemble.config.ConfigReview;
 import dev.quorate.ensemble.logging.Logging;
 import dev.quorate.ensemble.settings.MemoryBudget;
 import dev.quorate.ensemble.tree.ZnodePaths;
+import dev.quorate.ensemble.tree.model.ServerLine;
 import dev.quorate.ensemble.wire.ImportCodec;
 import dev.quorate.ensemble.zab.Zxid;
 import java.nio.file.Path;
@@ -55,6 +56,17 @@ class ServerBoundaryTest {
                 .check(CLASSES);
     }
 
+    @Test
+    void memberFileUsesOnlyTheParser() {
+        var allowed = belongToAnyOf(ConfigReview.class, ConfigException.class, ServerLine.class);
+        noClasses()
+                .that()
+                .haveSimpleName("MemberFile")
+                .should()
+                .dependOnClassesThat(serverExcept(allowed))
+                .check(CLASSES);
+    }
+
     /** The CLI is released with the server, and shares its log format. */
     @Test
     void otherPackagesUseOnlyTheLogSetUp() {
@@ -62,6 +74,8 @@ class ServerBoundaryTest {
         noClasses()
                 .that()
                 .resideOutsideOfPackages(DATA_COMMANDS)
+                .and()
+                .doNotHaveSimpleName("MemberFile")
                 .should()
                 .dependOnClassesThat(serverExcept(allowed))
                 .check(CLASSES);

@@ -38,6 +38,7 @@ import dev.quorate.ensemble.logging.SafetyLog;
 import dev.quorate.ensemble.member.Loop;
 import dev.quorate.ensemble.member.Member;
 import dev.quorate.ensemble.member.WatermarkTicks;
+import dev.quorate.ensemble.member.membership.ServerLineMonitor;
 import dev.quorate.ensemble.member.port.DataLoss;
 import dev.quorate.ensemble.member.port.MemberContext;
 import dev.quorate.ensemble.member.refusal.LimitReport;
@@ -64,6 +65,7 @@ import dev.quorate.ensemble.storage.io.Disk;
 import dev.quorate.ensemble.storage.io.LogThread;
 import dev.quorate.ensemble.storage.io.NioDisk;
 import dev.quorate.ensemble.storage.meta.PeerWatermarkFile;
+import dev.quorate.ensemble.storage.meta.ServerLineFile;
 import dev.quorate.ensemble.system.SystemClock;
 import dev.quorate.ensemble.system.SystemRandom;
 import dev.quorate.ensemble.tree.FeatureLevels;
@@ -157,7 +159,18 @@ public final class Server implements AutoCloseable {
                 twins,
                 loopExecutor,
                 () -> storage.queuedBytes() > maxQueuedBytes);
-        watermarkThread = new WatermarkThread(rollbackDetector);
+        var lineFile = new ServerLineFile(files, config.get(Settings.DATA_DIR).toString(), this::requestPersist);
+        watermarkThread = new WatermarkThread(() -> {
+            rollbackDetector.persist();
+            lineFile.persist();
+        });
+        var serverLines = config.identity().isManaged()
+                ? null
+                : new ServerLineMonitor.Setup(
+                        config.servers(),
+                        lineFile,
+                        transport,
+                        clusterId -> restart.complete(current -> yieldTo(current, clusterId)));
         security = new SecurityServices(config, transport, loopExecutor);
         live = new LiveSettings(config.live(), this::onSettingsChanged);
         var context = new MemberContext(
@@ -172,7 +185,7 @@ public final class Server implements AutoCloseable {
                 latencies,
                 LoggerFactory.getLogger(Member.class));
         member = new Member(
-                context, ComponentSettings.protocol(config, storage.identity().incarnation()), twins);
+                context, ComponentSettings.protocol(config, storage.identity().incarnation()), twins, serverLines);
         handOver = new HandOverCommand(member::handOver, member::handOverTo);
         loop = new Loop(
                 new WatermarkTicks(member, context.clock(), rollbackDetector, transport, watermarkThread::requestWrite),
@@ -515,6 +528,16 @@ public final class Server implements AutoCloseable {
         stop(); // rolled-back data must not be used for a hand-over or to drain clients
         FileStorage.quarantineOutdated(
                 new NioDisk(unusedNs -> {}), ComponentSettings.storage(config, new SystemRandom()), why);
+    }
+
+    private void yieldTo(Config config, String clusterId) throws IOException {
+        stop();
+        FileStorage.yieldTo(
+                new NioDisk(unusedNs -> {}), ComponentSettings.storage(config, new SystemRandom()), clusterId);
+    }
+
+    private void requestPersist() {
+        watermarkThread.requestWrite();
     }
 
     /** Calls {@code run} on a non-daemon thread when the member must restart with different data. */

@@ -46,7 +46,6 @@ class ContainerStartTest {
         }
         Files.createFile(data.resolve("configured-by-variables"));
         MissingFileGuard.startWithoutFile(data, 2);
-        MissingFileGuard.refuseDataOfSingleMember(data);
         assertThatThrownBy(() -> MissingFileGuard.startWithoutFile(data, 0))
                 .isInstanceOf(UnusableDataDirException.class)
                 .hasMessageContaining("[1, 2], and cannot run alone");
@@ -60,8 +59,6 @@ class ContainerStartTest {
             servers.start("data", "clientPort=" + FreePorts.next()).awaitServing();
         }
         MissingFileGuard.startWithoutFile(data, 0);
-        assertThatThrownBy(() -> MissingFileGuard.refuseDataOfSingleMember(data))
-                .hasMessageContaining("would serve a tree of its own");
 
         MissingFileGuard.startWithFile(data);
         assertThatThrownBy(() -> MissingFileGuard.startWithoutFile(data, 0))

@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordingFile;
 import org.apache.zookeeper.CreateMode;
@@ -225,6 +226,25 @@ class PeerTlsTest {
                 .extracting(event -> event.getThread().getJavaName().replaceAll("[-\\d]+$", ""))
                 .contains("tls-quorum", "tls-client")
                 .doesNotContain("loop");
+    }
+
+    @Test
+    void loneMemberYieldsOnlyToACertificateForTheListedHost() throws Exception {
+        var right = ca.issue("CN=member", HOST);
+        String settings = TLS_ONLY + "\n" + peerKey();
+        for (int id = 1; id <= 2; id++) {
+            servers.stop(start(id, right, settings + "\nclientPort=0").awaitServing());
+        }
+        addServerLines(HOST, HOST);
+        var yielded = new CompletableFuture<Server.Restart>();
+        start(2, right, settings).awaitServing().server().onRestartRequired(yielded::complete);
+        var impostor = start(1, ca.issue("CN=other", "other.invalid"), settings);
+        log.awaitMessage(
+                "Closed the peer connection with member 1", ":" + peerPorts.getFirst() + ":", "no subject alternative");
+        servers.stop(impostor);
+        assertThat(yielded).isNotDone();
+        start(1, right, settings);
+        assertThat(yielded).succeedsWithin(LIMIT);
     }
 
     /** Both directions must refuse: the members dial each other, and one link would give them a quorum. */

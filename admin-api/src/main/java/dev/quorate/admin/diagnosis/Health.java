@@ -21,6 +21,9 @@ public record Health(List<Problem> problems, @Nullable Tolerance tolerance) {
         members.forEach(member -> problems.addAll(MemberProblems.of(member, platform)));
         problems.addAll(LinkProblems.of(members));
         problems.addAll(TwinProblems.of(members));
+        if (platform == Platform.HOSTS) {
+            problems.addAll(ServerLineProblems.of(members));
+        }
         problems.addAll(LimitProblems.of(members, platform));
         problems.addAll(RedundancyProblems.of(members, tolerance, platform));
         problems.sort(Comparator.comparing(Problem::code));

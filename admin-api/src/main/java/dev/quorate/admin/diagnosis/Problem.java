@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param limit the {@link dev.quorate.admin.Limit#id}, or null
  * @param message one sentence, without a final period
  * @param failsStatus whether {@code quorate status} exits with 8 for it. Scripts rely on that code, so only the states
- *     that release 0.3.0 reported have it
+ *     that release 0.3.0 reported have it, and those in which clients get wrong data
  */
 public record Problem(
         Code code,
@@ -39,6 +39,7 @@ public record Problem(
     /** The kinds of problems. The names are public API. Each has the alert {@code Quorate<name>}. */
     public enum Code {
         WrongCluster(Severity.CRITICAL),
+        SeparateTrees(Severity.CRITICAL),
         NoQuorum(Severity.CRITICAL),
         WritesRefused(Severity.CRITICAL),
         ClosedToClients(Severity.CRITICAL),
@@ -51,6 +52,7 @@ public record Problem(
         DiskShort(Severity.WARNING),
         SlowLink(Severity.WARNING),
         TwinMember(Severity.WARNING),
+        ServerLinesNotApplied(Severity.WARNING),
         AtLimit(Severity.WARNING),
         TenantAtLimit(Severity.WARNING),
         TreeNearLimit(Severity.WARNING),

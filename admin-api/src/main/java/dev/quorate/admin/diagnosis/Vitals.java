@@ -23,6 +23,8 @@ public record Vitals(
         List<Pressure> pressures,
         List<MemberStatus.SlowLink> slowLinks,
         List<MemberStatus.Twin> twins,
+        List<Integer> unappliedLines,
+        List<Integer> separateTrees,
         @Nullable Divergence divergence) {
 
     private static final int MAX_CLUSTER_ID_CHARS = 256;
@@ -48,6 +50,7 @@ public record Vitals(
     /** Accepts the status of any release. */
     public static Vitals of(MemberStatus status) {
         String exclusion = status.stayOutReason();
+        var lines = status.serverLines();
         return new Vitals(
                 ReplyText.shorten(status.clusterId(), MAX_CLUSTER_ID_CHARS),
                 status.inSync(),
@@ -60,6 +63,12 @@ public record Vitals(
                         ? List.of()
                         : status.slowLinks().stream().limit(MAX_MEMBERS).toList(),
                 twins(status),
+                lines == null
+                        ? List.of()
+                        : lines.unapplied().stream().limit(MAX_MEMBERS).toList(),
+                lines == null
+                        ? List.of()
+                        : lines.separateTrees().stream().limit(MAX_MEMBERS).toList(),
                 divergence(status));
     }
 

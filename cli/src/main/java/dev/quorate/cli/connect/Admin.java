@@ -20,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -342,7 +343,7 @@ public final class Admin implements AutoCloseable {
                 .filter(member -> member.id() == status.id()
                         && belowGiven.matcher(member.address()).lookingAt())
                 .findFirst()
-                .map(member -> guessEndpoint(member, given.uri()))
+                .map(member -> guessEndpoint(member.address(), given.uri()))
                 .map(own -> ask(own).thenApply(again ->
                         again.status() != null && again.status().incarnation().equals(status.incarnation())
                                 ? again
@@ -373,10 +374,45 @@ public final class Admin implements AutoCloseable {
         var lookups = new ArrayList<CompletableFuture<MemberReport>>();
         for (var member : source.status().members().stream().limit(MAX_MEMBERS).toList()) {
             if (reports.stream().noneMatch(report -> Objects.equals(report.id(), member.id()))) {
-                lookups.add(lookUp(member, source, reports));
+                var listed = listedAddress(member, reports);
+                lookups.add(lookUp(member, source, reports)
+                        .thenCompose(report -> report.status() != null || listed == null
+                                ? CompletableFuture.completedFuture(report)
+                                : askAt(member.id(), listed, source).thenApply(found -> found.orElse(report))));
             }
         }
         lookups.forEach(lookup -> reports.add(lookup.join()));
+    }
+
+    /** A member that has moved, or has no address yet, may be where another member's config file lists it. */
+    private static @Nullable String listedAddress(MemberStatus.Member member, List<MemberReport> reports) {
+        return responding(reports).stream()
+                .flatMap(other -> Stream.ofNullable(other.status().serverLines()))
+                .filter(lines -> member.address().isEmpty() || lines.unapplied().contains(member.id()))
+                .flatMap(lines -> lines.listed().stream())
+                .filter(line -> line.id() == member.id())
+                .map(MemberStatus.ServerLines.Line::address)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /**
+     * Returns the report of a member if it responds on the host of this address.
+     *
+     * @param known supplies the cluster id and the admin port
+     */
+    public CompletableFuture<Optional<MemberReport>> askAt(int id, String address, Member known) {
+        Endpoint guess = guessEndpoint(address, known.endpoint().uri());
+        return guess == null || !discover
+                ? CompletableFuture.completedFuture(Optional.empty())
+                : ask(guess)
+                        .thenApply(report -> report.status() != null
+                                        && report.status().id() == id
+                                        && report.status()
+                                                .clusterId()
+                                                .equals(known.status().clusterId())
+                                ? Optional.of(report)
+                                : Optional.empty());
     }
 
     /** If an endpoint on the member's host has already failed, its report is taken out of {@code reports}. */
@@ -384,7 +420,7 @@ public final class Admin implements AutoCloseable {
             MemberStatus.Member member, Member source, List<MemberReport> reports) {
         var unknown = new MemberReport(
                 member.id(), null, null, discover ? "no endpoint responds as this member" : "its Pod is not running");
-        Endpoint guess = guessEndpoint(member, source.endpoint().uri());
+        Endpoint guess = guessEndpoint(member.address(), source.endpoint().uri());
         if (guess == null) {
             return CompletableFuture.completedFuture(unknown);
         }
@@ -411,8 +447,8 @@ public final class Admin implements AutoCloseable {
     }
 
     /** The configuration has no admin ports, so this assumes that all members use the same one. */
-    private static @Nullable Endpoint guessEndpoint(MemberStatus.Member member, URI known) {
-        Matcher host = Pattern.compile("(\\[[0-9a-fA-F:.]+]|[-A-Za-z0-9.]+):").matcher(member.address());
+    private static @Nullable Endpoint guessEndpoint(String address, URI known) {
+        Matcher host = Pattern.compile("(\\[[0-9a-fA-F:.]+]|[-A-Za-z0-9.]+):").matcher(address);
         Endpoint guess = host.lookingAt() ? Endpoint.of(known.getScheme(), host.group(1), known.getPort()) : null;
         return guess == null || guess.uri().getHost() == null ? null : guess;
     }

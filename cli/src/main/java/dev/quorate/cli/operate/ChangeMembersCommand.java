@@ -7,8 +7,10 @@ import dev.quorate.cli.command.Examples;
 import dev.quorate.cli.connect.Admin;
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -20,7 +22,11 @@ import picocli.CommandLine.Option;
             "List, add and remove members.",
             "All changes of one command take effect in one step. Start a new voter as a learner first."
         })
-@Examples({"quorate members", "quorate members --add 'server.4=zk4:2888:3888;2181' --remove 2"})
+@Examples({
+    "quorate members",
+    "quorate members --config /etc/quorate/zoo.cfg",
+    "quorate members --add 'server.4=zk4:2888:3888;2181' --remove 2"
+})
 public final class ChangeMembersCommand extends MembersCommand {
     @Option(
             names = "--add",
@@ -31,11 +37,22 @@ public final class ChangeMembersCommand extends MembersCommand {
     @Option(names = "--remove", paramLabel = "ID", split = ",", description = "The ids of the members to remove.")
     private List<Integer> remove = new ArrayList<>();
 
+    @Option(
+            names = "--config",
+            paramLabel = "FILE",
+            description =
+                    "Make the members match the server.N lines of this zoo.cfg. It does nothing if they already do.")
+    private @Nullable Path config;
+
     @Mixin
     private ConfirmOption confirm = new ConfirmOption();
 
     @Override
     protected void run() throws InterruptedException {
+        if (config != null) {
+            apply(config);
+            return;
+        }
         if (add.isEmpty() && remove.isEmpty()) {
             super.run();
             return;
@@ -49,10 +66,14 @@ public final class ChangeMembersCommand extends MembersCommand {
             }
         }
         if (!remove.isEmpty()) {
-            confirm.require(terminal(), "Remove the members " + remove + "? Their ids cannot be used again.");
+            confirmRemoval(remove);
         }
+        // An incremental change needs the addresses of all present members.
+        boolean suppliesAddress = remove.isEmpty()
+                && member.status().members().stream()
+                        .anyMatch(present -> present.address().isEmpty() && isAdded(present.id()));
         // The version makes sure that the change applies to the configuration that the user has confirmed it for.
-        var request = ReconfigRequest.incremental(add, remove)
+        var request = (suppliesAddress ? ReconfigRequest.replacing(add) : ReconfigRequest.incremental(add, remove))
                 .onlyFrom(member.status().configVersion());
         ReconfigResponse response = Admin.change(
                 member.endpoint(), admin.client().reconfig(member.endpoint().uri(), token, request));
@@ -60,6 +81,30 @@ public final class ChangeMembersCommand extends MembersCommand {
             terminal().printJson(response);
         } else {
             response.config().lines().forEach(terminal()::println);
+        }
+    }
+
+    private boolean isAdded(int id) {
+        return add.stream().anyMatch(line -> line.matches("\\s*server\\." + id + "\\s*=.*"));
+    }
+
+    private void confirmRemoval(List<Integer> ids) {
+        confirm.require(terminal(), "Remove the members " + ids + "? Their ids cannot be used again.");
+    }
+
+    private void apply(Path path) throws InterruptedException {
+        if (!add.isEmpty() || !remove.isEmpty()) {
+            throw CliException.usage("Use either --config, or --add and --remove");
+        }
+        var result = new MemberFileApplier(target().admin(), new MemberFile(path), this::confirmRemoval).apply();
+        if (output().isJson()) {
+            terminal().printJson(result);
+        } else if (result.changed()) {
+            result.added().forEach(id -> terminal().println("Added member " + id));
+            result.updated().forEach(id -> terminal().println("Updated member " + id));
+            result.removed().forEach(id -> terminal().println("Removed member " + id));
+        } else {
+            terminal().println("The members already match " + path);
         }
     }
 }

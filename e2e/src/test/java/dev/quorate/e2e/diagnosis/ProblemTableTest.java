@@ -171,13 +171,14 @@ class ProblemTableTest {
                 new Row(List.of(Code.TwinMember), () -> ensemble.startTwin(3), ensemble::stopTwin));
     }
 
-    /** The CLI and the console cannot know what the operator may read. */
+    /** The CLI and the console cannot know what the operator may read. {@link HostProblemsTest} has the other two. */
     @Test
     void tableHasEveryCode() {
         assertThat(Stream.of(tenantRows(), limitRows(), memberRows(), linkRows())
                         .flatMap(List::stream)
                         .flatMap(row -> row.codes().stream()))
-                .containsExactlyInAnyOrderElementsOf(EnumSet.complementOf(EnumSet.of(Code.TenantNamespaceUnreadable)));
+                .containsExactlyInAnyOrderElementsOf(EnumSet.complementOf(
+                        EnumSet.of(Code.TenantNamespaceUnreadable, Code.SeparateTrees, Code.ServerLinesNotApplied)));
     }
 
     @Test

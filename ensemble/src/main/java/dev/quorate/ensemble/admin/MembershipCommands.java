@@ -6,6 +6,7 @@ import dev.quorate.admin.MalformedBodyException;
 import dev.quorate.admin.ReconfigRequest;
 import dev.quorate.admin.ReconfigResponse;
 import dev.quorate.ensemble.member.replica.OutcomeCallback;
+import dev.quorate.ensemble.tree.LowerIds;
 import dev.quorate.ensemble.tree.TlsAddresses;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.ErrorCode;
@@ -75,6 +76,9 @@ public final class MembershipCommands {
                 Objects.requireNonNullElse(request.fromVersion(), (long) Command.ANY_VERSION));
         try {
             var current = view.status().membership().configuration();
+            if (view.isLeader()) {
+                command = markLowerIds(command, current);
+            }
             validate(TlsAddresses.remove(command, current), current);
         } catch (InvalidServerLineException e) {
             return badArguments(String.valueOf(e.getMessage()));
@@ -116,6 +120,19 @@ public final class MembershipCommands {
         return CommandResult.error(
                 503,
                 "This member is not part of a quorum: send the request to another member. " + view.notServingReason());
+    }
+
+    /** Only a leader knows that the leader's release has {@link LowerIds}. */
+    private static Command.Reconfig markLowerIds(Command.Reconfig command, Configuration current)
+            throws InvalidServerLineException {
+        String members = TlsAddresses.remove(command, current).newMembers();
+        if (members == null) {
+            return command;
+        }
+        List<ServerLine> lines = ServerLines.parseAll(members);
+        List<ServerLine> marked = LowerIds.mark(lines, current);
+        long version = command.fromVersion() == Command.ANY_VERSION ? current.version() : command.fromVersion();
+        return marked.equals(lines) ? command : new Command.Reconfig("", "", ServerLines.text(marked), version);
     }
 
     /** Checks a change against the configuration that this member knows. */

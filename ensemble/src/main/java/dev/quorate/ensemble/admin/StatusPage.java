@@ -7,6 +7,7 @@ import dev.quorate.admin.MemberStatusBuilder;
 import dev.quorate.admin.MigrationStatus;
 import dev.quorate.admin.TlsStatus;
 import dev.quorate.ensemble.member.ExclusionReason;
+import dev.quorate.ensemble.member.membership.ServerLineMonitor;
 import dev.quorate.ensemble.member.port.DataLoss;
 import dev.quorate.ensemble.member.port.QuarantinedData;
 import dev.quorate.ensemble.zab.ConfigMember;
@@ -119,7 +120,19 @@ final class StatusPage {
                 .twins(view.status().twins().stream()
                         .map(twin -> new MemberStatus.Twin(MemberIds.number(twin.member()), twin.host()))
                         .toList())
+                .serverLines(serverLines(view.status().serverLines()))
                 .build();
+    }
+
+    private static MemberStatus.@Nullable ServerLines serverLines(ServerLineMonitor.@Nullable Report report) {
+        return report == null
+                ? null
+                : new MemberStatus.ServerLines(
+                        report.lines().stream()
+                                .map(line -> new MemberStatus.ServerLines.Line(line.number(), line.text()))
+                                .toList(),
+                        MemberIds.numbers(report.unapplied()),
+                        MemberIds.numbers(report.separateTrees()));
     }
 
     private static MemberStatus.@Nullable Divergence divergence(DigestVerdict verdict, Standing standing) {

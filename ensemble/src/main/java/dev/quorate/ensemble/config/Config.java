@@ -68,7 +68,12 @@ public record Config(
      * @param pvcUid {@code QUORATE_CLAIM_UID}, the UID of the PVC that holds the data; empty if there is none
      * @param ensembleExists {@code QUORATE_FOUNDED}; if true, a member with an empty disk does not bootstrap
      */
-    public record Identity(int id, String clusterId, String pvcUid, boolean ensembleExists) {}
+    public record Identity(int id, String clusterId, String pvcUid, boolean ensembleExists) {
+        /** Returns whether the operator runs this member, and so writes its config file. */
+        public boolean isManaged() {
+            return !clusterId.isEmpty() && !pvcUid.isEmpty();
+        }
+    }
 
     /**
      * The listen addresses. The peer port is in {@link TransportSettings}.

@@ -54,6 +54,19 @@ public record ConfigReview(
         return file.lines();
     }
 
+    /**
+     * Returns the {@code server.N} lines of the file or of its dynamic configuration, in the order of their ids.
+     *
+     * @throws ConfigException if the file cannot be read, or if a line is invalid
+     */
+    public static List<ServerLine> servers(Path path) throws ConfigException {
+        var file = new ConfigFile(path, new Properties());
+        List<ServerLine> servers = file.servers();
+        file.rejections().keySet().forEach(file::withdraw); // the drop-in image tolerates some
+        file.throwProblems();
+        return servers;
+    }
+
     /** @throws ConfigException if the file cannot be read at all */
     public static ConfigReview of(Path path) throws ConfigException {
         var file = new ConfigFile(path, new Properties());

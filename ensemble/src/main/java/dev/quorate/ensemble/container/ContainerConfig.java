@@ -93,11 +93,6 @@ public final class ContainerConfig {
     public void guardData(Config config) throws IOException {
         var dataDir = config.get(Settings.DATA_DIR);
         int listed = config.servers().size();
-        boolean mayHaveGrown = config.get(Settings.RECONFIG_ENABLED)
-                || !config.secrets().adminTokens().isEmpty();
-        if (translation != null && image.has(Trait.PREVENTS_SERVING_ALONE) && listed > 1 && !mayHaveGrown) {
-            MissingFileGuard.refuseDataOfSingleMember(dataDir);
-        }
         if (hasNoFile()) {
             MissingFileGuard.startWithoutFile(dataDir, listed);
         } else {

@@ -10,8 +10,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a container whose configuration file was not mounted from serving existing data with the defaults, which have
@@ -20,25 +18,12 @@ import org.slf4j.LoggerFactory;
 public final class MissingFileGuard {
     static final String MARKER = "configured-by-variables";
 
-    private static final Logger LOG = LoggerFactory.getLogger(MissingFileGuard.class);
-
     private MissingFileGuard() {}
 
     /** Must be called before a member with a configuration file opens its data. */
     public static void startWithFile(Path dataDir) throws IOException {
         if (Files.exists(dataDir.resolve(MARKER)) && Files.isWritable(dataDir)) {
             Files.delete(dataDir.resolve(MARKER));
-        }
-    }
-
-    /** Must be called before a member that lists others, and that no reconfig can have joined to them, opens its data. */
-    public static void refuseDataOfSingleMember(Path dataDir) throws IOException {
-        DiskState state = new EpochFile(new ReadOnlyDisk(), dataDir.toString()).peek();
-        if (state != null && state.owner().initialMembers().size() == 1) {
-            throw new UnusableDataDirException(dataDir + " holds the data of a single member, which would not join the"
-                    + " listed members and would serve a tree of its own. Start all members on empty volumes, or move"
-                    + " the data with a backup: see docs/operate/backup-restore.md. If a reconfig has added the"
-                    + " others, set reconfigEnabled=true.");
         }
     }
 
@@ -64,10 +49,6 @@ public final class MissingFileGuard {
                     + " has none. Mount the file again. If variables replace it, including its security settings,"
                     + " create this empty file:\n  " + Mounts.ofThisProcess().dockerRun(List.of(dataDir))
                     + " busybox touch " + Mounts.shellWord(marker));
-        }
-        if (listedMembers > 1 && initial.size() == 1) {
-            LOG.warn("This data began with a single member. The list of members only bootstraps a new ensemble:"
-                    + " unless a reconfig has added the others, this member keeps running alone");
         }
         // The storage reports a directory that is not writable, and makes the new entry durable.
         if (Files.isWritable(Files.createDirectories(dataDir)) && !Files.exists(marker)) {

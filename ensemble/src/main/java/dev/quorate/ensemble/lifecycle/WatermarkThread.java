@@ -1,18 +1,17 @@
 package dev.quorate.ensemble.lifecycle;
 
-import dev.quorate.ensemble.member.rollback.DiskRollbackDetector;
 import java.util.concurrent.Semaphore;
 
-/** Writes the watermark file of the {@link DiskRollbackDetector}, so that neither the loop nor the log waits for it. */
+/** Writes the watermarks and the record of the server lines, so that neither the loop nor the log waits for them. */
 public final class WatermarkThread {
-    private final DiskRollbackDetector detector;
+    private final Runnable persist;
     private final Thread thread =
             Thread.ofPlatform().name("watermarks").daemon().unstarted(this::run);
     private final Semaphore requests = new Semaphore(0);
     private volatile boolean closing;
 
-    public WatermarkThread(DiskRollbackDetector detector) {
-        this.detector = detector;
+    public WatermarkThread(Runnable persist) {
+        this.persist = persist;
     }
 
     public void start() {
@@ -37,7 +36,7 @@ public final class WatermarkThread {
             requests.acquireUninterruptibly();
             requests.drainPermits();
             last = closing;
-            detector.persist();
+            persist.run();
         }
     }
 }

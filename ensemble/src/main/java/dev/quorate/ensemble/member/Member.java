@@ -14,6 +14,7 @@ import dev.quorate.ensemble.member.health.MemberHealth;
 import dev.quorate.ensemble.member.health.TreeCapacity;
 import dev.quorate.ensemble.member.history.LocalHistory;
 import dev.quorate.ensemble.member.membership.LocalMembership;
+import dev.quorate.ensemble.member.membership.ServerLineMonitor;
 import dev.quorate.ensemble.member.port.ClientListener;
 import dev.quorate.ensemble.member.port.Clock;
 import dev.quorate.ensemble.member.port.MemberContext;
@@ -41,6 +42,7 @@ import dev.quorate.ensemble.zab.PeerSettings;
 import dev.quorate.ensemble.zab.PeerView;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One ensemble member: wires the protocol, the data tree and the client sessions to the ports, and drives them from
@@ -72,9 +74,19 @@ public final class Member implements Loop.Handler {
     private final ForcedRecoveryRequests forcedRecovery;
     private final ReplicationMeter meter;
     private final TwinDetector twins;
+    private final @Nullable ServerLineMonitor serverLines;
+
+    /** Creates a member whose config file no administrator edits. */
+    public Member(MemberContext context, PeerSettings peerSettings, TwinDetector twins) {
+        this(context, peerSettings, twins, null);
+    }
 
     /** @param twins the one that the transport asks */
-    public Member(MemberContext context, PeerSettings peerSettings, TwinDetector twins) {
+    public Member(
+            MemberContext context,
+            PeerSettings peerSettings,
+            TwinDetector twins,
+            ServerLineMonitor.@Nullable Setup lines) {
         this.context = context;
         this.peerSettings = peerSettings;
         this.twins = twins;
@@ -89,6 +101,7 @@ public final class Member implements Loop.Handler {
         driver = new PeerDriver(initial, clock, this::execute);
         replica = new Replica(this::onWatchEvent, settings.levels());
         membership = new LocalMembership(context, initial);
+        serverLines = lines == null ? null : new ServerLineMonitor(lines, context, driver, replica);
         health = new MemberHealth(context, driver);
         forcedRecovery = new ForcedRecoveryRequests(storage);
 
@@ -162,6 +175,9 @@ public final class Member implements Loop.Handler {
         roles.tickSessions(nowMs);
         clients.tick();
         membership.tick(roles.view().role(), nowMs);
+        if (serverLines != null) {
+            serverLines.tick(roles.view().inSync(), nowMs);
+        }
     }
 
     @Override
@@ -187,7 +203,9 @@ public final class Member implements Loop.Handler {
             return;
         }
         clients.serveWaiting();
-        roles.duties().submitPending();
+        if (serverLines == null || !serverLines.holdsProposals()) {
+            roles.duties().submitPending();
+        }
         digests.endBatch();
         commits.endBatch(driver.peer().isOutvoted());
         clients.flush();
@@ -307,7 +325,8 @@ public final class Member implements Loop.Handler {
                 digests.verdict(),
                 context.storage().standing(),
                 health.links().links(context.clock().monotonicMs()),
-                twins.twins());
+                twins.twins(),
+                serverLines == null ? null : serverLines.report(view));
     }
 
     /** Any thread may call this. */
@@ -347,5 +366,8 @@ public final class Member implements Loop.Handler {
         context.transport().start(peerMessages, membership.localInfo());
         driver.start();
         digests.start();
+        if (serverLines != null) {
+            serverLines.start();
+        }
     }
 }

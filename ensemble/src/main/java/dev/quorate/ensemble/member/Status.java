@@ -1,6 +1,7 @@
 package dev.quorate.ensemble.member;
 
 import dev.quorate.ensemble.member.health.LinkHealth;
+import dev.quorate.ensemble.member.membership.ServerLineMonitor;
 import dev.quorate.ensemble.member.port.QuarantinedData;
 import dev.quorate.ensemble.member.twin.TwinDetector;
 import dev.quorate.ensemble.tree.DataTree;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param readOnly whether the member has no quorum and serves clients in read-only mode
  * @param divergence the members whose trees differ
  * @param standing what this member's digest is worth in a comparison
+ * @param serverLines null if the operator writes the config file
  */
 public record Status(
         MemberInfo identity,
@@ -37,7 +39,8 @@ public record Status(
         DigestVerdict divergence,
         Standing standing,
         List<LinkHealth.Link> links,
-        List<TwinDetector.Twin> twins) {
+        List<TwinDetector.Twin> twins,
+        ServerLineMonitor.@Nullable Report serverLines) {
 
     /** Creates the status of a member that has no quarantined data and is not in read-only mode. */
     public Status(MemberInfo identity, PeerView peer, MembershipInfo membership, Tree tree, Work work, Disk disk) {
@@ -53,7 +56,8 @@ public record Status(
                 DigestVerdict.NONE,
                 Standing.WITNESS,
                 List.of(),
-                List.of());
+                List.of(),
+                null);
     }
 
     /**

@@ -18,6 +18,7 @@ import java.util.regex.Pattern;
  *   lock                      locked while a process uses the directory
  *   epoch.0, epoch.1          the epoch file, which names the current history N
  *   lives                     the disk watermarks of the other members
+ *   server-lines              the lines of the config file that are not an edit
  *   history-N/                N is decimal
  *     snapshot-ZXID           16 hex digits
  *     snapshot.tmp            a snapshot that is being written

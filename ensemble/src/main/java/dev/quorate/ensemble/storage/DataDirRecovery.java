@@ -76,6 +76,24 @@ final class DataDirRecovery {
                 : run();
     }
 
+    /**
+     * Replaces the data by an empty disk of another ensemble, in one write of the epoch file. The cluster id keeps the
+     * member from rejoining its former ensemble through one of its learners.
+     */
+    RecoveredDataDir yieldTo(String clusterId) throws IOException {
+        epochFile.read();
+        new PeerWatermarkFile(disk, settings.dataDir()).delete();
+        DiskState empty = DiskState.empty(settings, newIncarnation());
+        DiskState state = empty.withOwner(empty.owner().withConfigured(clusterId, ""))
+                .withLog(nextHistory(), null, LogPoint.START);
+        epochFile.write(state);
+        return recover(state);
+    }
+
+    private long nextHistory() throws IOException {
+        return layout.histories().isEmpty() ? 1 : layout.histories().last() + 1;
+    }
+
     private RecoveredDataDir quarantine(DiskState state, String reason) throws IOException {
         new QuarantinedHistory(disk, layout).quarantine(state);
         return reset(state, reason);
@@ -128,8 +146,7 @@ final class DataDirRecovery {
     private RecoveredDataDir reset(DiskState before, String lost) throws IOException {
         // A member without data must not exclude members that have data.
         new PeerWatermarkFile(disk, settings.dataDir()).delete();
-        long number = layout.histories().isEmpty() ? 1 : layout.histories().last() + 1;
-        DiskState state = before.reset(newIncarnation(), number, settings.pvcUid(), lost);
+        DiskState state = before.reset(newIncarnation(), nextHistory(), settings.pvcUid(), lost);
         epochFile.write(state);
         return recover(state);
     }
@@ -140,7 +157,10 @@ final class DataDirRecovery {
             throw new UnusableDataDirException(
                     settings.dataDir() + " belongs to member " + MemberIds.number(owner.memberId())
                             + ", but this is member " + MemberIds.number(settings.memberId())
-                            + ". Correct the member id (myid, QUORATE_ID, ZOO_MY_ID) or dataDir.");
+                            + ". Correct the member id (myid, QUORATE_ID, ZOO_MY_ID) or dataDir."
+                            + (owner.initialMembers().size() == 1
+                                    ? " If this server ran alone by mistake, move its data away, so that it can join the others."
+                                    : ""));
         }
         String clusterId = settings.clusterId();
         if (!clusterId.isEmpty()

@@ -79,7 +79,7 @@ public final class FileStorage implements Storage {
     public static FileStorage open(Disk disk, LogExecutor executor, Consumer<Runnable> loop, StorageSettings settings)
             throws IOException {
         ReadWindow window = new ReadWindow();
-        RecoveredDataDir dataDir = RecoveredDataDir.open(disk, settings, window, null);
+        RecoveredDataDir dataDir = RecoveredDataDir.open(disk, settings, window, DataDirRecovery::run);
         return new FileStorage(executor, loop, settings, dataDir, new HistoryReader(disk, window));
     }
 
@@ -92,7 +92,19 @@ public final class FileStorage implements Storage {
      * @throws IOException if the disk fails
      */
     public static void quarantineOutdated(Disk disk, StorageSettings settings, String reason) throws IOException {
-        RecoveredDataDir.open(disk, settings, new ReadWindow(), reason).close();
+        RecoveredDataDir.open(disk, settings, new ReadWindow(), recovery -> recovery.quarantineOutdated(reason))
+                .close();
+    }
+
+    /**
+     * Atomically discards the data, so that the member joins another ensemble. The data directory must not be open.
+     *
+     * @throws UnusableDataDirException if the directory is in use
+     * @throws IOException if the disk fails
+     */
+    public static void yieldTo(Disk disk, StorageSettings settings, String clusterId) throws IOException {
+        RecoveredDataDir.open(disk, settings, new ReadWindow(), recovery -> recovery.yieldTo(clusterId))
+                .close();
     }
 
     /**

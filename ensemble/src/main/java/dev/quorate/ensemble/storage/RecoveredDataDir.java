@@ -26,9 +26,12 @@ record RecoveredDataDir(
         List<Closeable> locks,
         @Nullable QuarantinedData quarantined) implements Closeable {
 
-    /** @param quarantineReason why the existing data must be quarantined; null for a normal start */
-    static RecoveredDataDir open(
-            Disk disk, StorageSettings settings, ReadWindow window, @Nullable String quarantineReason)
+    /** Selects what happens to the existing data. */
+    interface Opening {
+        RecoveredDataDir run(DataDirRecovery recovery) throws IOException;
+    }
+
+    static RecoveredDataDir open(Disk disk, StorageSettings settings, ReadWindow window, Opening opening)
             throws IOException {
         DataDirLayout layout = new DataDirLayout(disk, settings);
         List<Closeable> locks = new ArrayList<>();
@@ -39,8 +42,7 @@ record RecoveredDataDir(
                 locks.add(lock(disk, root));
             }
             DataDirRecovery recovery = new DataDirRecovery(disk, settings, window, layout, locks);
-            RecoveredDataDir opened =
-                    quarantineReason == null ? recovery.run() : recovery.quarantineOutdated(quarantineReason);
+            RecoveredDataDir opened = opening.run(recovery);
             done = true;
             return opened;
         } catch (FileSystemException failure) {

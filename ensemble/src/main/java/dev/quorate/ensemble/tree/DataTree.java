@@ -24,6 +24,7 @@ import dev.quorate.ensemble.zab.Configuration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -287,6 +288,24 @@ public final class DataTree {
 
     public int sessionCount() {
         return state.sessions.size();
+    }
+
+    /** Returns whether no client or administrator has ever changed the content. Sessions and failed writes do not count. */
+    public boolean isUnused() {
+        return znodeCount() == TreeState.SYSTEM_ZNODES
+                && tenants().version() == 0
+                && migration().equals(Migration.NONE)
+                && Stream.of(ZnodePaths.ROOT, ZnodePaths.ZOOKEEPER, ZnodePaths.CONFIG, ZnodePaths.QUOTA)
+                        .allMatch(this::isUnchanged);
+    }
+
+    private boolean isUnchanged(String systemPath) {
+        var znode = znodes().find(systemPath);
+        long initialMzxid = systemPath.equals(ZnodePaths.CONFIG) ? configVersion() : 0;
+        return znode != null
+                && znode.state().mzxid() == initialMzxid
+                && znode.state().pzxid() == 0
+                && znode.state().aversion() == 0;
     }
 
     public @Nullable Session session(long sessionId) {

@@ -123,6 +123,14 @@ public record Configuration(
         return coming != null ? coming : find(members, id);
     }
 
+    /** Returns whether the only member has started alone, so that no lower id can belong to a former member. */
+    public boolean hasAlwaysBeenAlone() {
+        return version != 0
+                && next == null
+                && members.size() == 1
+                && (members.getFirst().address().isEmpty() || version == Zxid.of(1, 1));
+    }
+
     /** Returns whether this id belongs to a former member. Ids only increase and are never reused. */
     public boolean hasRemoved(int id) {
         return member(id) == null && id <= highestId;

@@ -121,7 +121,7 @@ final class MembershipState {
     @Nullable
     Exclusion removal() {
         Configuration committed = log.history().committedConfiguration();
-        if (committed == null || !committed.hasRemoved(settings.id())) {
+        if (committed == null || !committed.hasRemoved(settings.id()) || committed.hasAlwaysBeenAlone()) {
             return null;
         }
         return new Exclusion.Removed(settings.id(), committed.version(), committed.highestId());

@@ -79,7 +79,7 @@ class AdminPagesTest {
                                 + "\"outstandingBytes\":10,\"unreadBytes\":30},\"migration\":{\"phase\":\"none\",\"attempt\":\"0x0\",\"batches\":0,"
                                 + "\"sourceZxid\":\"0x0\",\"empty\":true,\"contentDigest\":\"0x0\",\"sessionsNotExportable\":0,"
                                 + "\"support\":{\"ttlZnodes\":true,\"hardQuotas\":false,\"sasl\":false,\"maxRequestBytes\":1024}},"
-                                + "\"zone\":\"eu-1a\",\"diskSlow\":false,\"handedOverEpoch\":1,\"limits\":[],\"divergence\":null,\"slowLinks\":[],\"twins\":[],\"settings\":{\"snapCount\":\"500\"}}\n");
+                                + "\"zone\":\"eu-1a\",\"diskSlow\":false,\"handedOverEpoch\":1,\"limits\":[],\"divergence\":null,\"slowLinks\":[],\"twins\":[],\"serverLines\":null,\"settings\":{\"snapCount\":\"500\"}}\n");
         assertThat(fields(page.substring(page.indexOf('{')))).contains("stayOutReason", "digest");
     }
 
@@ -105,7 +105,8 @@ class AdminPagesTest {
                 DigestVerdict.NONE,
                 Standing.WITNESS,
                 List.of(new LinkHealth.Link(2, 900, true, true), new LinkHealth.Link(3, 1, false, false)),
-                List.of(new TwinDetector.Twin(3, "192.0.2.7")));
+                List.of(new TwinDetector.Twin(3, "192.0.2.7")),
+                null);
         assertThat(get(Runnable::run, quarantined, "/v1/status"))
                 .contains("\"slowLinks\":[{\"member\":2,\"flapping\":false}]");
         assertThat(get(Runnable::run, quarantined, "/metrics"))

@@ -103,6 +103,34 @@ class QuarantineTest {
     }
 
     @Test
+    void yieldingToAnotherEnsembleIsAtomic() throws IOException {
+        Random random = new Random(10);
+        var settings = new StorageSettings("data", "log", 1, "", "", false, StorageRig.SMALL, () -> 77);
+        boolean crashed = true;
+        for (long crashAt = 0; crashed; crashAt++) {
+            FakeDisk disk = written();
+            disk.crashAfter(crashAt);
+            try {
+                FileStorage.yieldTo(disk, settings, "other");
+                crashed = false;
+            } catch (FakeDisk.Crash e) {
+                crashed = true;
+            }
+            disk.loseVolatile(random);
+            var next = new StorageRig(disk, settings);
+            if (next.storage.identity().clusterId().equals("other")) {
+                assertThat(next.storage.identity().incarnation()).isEqualTo(77);
+                assertThat(next.recovered().lastZxid()).isZero();
+                assertThat(next.recovered().initialMembers()).isEmpty();
+                assertThat(next.recovered().dataLoss()).isNull();
+            } else {
+                assertThat(crashed).isTrue();
+                assertComplete(next);
+            }
+        }
+    }
+
+    @Test
     void resetDeletesThePeerWatermarks() throws IOException {
         FakeDisk disk = written();
         PeerWatermarkFile watermarks = new PeerWatermarkFile(disk, "data");

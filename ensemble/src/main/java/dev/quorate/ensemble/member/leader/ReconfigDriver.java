@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.member.leader;
 
+import dev.quorate.ensemble.tree.LowerIds;
 import dev.quorate.ensemble.tree.SharedLoopback;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.ErrorCode;
@@ -104,8 +105,14 @@ final class ReconfigDriver {
         ConfigMember current = membership.configuration().member(learner.id());
         PendingChange change = membership.pending();
         boolean joins = change != null
-                && change.members().stream().anyMatch(member -> member.id() == learner.id() && member.voter());
+                && requested(change, membership.configuration()).stream()
+                        .anyMatch(member -> member.id() == learner.id() && member.voter());
         return joins || (current != null && current.voter());
+    }
+
+    private static List<ConfigMember> requested(PendingChange change, Configuration current) {
+        return LowerIds.unmark(
+                change.members().stream().map(SharedLoopback::unmark).toList(), current);
     }
 
     private static Command leaveJoint(Membership membership) {
@@ -120,8 +127,7 @@ final class ReconfigDriver {
     private @Nullable Command enterJoint(PendingChange change, Configuration current, PeerView view, long nowMs) {
         List<ConfigMember> next = new ArrayList<>();
         boolean ready = true;
-        for (ConfigMember accepted : change.members()) {
-            ConfigMember wanted = SharedLoopback.unmark(accepted);
+        for (ConfigMember wanted : requested(change, current)) {
             ConfigMember before = current.member(wanted.id());
             if (!wanted.voter()) {
                 next.add(wanted);

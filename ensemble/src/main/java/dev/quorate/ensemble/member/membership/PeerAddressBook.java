@@ -82,7 +82,7 @@ final class PeerAddressBook {
                 && !inForce.members().equals(seeds.stream().map(this::inForce).toList())) {
             LOG.warn(
                     "The ensemble's members are {} (configuration {}). The server lines in the config file, {}, are"
-                            + " only used to find them. Change the members with reconfig or the admin API",
+                            + " only used to find them. Change the members with 'quorate members'",
                     inForce.members().isEmpty() ? "this standalone server alone" : text(inForce.members()),
                     Zxid.text(inForce.version()),
                     text(seeds));

@@ -4,6 +4,7 @@ import dev.quorate.ensemble.logging.LogText;
 import dev.quorate.ensemble.logging.RateLimitedLog;
 import dev.quorate.ensemble.member.port.Transport.LocalInfo;
 import dev.quorate.ensemble.member.port.Transport.PeerAddress;
+import dev.quorate.ensemble.member.port.TreeInquiries.TreeInfo;
 import dev.quorate.ensemble.member.rollback.DiskRollbackDetector;
 import dev.quorate.ensemble.member.twin.TwinDetector;
 import dev.quorate.ensemble.net.EvictingConnectionLimit;
@@ -13,6 +14,7 @@ import java.security.SecureRandom;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -51,6 +53,8 @@ final class PeerAdmission {
     private final SecureRandom random = new SecureRandom();
     /** Null until the transport is started. */
     private volatile @Nullable LocalInfo self;
+    /** Null unless this member answers inquiries. */
+    private volatile @Nullable Supplier<TreeInfo> treeInfo;
 
     /**
      * @param key the shared key, or null if peers are not authenticated
@@ -73,6 +77,10 @@ final class PeerAdmission {
 
     void setLocalInfo(LocalInfo local) {
         self = local;
+    }
+
+    void setTreeInfo(Supplier<TreeInfo> own) {
+        treeInfo = own;
     }
 
     boolean isStarted() {
@@ -108,16 +116,23 @@ final class PeerAdmission {
         twins.addressesOf(member).forEach(identify);
     }
 
-    /** Returns this member's hello with a fresh nonce. */
-    PeerHello newHello() {
+    /** Returns this member's hello with a fresh nonce. Only for the thread of {@link #twins}. */
+    PeerHello newHello(boolean inquires) {
+        var tree = treeInfo;
         byte[] nonce = new byte[PeerHello.NONCE_BYTES];
         random.nextBytes(nonce);
-        return new PeerHello(local(), rollbackDetector.startWatermark(), proof != null, nonce);
+        return new PeerHello(
+                local(),
+                rollbackDetector.startWatermark(),
+                proof != null,
+                nonce,
+                tree == null ? null : tree.get(),
+                inquires);
     }
 
     /** Returns the reason to refuse the sender of the hello, or null if the handshake may continue. */
     @Nullable
-    String checkHello(PeerHello hello, int dialedId) {
+    String checkHello(PeerHello own, PeerHello hello, int dialedId) {
         var peer = hello.member();
         var local = local();
         if (peer.id() == local.id()) {
@@ -127,13 +142,18 @@ final class PeerAdmission {
             return "the address of server." + MemberIds.number(dialedId) + " leads to member "
                     + MemberIds.number(peer.id());
         }
-        if (!peer.clusterId().isEmpty()
+        boolean forLink = !own.inquires() && !hello.inquires();
+        if (forLink
+                && !peer.clusterId().isEmpty()
                 && !local.clusterId().isEmpty()
                 && !peer.clusterId().equals(local.clusterId())) {
             return "member " + MemberIds.number(peer.id()) + " belongs to ensemble " + LogText.quote(peer.clusterId())
                     + ", but member "
                     + MemberIds.number(local.id()) + " belongs to " + LogText.quote(local.clusterId())
                     + ". Correct the server lines of the misplaced member, or start it with the data of its own ensemble";
+        }
+        if (forLink && own.isAloneLike(hello)) {
+            return "both members have started alone, so their trees are separate. Run 'quorate status' for the next step";
         }
         if (hello.authenticates() != (proof != null)) {
             return "member " + MemberIds.number(proof == null ? local.id() : peer.id())

@@ -122,6 +122,8 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     private final AtomicLong unprocessedBytes = new AtomicLong();
 
     private volatile boolean paused;
+    private final @Nullable Inquiry inquiry;
+    private final PeerHello ownHello;
     private final byte[] ownHelloBytes;
     private byte[] peerHelloBytes = {};
     private Phase phase = Phase.AWAITING_HELLO;
@@ -165,7 +167,9 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         this.loop = loop;
         this.listener = listener;
         var body = Unpooled.buffer();
-        admission.newHello().encode(body);
+        this.inquiry = dial == null ? null : dial.inquiry();
+        this.ownHello = admission.newHello(inquiry != null);
+        ownHello.encode(body);
         this.ownHelloBytes = ByteBufUtil.getBytes(body);
     }
 
@@ -293,6 +297,9 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     public void channelInactive(ChannelHandlerContext context) {
         phase = Phase.CLOSED;
         loop.execute(() -> listener.onClosed(this));
+        if (inquiry != null) {
+            loop.execute(inquiry::finish);
+        }
     }
 
     @Override
@@ -322,7 +329,9 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     /** Returns why the peer's certificate does not fit its member id, or null if it does. Any thread may call this. */
     @Nullable
     String checkCertificate() {
-        return tls.checkMember(channel, peer().id(), dialedId != ACCEPTED);
+        return dial != null && inquiry != null
+                ? tls.checkMember(channel, dialedId, true, List.of(dial.target()))
+                : tls.checkMember(channel, peer().id(), dialedId != ACCEPTED);
     }
 
     /** Sends the messages in order. {@code bytes} is their estimated size. Runs on the loop. */
@@ -437,7 +446,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         require(phase == Phase.AWAITING_HELLO, "Duplicate HELLO");
         peerHelloBytes = ByteBufUtil.getBytes(body);
         var hello = PeerHello.decode(body);
-        var mismatch = admission.checkHello(hello, dialedId);
+        var mismatch = admission.checkHello(ownHello, hello, dialedId);
         if (mismatch != null) {
             refuse(Refusal.INCOMPATIBLE_HELLO, mismatch);
             return;
@@ -446,6 +455,10 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         var wrongCertificate = checkCertificate();
         if (wrongCertificate != null) {
             refuse(Refusal.WRONG_CERTIFICATE, wrongCertificate);
+            return;
+        }
+        if (isInquiry()) {
+            onInquiryHello(hello);
             return;
         }
         if (dial != null && admission.twins().addressesOf(dialedId).contains(dial.target())) {
@@ -463,6 +476,21 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         }
         phase = Phase.AWAITING_PROOF;
         if (dial != null || admission.twins().isIncumbent(hello.start())) {
+            sendProofOnce();
+        }
+    }
+
+    private boolean isInquiry() {
+        return inquiry != null || requirePeerHello().inquires();
+    }
+
+    private void onInquiryHello(PeerHello hello) {
+        if (hello.tree() == null) {
+            abandon("the peer answers no inquiry"); // after a proof, it would take the connection for a link
+            return;
+        }
+        phase = Phase.AWAITING_PROOF;
+        if (inquiry != null) {
             sendProofOnce();
         }
     }
@@ -485,7 +513,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
             return;
         }
         proofSent = true;
-        evidence = admission.rollbackDetector().evidenceAgainst(peerWatermark());
+        evidence = isInquiry() ? null : admission.rollbackDetector().evidenceAgainst(peerWatermark());
         byte[] sentEvidence = evidence == null ? new byte[0] : evidence.getBytes(UTF_8);
         var proof = admission.proof();
         byte[] own = proof == null
@@ -513,6 +541,14 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
             refuse(
                     Refusal.WRONG_KEY,
                     "the peer keys differ. Give all members the same quorate.peerKeyFile or QUORATE_PEER_KEY");
+            return;
+        }
+        if (isInquiry()) {
+            sendProofOnce();
+            if (inquiry != null) {
+                inquiry.onAuthenticated(ownHello, requirePeerHello());
+            }
+            abandon("the inquiry is answered");
             return;
         }
         phase = Phase.AWAITING_ADMISSION;

@@ -72,17 +72,21 @@ final class PeerConnector implements PeerDialer.Connector {
 
     @Override
     public void dial(PeerAddress peer, Runnable onFailure) {
-        open(new Dial(peer, false, null), onFailure);
+        open(new Dial(peer, false, null, null), onFailure);
     }
 
     @Override
     public void dialBeside(PeerAddress peer, LinkReplacement replacement) {
-        open(new Dial(peer, false, replacement), () -> {});
+        open(new Dial(peer, false, replacement, null), () -> {});
     }
 
     /** Finds out which process is at an address, also while its member has a link. */
     void identify(PeerAddress peer) {
-        open(new Dial(peer, true, null), () -> {});
+        open(new Dial(peer, true, null, null), () -> {});
+    }
+
+    void inquire(PeerAddress peer, Inquiry inquiry) {
+        open(new Dial(peer, false, null, inquiry), inquiry::finish);
     }
 
     private void open(Dial dial, Runnable onFailure) {

@@ -1,11 +1,15 @@
 package dev.quorate.ensemble.net.peer;
 
 import dev.quorate.ensemble.member.port.Transport.LocalInfo;
+import dev.quorate.ensemble.member.port.TreeInquiries.TreeInfo;
+import dev.quorate.ensemble.member.port.TreeInquiries.TreeUse;
 import dev.quorate.ensemble.member.rollback.DiskWatermark;
 import dev.quorate.ensemble.zab.PeerInfo;
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.CorruptedFrameException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The first frame that each side of a peer connection sends.
@@ -14,13 +18,23 @@ import java.nio.charset.StandardCharsets;
  * @param start the disk watermark with which the sender's process started
  * @param authenticates whether the sender has a key and therefore requires a proof
  * @param nonce random bytes for this connection, which prevent the replay of a recorded proof
+ * @param tree null if the sender answers no {@link Inquiry}
+ * @param inquires whether the sender has opened this connection for an inquiry, and not for a link
  */
-record PeerHello(LocalInfo member, DiskWatermark start, boolean authenticates, byte[] nonce) {
+record PeerHello(
+        LocalInfo member,
+        DiskWatermark start,
+        boolean authenticates,
+        byte[] nonce,
+        @Nullable TreeInfo tree,
+        boolean inquires) {
     static final int NONCE_BYTES = 32;
 
     private static final int MAGIC = 0x51525052; // "QRPR"
     private static final int VERSION = 3;
     private static final int MAX_TEXT_BYTES = 300;
+    private static final int TREE_BYTES = 3;
+    private static final List<TreeUse> USE_BY_CODE = List.of(TreeUse.NONE, TreeUse.UNUSED, TreeUse.USED);
 
     void encode(ByteBuf out) {
         out.writeInt(MAGIC);
@@ -39,6 +53,11 @@ record PeerHello(LocalInfo member, DiskWatermark start, boolean authenticates, b
         out.writeBoolean(member.info().knowsCopies());
         out.writeBoolean(member.info().knowsProbes());
         out.writeBoolean(member.info().knowsFitness());
+        if (tree != null) {
+            out.writeByte(USE_BY_CODE.indexOf(tree.use()));
+            out.writeBoolean(tree.alone());
+            out.writeBoolean(inquires);
+        }
     }
 
     /** @throws CorruptedFrameException if the bytes are not a hello of this protocol version */
@@ -68,10 +87,22 @@ record PeerHello(LocalInfo member, DiskWatermark start, boolean authenticates, b
             boolean knowsFitness = in.isReadable() && in.readBoolean();
             var info = new PeerInfo(
                     incarnation, boot, bootstrapped, level, release, knowsCopies, knowsProbes, knowsFitness);
-            return new PeerHello(new LocalInfo(id, clusterId, info), start, authenticates, nonce);
+            TreeInfo tree = in.readableBytes() >= TREE_BYTES ? readTree(in) : null;
+            boolean inquires = tree != null && in.readBoolean();
+            return new PeerHello(new LocalInfo(id, clusterId, info), start, authenticates, nonce, tree, inquires);
         } catch (IndexOutOfBoundsException tooShort) {
             throw new CorruptedFrameException("Truncated hello", tooShort);
         }
+    }
+
+    /** Returns whether both senders have started alone. They then have separate trees, even under one cluster id. */
+    boolean isAloneLike(PeerHello other) {
+        return tree != null && tree.alone() && other.tree != null && other.tree.alone();
+    }
+
+    private static @Nullable TreeInfo readTree(ByteBuf in) {
+        int code = in.readUnsignedByte();
+        return code < USE_BY_CODE.size() ? new TreeInfo(USE_BY_CODE.get(code), in.readBoolean()) : null;
     }
 
     private static void writeText(String text, ByteBuf out) {

@@ -74,11 +74,17 @@ public final class PeerTls {
     /** Returns why the connection cannot belong to the member, or null if it can. */
     @Nullable
     String checkMember(Channel channel, int id, boolean dialed) {
+        return checkMember(channel, id, dialed, known);
+    }
+
+    /** @param addresses the server lines that the certificate is checked against */
+    @Nullable
+    String checkMember(Channel channel, int id, boolean dialed, List<PeerAddress> addresses) {
         var chain = PortTls.certificateChain(channel);
         if (chain.isEmpty() || !(dialed ? verifiesDialed : verifiesAccepted)) {
             return null;
         }
-        var hosts = known.stream()
+        var hosts = addresses.stream()
                 .filter(member -> member.id() == id)
                 .map(PeerAddress::host)
                 .distinct()

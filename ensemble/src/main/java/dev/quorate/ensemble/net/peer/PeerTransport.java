@@ -1,6 +1,7 @@
 package dev.quorate.ensemble.net.peer;
 
 import dev.quorate.ensemble.member.port.Transport;
+import dev.quorate.ensemble.member.port.TreeInquiries;
 import dev.quorate.ensemble.member.rollback.DiskRollbackDetector;
 import dev.quorate.ensemble.member.rollback.WatermarkSender;
 import dev.quorate.ensemble.member.twin.TwinDetector;
@@ -18,6 +19,8 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * <p>A peer is identified by its member id and its proof of the shared key or its certificate. Its address only
  * matters to the {@link TwinDetector}.
  */
-public final class PeerTransport implements Transport, WatermarkSender, AutoCloseable {
+public final class PeerTransport implements Transport, TreeInquiries, WatermarkSender, AutoCloseable {
     private final TransportSettings settings;
     private final PeerTls tls;
     private final Executor loop;
@@ -170,6 +173,16 @@ public final class PeerTransport implements Transport, WatermarkSender, AutoClos
     @Override
     public void disconnect(int peer, long link, String reason) {
         links.disconnect(peer, link, reason);
+    }
+
+    @Override
+    public void answerWith(Supplier<TreeInfo> own) {
+        admission.setTreeInfo(own);
+    }
+
+    @Override
+    public void ask(PeerAddress server, Consumer<@Nullable Answer> onDone) {
+        connector.inquire(server, new Inquiry(onDone));
     }
 
     @Override

@@ -135,6 +135,20 @@ public record ServerLine(
         return new ServerLine(id, host, peerPort, electionPort, !vote, clientHost, clientPort, tlsHost, tlsPort);
     }
 
+    /** Returns a copy for another member. */
+    public ServerLine withId(int other) {
+        return new ServerLine(other, host, peerPort, electionPort, observer, clientHost, clientPort, tlsHost, tlsPort);
+    }
+
+    /** Replaces a wildcard host by the host in the member's committed address, unless that is empty or invalid. */
+    public ServerLine withWildcardFrom(String committed) {
+        try {
+            return isWildcard(host) ? withHost(parse(id, committed).host()) : this;
+        } catch (InvalidServerLineException noAddress) {
+            return this;
+        }
+    }
+
     /** Returns a copy with another host. The client address follows, unless it has its own host. */
     public ServerLine withHost(String other) {
         return new ServerLine(id, other, peerPort, electionPort, observer, clientHost, clientPort, tlsHost, tlsPort);

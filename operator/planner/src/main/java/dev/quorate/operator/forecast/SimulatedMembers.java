@@ -194,6 +194,8 @@ final class SimulatedMembers {
                         List.of(),
                         List.of(),
                         List.of(),
+                        List.of(),
+                        List.of(),
                         null));
     }
 

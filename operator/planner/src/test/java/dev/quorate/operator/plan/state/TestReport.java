@@ -120,6 +120,8 @@ public final class TestReport {
                         : List.of(),
                 flags.contains(Flag.SLOW_LINKS) ? List.of(new MemberStatus.SlowLink(2, true)) : List.of(),
                 List.of(),
+                List.of(),
+                List.of(),
                 null);
     }
 }

@@ -1,0 +1,55 @@
+package dev.quorate.admin.diagnosis;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+
+/** Finds where the members' config files contradict the ensemble. Each kind is one problem, however many report it. */
+final class ServerLineProblems {
+    private static final String COMMAND = "'quorate members --config zoo.cfg'";
+
+    private ServerLineProblems() {}
+
+    static List<Problem> of(List<Observation> members) {
+        var separate = new TreeSet<Integer>();
+        var lines = new TreeSet<Integer>();
+        var editors = new TreeSet<Integer>();
+        for (Observation member : members) {
+            if (member.id() != null && member.response() instanceof Observation.Answer answer) {
+                Vitals vitals = answer.vitals();
+                if (!vitals.separateTrees().isEmpty()) {
+                    separate.add(member.id());
+                    separate.addAll(vitals.separateTrees());
+                }
+                if (!vitals.unappliedLines().isEmpty()) {
+                    editors.add(member.id());
+                    lines.addAll(vitals.unappliedLines());
+                }
+            }
+        }
+        var problems = new ArrayList<Problem>();
+        if (!separate.isEmpty()) {
+            problems.add(Problem.failure(
+                    Problem.Code.SeparateTrees,
+                    null,
+                    "Servers " + Words.list(separate)
+                            + " are listed as one ensemble, but do not all serve the same tree,"
+                            + " so a lock can have several holders",
+                    "Save each tree with 'quorate backup', and choose the one to keep. Stop the servers of the other trees,"
+                            + " move their data away except for myid, and start them. Then run " + COMMAND + "."));
+        }
+        if (!lines.isEmpty()) {
+            problems.add(Problem.warning(
+                    Problem.Code.ServerLinesNotApplied,
+                    null,
+                    "The edit of "
+                            + Words.list(
+                                    lines.stream().map(id -> "server." + id).toList())
+                            + (editors.size() == 1 ? " on member " : " on members ") + Words.list(editors)
+                            + " has not changed the membership",
+                    "Once all listed servers run, apply the file with " + COMMAND
+                            + ", and stop no retired server before that. Or undo the edit, and restart."));
+        }
+        return problems;
+    }
+}

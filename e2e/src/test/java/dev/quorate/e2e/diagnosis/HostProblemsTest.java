@@ -1,0 +1,41 @@
+package dev.quorate.e2e.diagnosis;
+
+import static org.awaitility.Awaitility.await;
+
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.e2e.membership.Hosts;
+import dev.quorate.testkit.NeedsLinux;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Stages the problems that no Ensemble can have, and finds them in firing alerts. It needs promtool. */
+@NeedsLinux
+@Tag("full")
+class HostProblemsTest {
+    @Test
+    void alertsFireUntilTheNextStepIsDone(@TempDir Path folder) throws Exception {
+        try (var hosts = new Hosts(folder)) {
+            hosts.start(1, 2);
+            hosts.create(1, "/lock");
+            hosts.create(2, "/lock");
+            hosts.list(1, 2);
+            hosts.start(1, 2);
+            var during = new Prometheus.Scrape();
+            during.add(
+                    await().atMost(StagedEnsemble.LIMIT)
+                            .until(() -> hosts.get(1, "/metrics"), page -> page.contains("SeparateTrees")),
+                    "");
+
+            hosts.wipe(2);
+            hosts.start(2);
+            hosts.apply(1).assertExit(ExitCode.OK);
+            var after = new Prometheus.Scrape();
+            after.add(hosts.get(1, "/metrics"), "");
+            Prometheus.assertFireAndEnd(
+                    List.of("QuorateSeparateTrees", "QuorateServerLinesNotApplied"), during, after, folder);
+        }
+    }
+}

@@ -1,0 +1,151 @@
+package dev.quorate.ensemble.member.membership;
+
+import dev.quorate.ensemble.member.membership.SeparateTreeGuard.State;
+import dev.quorate.ensemble.member.port.MemberContext;
+import dev.quorate.ensemble.member.port.ServerLineRecord;
+import dev.quorate.ensemble.member.port.TreeInquiries;
+import dev.quorate.ensemble.member.port.TreeInquiries.TreeInfo;
+import dev.quorate.ensemble.member.port.TreeInquiries.TreeUse;
+import dev.quorate.ensemble.member.replica.PeerDriver;
+import dev.quorate.ensemble.member.replica.Replica;
+import dev.quorate.ensemble.tree.model.ServerLine;
+import dev.quorate.ensemble.zab.Configuration;
+import dev.quorate.ensemble.zab.Exclusion;
+import dev.quorate.ensemble.zab.PeerView;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Compares the {@code server.N} lines that an administrator maintains with the ensemble. It supplies the member's state
+ * to {@link ServerLineEdits} and {@link SeparateTreeGuard}. Its work can wait for the tick of the next heartbeat.
+ */
+public final class ServerLineMonitor {
+    /** @param restartIn restarts the halted member with an empty disk that has this cluster id */
+    public record Setup(
+            List<ServerLine> lines, ServerLineRecord record, TreeInquiries inquiries, Consumer<String> restartIn) {}
+
+    /**
+     * @param unapplied the ids of the lines whose edit has had no effect
+     * @param separateTrees the ids of the listed servers that serve another used tree
+     */
+    public record Report(List<ServerLine> lines, List<Integer> unapplied, List<Integer> separateTrees) {}
+
+    private final Setup setup;
+    private final MemberContext context;
+    private final PeerDriver driver;
+    private final Replica replica;
+    private final ServerLineEdits edits;
+    private final SeparateTreeGuard guard;
+
+    private List<Integer> unapplied = List.of();
+    private long comparedVersion;
+    private boolean comparedInSync;
+
+    public ServerLineMonitor(Setup setup, MemberContext context, PeerDriver driver, Replica replica) {
+        this.setup = setup;
+        this.context = context;
+        this.driver = driver;
+        this.replica = replica;
+        int id = context.settings().id();
+        edits = new ServerLineEdits(id, setup.lines(), setup.record());
+        guard = new SeparateTreeGuard(
+                id, setup.lines(), new Guarded(), setup.inquiries(), context.clock(), context.log());
+    }
+
+    /** Must be called in the input that starts the protocol. */
+    public void start() {
+        compare(false);
+        guard.start();
+        setup.inquiries().answerWith(this::treeInfo);
+    }
+
+    public void tick(boolean inSync, long nowMs) {
+        compare(inSync);
+        guard.tick(nowMs);
+    }
+
+    public boolean holdsProposals() {
+        return guard.holdsProposals();
+    }
+
+    public Report report(PeerView view) {
+        compare(view.inSync());
+        boolean removed = view.exclusion() instanceof Exclusion.Removed;
+        return new Report(setup.lines(), removed ? List.of() : unapplied, guard.separateTrees());
+    }
+
+    private void compare(boolean inSync) {
+        Configuration committed = replica.tree().configuration();
+        if (committed != null
+                && !committed.isJoint()
+                && (committed.version() != comparedVersion || inSync != comparedInSync)) {
+            comparedVersion = committed.version();
+            comparedInSync = inSync;
+            unapplied = edits.compare(committed, inSync);
+        }
+    }
+
+    private TreeInfo treeInfo() {
+        Configuration latest = driver.view().configuration();
+        boolean awaitsTree = latest.version() == 0 && !(isSingle(latest) && isVoter(latest));
+        if (!driver.isRunning() || awaitsTree || replica.isLoading()) {
+            return new TreeInfo(TreeUse.NONE, false);
+        }
+        TreeUse use = !mayYield(latest) ? TreeUse.USED : isVoter(latest) ? TreeUse.UNUSED : TreeUse.NONE;
+        return new TreeInfo(use, isVoter(latest) && latest.hasAlwaysBeenAlone());
+    }
+
+    /** The tree proves that the disk is unused only if it was built from all that the disk has ever held. */
+    private boolean mayYield(Configuration latest) {
+        var recovered = context.storage().identity().recovered();
+        return (latest.version() == 0 || isSingle(latest))
+                && context.settings().clusterId().isEmpty()
+                && recovered.holes().isEmpty()
+                && recovered.dataLoss() == null
+                && !replica.isLoading()
+                && replica.tree().isUnused();
+    }
+
+    private static boolean isSingle(Configuration configuration) {
+        return !configuration.isJoint() && configuration.members().size() == 1;
+    }
+
+    private boolean isVoter(Configuration configuration) {
+        return configuration.isVoter(
+                context.settings().id(), context.storage().identity().incarnation());
+    }
+
+    private final class Guarded implements SeparateTreeGuard.Local {
+        @Override
+        public State state() {
+            PeerView view = driver.view();
+            Configuration latest = view.configuration();
+            if (!driver.isRunning()) {
+                return State.SETTLED;
+            }
+            if (!isVoter(latest)) {
+                boolean hasJoined = view.role() != PeerView.RoleName.BOOTSTRAPPING
+                        || !context.storage().identity().clusterId().isEmpty();
+                return hasJoined && view.leader() == 0 && mayYield(latest) ? State.STRANDED : State.SETTLED;
+            }
+            boolean linesAreCurrent = latest.version() == 0 || latest.hasAlwaysBeenAlone() || !unapplied.isEmpty();
+            if (!isSingle(latest) || !linesAreCurrent) {
+                return State.SETTLED;
+            }
+            return mayYield(latest) ? State.UNUSED_ALONE : State.USED_ALONE;
+        }
+
+        @Override
+        public boolean hasLearner(int id) {
+            return driver.view().learners().stream().anyMatch(learner -> learner.id() == id);
+        }
+
+        /** A write that is on its way to the disk is then never committed, and so never seen or acknowledged. */
+        @Override
+        public void yieldTo(String clusterId) {
+            driver.pause();
+            driver.halt();
+            setup.restartIn().accept(clusterId);
+        }
+    }
+}

@@ -1,0 +1,30 @@
+package dev.quorate.ensemble.member.port;
+
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Asks which tree another server has, even if it belongs to another ensemble and so gets no link. Runs on the loop. */
+public interface TreeInquiries {
+    /** How a server is bound to its tree. */
+    enum TreeUse {
+        /** It has no tree, or only replicates the unused one of a lone member. */
+        NONE,
+        /** It is the only member, and no client has changed its tree. */
+        UNUSED,
+        /** It never gives its tree up for another. */
+        USED
+    }
+
+    /** @param alone whether the server is a member that has never had another member beside it */
+    record TreeInfo(TreeUse use, boolean alone) {}
+
+    /** @param separate whether the server belongs to another ensemble */
+    record Answer(String clusterId, TreeUse use, boolean separate) {}
+
+    /** Starts to answer the inquiries of other servers. */
+    void answerWith(Supplier<TreeInfo> own);
+
+    /** @param onDone is called once; with null if the server is unreachable, unauthenticated or of an older release */
+    void ask(Transport.PeerAddress server, Consumer<@Nullable Answer> onDone);
+}
