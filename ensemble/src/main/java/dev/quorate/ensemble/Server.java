@@ -151,10 +151,12 @@ public final class Server implements AutoCloseable {
         tls = new MemberTls(config.tls());
         var clock = new SystemClock();
         var twins = new TwinDetector(clock::monotonicMs, config.peers().timeoutMs());
+        var peerTls = PeerTls.of(tls, config.peers().key() != null);
+        peerTls.setListedHosts(config.servers().stream().map(ServerLine::host).toList());
         transport = new PeerTransport(
                 network,
                 config.peers(),
-                PeerTls.of(tls, config.peers().key() != null),
+                peerTls,
                 rollbackDetector,
                 twins,
                 loopExecutor,

@@ -247,6 +247,19 @@ class PeerTlsTest {
         assertThat(yielded).succeedsWithin(LIMIT);
     }
 
+    /** The learner's connection comes from 127.0.0.1, for which its certificate is not valid. */
+    @Test
+    void standaloneMemberAcceptsTheCertificateOfAListedHost() throws Exception {
+        var own = ca.issue("CN=first", HOST);
+        var alone = start(1, own, TLS_ONLY + "\nclientPort=0");
+        await().atMost(LIMIT).until(() -> alone.observe().status().tree().appliedZxid() != 0);
+        servers.stop(alone);
+        addServerLines(HOST, "127.0.0.2");
+        start(1, own, TLS_ONLY).awaitServing();
+        var learner = start(2, ca.issue("CN=second", "127.0.0.2"), TLS_ONLY).awaitServing();
+        assertThat(learner.observe().status().peer().leader()).isEqualTo(1);
+    }
+
     /** Both directions must refuse: the members dial each other, and one link would give them a quorum. */
     private void assertHostIsChecked(String settings, Credential wrong) throws Exception {
         addServerLines(HOST, HOST);

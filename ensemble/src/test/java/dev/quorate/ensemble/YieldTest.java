@@ -5,6 +5,8 @@ import static org.apache.zookeeper.ZooDefs.Ids.OPEN_ACL_UNSAFE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.testkit.Folders;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -25,12 +27,8 @@ class YieldTest {
     void firstWriteThatIsOnItsWayToTheDiskIsNeverApplied() throws Exception {
         try (var servers = new TestEnsemble(folder);
                 var clients = new TestClients()) {
-            servers.start(1);
-            servers.start(2);
-            servers.awaitServing();
-            servers.stop(1);
-            servers.stop(2);
-            servers.configure(servers.serverLine(1), servers.serverLine(2));
+            startAlone(servers);
+            stopAndList(servers);
             servers.start(2);
             var yielded = new CompletableFuture<Server.Restart>();
             servers.server(2).onRestartRequired(yielded::complete);
@@ -61,6 +59,50 @@ class YieldTest {
                     .as("the logged write makes the member a used one")
                     .isNotNull();
         }
+    }
+
+    @Test
+    void loneMemberWithALaterConfigurationAndNoRecordYields() throws Exception {
+        try (var servers = new TestEnsemble(folder)) {
+            startAlone(servers);
+            servers.member(2).reconfig("{\"members\": [\"" + servers.serverLine(2) + "\"]}");
+            stopAndList(servers);
+            Files.delete(servers.dataDir(2).resolve("server-lines"));
+            servers.start(1);
+            servers.start(2);
+            var yielded = new CompletableFuture<Server.Restart>();
+            servers.server(2).onRestartRequired(yielded::complete);
+            assertThat(yielded).succeedsWithin(LIMIT);
+        }
+    }
+
+    @Test
+    void firstChangeMustIncludeALearnerWithALowerId() throws Exception {
+        try (var servers = new TestEnsemble(folder)) {
+            startAlone(servers);
+            stopAndList(servers);
+            Folders.wipeData(servers.dataDir(1));
+            servers.start(1);
+            servers.start(2);
+            servers.awaitServing();
+            String own = "{\"members\": [\"" + servers.serverLine(2) + "\"";
+            assertThat(servers.member(2).post("/v1/reconfig", own + "]}").body())
+                    .contains("[1] could never join");
+            servers.member(2).reconfig(own + ", \"" + servers.serverLine(1) + "\"]}");
+            assertThat(servers.peer(2).configuration().voters()).containsExactly(1, 2);
+        }
+    }
+
+    private static void startAlone(TestEnsemble servers) throws Exception {
+        servers.start(1);
+        servers.start(2);
+        servers.awaitServing();
+    }
+
+    private static void stopAndList(TestEnsemble servers) {
+        servers.stop(1);
+        servers.stop(2);
+        servers.configure(servers.serverLine(1), servers.serverLine(2));
     }
 
     @Test

@@ -30,9 +30,15 @@ final class MemberFile {
      * @param address the text after {@code server.N=}
      * @param committed its address in the configuration; null for a new member
      * @param moves whether the configuration has another host for it
+     * @param closesPlaintext whether a TLS address replaces its published client address
      */
     record Wanted(
-            int id, String address, boolean voter, @Nullable String committed, boolean moves) {}
+            int id,
+            String address,
+            boolean voter,
+            @Nullable String committed,
+            boolean moves,
+            boolean closesPlaintext) {}
 
     /** Returns the members that the ensemble must have. A single member needs neither a line nor an address. */
     List<Wanted> resolve(List<MemberStatus.Member> current) {
@@ -42,7 +48,7 @@ final class MemberFile {
                     || (only.address().isEmpty()
                             && lines.size() == 1
                             && lines.getFirst().number() == only.id())) {
-                return List.of(new Wanted(only.id(), only.address(), true, only.address(), false));
+                return List.of(new Wanted(only.id(), only.address(), true, only.address(), false, false));
             }
         }
         if (lines.stream().allMatch(ServerLine::observer)) {
@@ -64,6 +70,12 @@ final class MemberFile {
         }
         String hostPart = line.peerAddress().replaceFirst("\\d+$", "");
         boolean moves = committed != null && !committed.isEmpty() && !committed.startsWith(hostPart);
-        return new Wanted(line.number(), line.text(), !line.observer(), committed, moves);
+        return new Wanted(
+                line.number(),
+                line.text(),
+                !line.observer(),
+                committed,
+                moves,
+                line.tlsPort() != 0 && line.clientPort() == 0 && committed != null && committed.contains(";"));
     }
 }

@@ -68,6 +68,7 @@ final class MemberFileApplier {
         }
         String token = admin.token();
         checkNewIds(added, status);
+        checkPlaintextIsClosed(wanted, serving);
         checkNewVoters(wanted, status);
         checkQuorum(wanted, serving);
         if (!confirmed.containsAll(removed)) {
@@ -106,6 +107,26 @@ final class MemberFileApplier {
                     "Nothing was changed, because the new voters " + missing
                             + " are not in sync. Start them with this file, and without the data of another tree"
                             + (hasNoAddress ? ". Member " + status.id() + " must run with this file too" : ""));
+        }
+    }
+
+    /** A reconfig cannot close a port, so the member must already run with its new line. */
+    private static void checkPlaintextIsClosed(List<Wanted> wanted, List<Admin.Member> serving) {
+        List<Integer> open = ids(
+                wanted,
+                member -> member.closesPlaintext()
+                        && serving.stream()
+                                .map(Admin.Member::status)
+                                .noneMatch(status -> status.id() == member.id()
+                                        && status.serverLines() != null
+                                        && status.serverLines()
+                                                .listed()
+                                                .contains(new MemberStatus.ServerLines.Line(
+                                                        member.id(), member.address()))));
+        if (!open.isEmpty()) {
+            throw CliException.usage(
+                    "Members " + open + " have only a TLS address in the file, but may still accept plaintext:"
+                            + " restart them with it first");
         }
     }
 

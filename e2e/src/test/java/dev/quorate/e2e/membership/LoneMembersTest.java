@@ -164,6 +164,21 @@ class LoneMembersTest {
         assertThat(hosts.quorate(1, "status").assertExit(ExitCode.OK)).doesNotContain("ServerLinesNotApplied");
     }
 
+    @Test
+    @Tag("full")
+    void fileCannotHideAnOpenPlaintextPort(@TempDir Path folder) throws Exception {
+        hosts.start(1);
+        hosts.quorate(
+                        1,
+                        "members",
+                        "--add",
+                        hosts.line(1) + ";" + hosts.status(1).clientAddress())
+                .assertExit(ExitCode.OK);
+        Path file = Files.writeString(folder.resolve("tls.cfg"), hosts.line(1) + ";;2281");
+        assertThat(hosts.quorate(1, "members", "--config", file).assertExit(ExitCode.USAGE))
+                .contains("may still accept plaintext");
+    }
+
     private void startWithData(int... used) throws Exception {
         hosts.start(1, 2, 3);
         for (int id : used) {

@@ -18,12 +18,14 @@ import dev.quorate.ensemble.tree.model.ServerLines;
 import dev.quorate.ensemble.zab.ConfigMember;
 import dev.quorate.ensemble.zab.Configuration;
 import dev.quorate.ensemble.zab.MemberIds;
+import dev.quorate.ensemble.zab.PeerView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,6 +78,11 @@ public final class MembershipCommands {
                 Objects.requireNonNullElse(request.fromVersion(), (long) Command.ANY_VERSION));
         try {
             var current = view.status().membership().configuration();
+            String all = TlsAddresses.remove(command, current).newMembers();
+            var stranding = refuseStranding(view, all == null ? List.of() : ServerLines.parseAll(all));
+            if (stranding != null) {
+                return stranding;
+            }
             if (view.isLeader()) {
                 command = markLowerIds(command, current);
             }
@@ -104,7 +111,15 @@ public final class MembershipCommands {
                                     + " delete znodes, give every voter more memory, or set quorate.treeBytesLimit")
                     .completed();
         }
-        return submit(view, new Command.RaiseLevel(next));
+        boolean hasAddress = !view.status()
+                .membership()
+                .configuration()
+                .members()
+                .getFirst()
+                .address()
+                .isEmpty();
+        var stranding = hasAddress ? refuseStranding(view, List.of()) : null;
+        return stranding != null ? stranding : submit(view, new Command.RaiseLevel(next));
     }
 
     private CompletionStage<CommandResult> submit(MemberView view, Command command) {
@@ -120,6 +135,22 @@ public final class MembershipCommands {
         return CommandResult.error(
                 503,
                 "This member is not part of a quorum: send the request to another member. " + view.notServingReason());
+    }
+
+    /** Lower ids can join only in a lone member's first change. Returns null unless that change omits such a learner. */
+    private static @Nullable CompletionStage<CommandResult> refuseStranding(MemberView view, List<ServerLine> target) {
+        var current = view.status().membership().configuration();
+        List<Integer> omitted = Stream.concat(
+                        Stream.of(view.status().identity().id()),
+                        view.status().peer().learners().stream().map(PeerView.LearnerView::id))
+                .filter(id -> current.hasAlwaysBeenAlone() && current.hasRemoved(id))
+                .filter(id -> target.stream().noneMatch(line -> line.id() == id))
+                .toList();
+        return omitted.isEmpty()
+                ? null
+                : badArguments(
+                        "Servers " + MemberIds.numbers(omitted)
+                                + " could never join after this change: first add them with 'quorate members --config zoo.cfg', or stop them");
     }
 
     /** Only a leader knows that the leader's release has {@link LowerIds}. */
@@ -155,7 +186,8 @@ public final class MembershipCommands {
             if (member.address().isEmpty()) {
                 throw new InvalidServerLineException(
                         "Member " + MemberIds.number(member.id()) + " has no address yet, so other members"
-                                + " cannot reach it: first send a request whose members field holds only its server line");
+                                + " cannot reach it: run 'quorate members --config zoo.cfg', or send a request"
+                                + " whose members field holds all server lines");
             }
             lines.add(ServerLine.parse(member.id(), member.address()));
         }

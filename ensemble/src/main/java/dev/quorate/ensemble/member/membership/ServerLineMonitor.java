@@ -11,6 +11,7 @@ import dev.quorate.ensemble.member.replica.Replica;
 import dev.quorate.ensemble.tree.model.ServerLine;
 import dev.quorate.ensemble.zab.Configuration;
 import dev.quorate.ensemble.zab.Exclusion;
+import dev.quorate.ensemble.zab.MemberIds;
 import dev.quorate.ensemble.zab.PeerView;
 import java.util.List;
 import java.util.function.Consumer;
@@ -128,7 +129,12 @@ public final class ServerLineMonitor {
                         || !context.storage().identity().clusterId().isEmpty();
                 return hasJoined && view.leader() == 0 && mayYield(latest) ? State.STRANDED : State.SETTLED;
             }
-            boolean linesAreCurrent = latest.version() == 0 || latest.hasAlwaysBeenAlone() || !unapplied.isEmpty();
+            // A member that has shrunk to one must not dial the removed members in a file that was left behind.
+            boolean neverGrew =
+                    context.storage().identity().recovered().initialMembers().size() == 1
+                            && latest.highestId()
+                                    == MemberIds.number(context.settings().id());
+            boolean linesAreCurrent = neverGrew || latest.hasAlwaysBeenAlone() || !unapplied.isEmpty();
             if (!isSingle(latest) || !linesAreCurrent) {
                 return State.SETTLED;
             }

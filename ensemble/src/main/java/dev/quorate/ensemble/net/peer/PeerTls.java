@@ -33,6 +33,7 @@ public final class PeerTls {
     private final boolean hasPeerKey;
 
     private volatile List<PeerAddress> known = List.of();
+    private volatile List<String> listedHosts = List.of();
 
     private PeerTls(
             PortTls port, boolean dialsWithTls, boolean verifiesDialed, boolean verifiesAccepted, boolean hasPeerKey) {
@@ -53,6 +54,11 @@ public final class PeerTls {
                         profile.options().verifiesDialedHost(),
                         profile.options().verifiesConnectingHost(),
                         hasPeerKey);
+    }
+
+    /** Sets the hosts in the config file. They count as known while the member is alone, so that they can join it. */
+    public void setListedHosts(List<String> hosts) {
+        listedHosts = hosts;
     }
 
     /** Replaces the addresses of the members. A member may appear with several. */
@@ -102,6 +108,8 @@ public final class PeerTls {
         if (verifiesAccepted
                 && !hasPeerKey
                 && known.stream().noneMatch(member -> Certificates.isValidForPeer(certificate, member.host()))
+                && (known.size() > 1
+                        || listedHosts.stream().noneMatch(host -> Certificates.isValidForPeer(certificate, host)))
                 && Certificates.commonNameAsHost(certificate)
                         .filter(name -> HostCheck.resolvesTo(name, from))
                         .isEmpty()) {

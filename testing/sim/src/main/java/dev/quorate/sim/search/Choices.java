@@ -103,7 +103,7 @@ final class Choices {
     private static @Nullable ConfigMember voterInSync(Observation leader, int id) {
         for (PeerView.LearnerView learner : leader.view().learners()) {
             if (learner.id() == id && learner.inSync() && learner.counts()) {
-                return new ConfigMember(id, learner.incarnation(), true, "");
+                return new ConfigMember(id, learner.incarnation(), true, "m" + id);
             }
         }
         return null;

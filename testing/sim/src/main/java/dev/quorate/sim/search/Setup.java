@@ -50,7 +50,7 @@ record Setup(
     /** Returns the initial voters on their first disks. */
     List<ConfigMember> initialVoters() {
         return IntStream.rangeClosed(1, voters)
-                .mapToObj(id -> new ConfigMember(id, Disk.FIRST_INCARNATION, true, ""))
+                .mapToObj(id -> new ConfigMember(id, Disk.FIRST_INCARNATION, true, "m" + id))
                 .toList();
     }
 
