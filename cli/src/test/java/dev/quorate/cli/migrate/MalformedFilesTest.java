@@ -121,7 +121,7 @@ class MalformedFilesTest {
     }
 
     @Test
-    void unreadableQuotaOfAnOrphanedEphemeralIsRefused() throws IOException {
+    void unreadableQuotaOfAnOrphanedEphemeralIsIgnoredAsInZooKeeper() throws IOException {
         String quota = "/zookeeper/quota/e";
         var records = new ArrayList<Record>();
         for (String path : List.of("/e", quota, quota + "/zookeeper_limits", quota + "/zookeeper_stats")) {
@@ -133,7 +133,8 @@ class MalformedFilesTest {
             int type = record instanceof CreateTxn ? OpCode.create : OpCode.setData;
             log.add(join(Jute.encode(new TxnHeader(1, 1, 0x1_0000_0001L + log.size(), 1, type)), Jute.encode(record)));
         }
-        assertRefusedCheaply(ZooKeeperLogFuzzer.NAME, ZooKeeperLogFuzzer.log(log), "is invalid");
+        assertThat(SingleFileImport.refusal(ZooKeeperLogFuzzer.NAME, ZooKeeperLogFuzzer.log(log)))
+                .isNull();
     }
 
     @Test
