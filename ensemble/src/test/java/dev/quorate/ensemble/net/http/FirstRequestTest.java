@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Loads the HTTP classes anew, to see which thread pays for a server's first request. */
+/** Reloads the HTTP classes, to see which thread loads them for a server's first request. */
 class FirstRequestTest {
     @Test
     void networkThreadDoesNotLoadTheCodec() throws Exception {
