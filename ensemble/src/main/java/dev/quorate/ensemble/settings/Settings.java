@@ -129,8 +129,8 @@ public final class Settings {
             "quorate.slowClientTimeoutMs",
             integer(100, 3_600_000, "ms"),
             "15000",
-            "Time to read the answer to a four-letter word. If it is set, it also replaces the session timeout as the "
-                    + "time after which a [stalled client](flow-control.md) is disconnected.");
+            "Time after which a [stalled client](flow-control.md) is disconnected. If unset, that is its session "
+                    + "timeout, or 15 s for the answer to a four-letter word.");
     public static final Setting<Integer> CLIENT_QUEUE_LIMIT = define(
             "quorate.clientQueueLimit",
             integer(1000, 10_000_000, "messages"),
@@ -164,8 +164,8 @@ public final class Settings {
             "quorate.noQuorumLimitMs",
             integer(100, 3_600_000, "ms"),
             "5000",
-            "How long clients stay connected while this member has no quorum. Unless it is set, they stay for "
-                    + "`syncLimit` if the peers are only silent or slow.");
+            "How long clients stay connected while this member has no quorum. If unset, the limit depends on "
+                    + "[the fault](../concepts/sessions.md#how-long-a-cut-off-member-keeps-its-clients).");
     public static final Setting<OnDivergence> ON_DIVERGENCE = define(
             "quorate.onDivergence",
             oneOf(OnDivergence.class),
@@ -177,8 +177,8 @@ public final class Settings {
             "quorate.drainMs",
             integer(0, 600_000, "ms"),
             "500",
-            "How long a member keeps serving its clients after SIGTERM. Unless it is set, a member with many clients "
-                    + "then disconnects them gradually.");
+            "How long a member keeps serving its clients after SIGTERM. If unset, it serves for 500 ms, and then "
+                    + "disconnects many clients [gradually](#shutdown).");
     public static final Setting<String> ZONE = optional(
             "quorate.zone",
             new SettingType<>(
@@ -351,8 +351,8 @@ public final class Settings {
             "readonlymode.enabled",
             BOOLEAN,
             "false",
-            "After `quorate.noQuorumLimitMs` without a quorum, serves possibly stale reads to clients that ask "
-                    + "for read-only mode.");
+            "Serves possibly stale reads without a quorum, to clients that ask for "
+                    + "[read-only mode](../get-started/clients.md#read-only-mode).");
 
     // Storage.
     public static final Setting<Boolean> CREATE_DATA_DIR = define(

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -18,6 +19,10 @@ class ConfigDocTest {
     private static final Path PAGE = Path.of("..", "docs", "reference", "configuration.md");
     private static final String BEGIN = "<!-- keys -->\n";
     private static final String END = "<!-- end of keys -->\n";
+
+    /** Writing the declared default of these keys into the file changes the behavior, so the table shows none. */
+    private static final Set<Setting<?>> DIFFERENT_IF_UNSET =
+            Set.of(Settings.NO_QUORUM_LIMIT_MS, Settings.SLOW_CLIENT_TIMEOUT_MS, Settings.DRAIN_MS);
 
     @Test
     void manualListsEverySetting() throws IOException {
@@ -43,7 +48,8 @@ class ConfigDocTest {
     }
 
     private static String cells(Setting<?> setting) {
-        return setting.accepted() + " | " + setting.defaultText() + " | "
+        String defaultText = DIFFERENT_IF_UNSET.contains(setting) ? "" : setting.defaultText();
+        return setting.accepted() + " | " + defaultText + " | "
                 + (setting.is(Setting.Trait.IGNORED) ? "No effect. " : "") + setting.description()
                 + (setting.is(Setting.Trait.NEEDS_LEVEL_2) ? " Needs feature level 2." : "")
                 + (setting.is(Setting.Trait.LIVE) ? " Can change at run time." : "") + " |\n";
