@@ -170,7 +170,7 @@ public final class Settings {
             "quorate.onDivergence",
             oneOf(OnDivergence.class),
             "stop",
-            "With `stop`, a member whose [tree differs](../internals/protocol.md#divergence) from a majority's serves "
+            "With `stop`, a member whose [tree differs](../internals/repair.md#divergence) from a majority's serves "
                     + "no clients, and the operator holds its changes. `alarm` only reports it.",
             LIVE);
     public static final Setting<Integer> DRAIN_MS = define(

@@ -3,7 +3,7 @@ package dev.quorate.sim.search;
 import java.io.Serial;
 import java.util.function.Supplier;
 
-/** A step has broken a rule of {@code docs/internals/protocol.md}. */
+/** A step has broken a rule of {@code docs/internals/replication.md}. */
 final class Violation extends Exception {
     @Serial
     private static final long serialVersionUID = 1;
