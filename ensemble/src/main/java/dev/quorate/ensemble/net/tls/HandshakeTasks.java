@@ -1,7 +1,9 @@
 package dev.quorate.ensemble.net.tls;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.socket.DuplexChannel;
+import io.netty.handler.ssl.SslHandler;
 import java.util.concurrent.Executor;
 
 /**
@@ -56,17 +58,25 @@ final class HandshakeTasks implements Executor {
         return (busyNs + (unfinished > 0 ? System.nanoTime() - busySinceNs : 0)) / 1_000_000;
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // nothing waits for the close to complete
     private void run(Runnable work, boolean isFirst) {
         try {
             // A party that has half-closed before the first answer cannot complete the handshake.
             if (isFirst && channel instanceof DuplexChannel duplex && duplex.isInputShutdown()) {
-                channel.close();
+                closeWithoutAlert();
             } else if (channel.isOpen()) {
                 work.run();
             }
         } finally {
             onFinished();
+        }
+    }
+
+    /** Bypasses the TLS handler, which would wait for the skipped task to send its alert, and log a warning. */
+    @SuppressWarnings("FutureReturnValueIgnored") // nothing waits for the close to complete
+    private void closeWithoutAlert() {
+        ChannelHandlerContext tls = channel.pipeline().context(SslHandler.class);
+        if (tls != null) {
+            tls.close();
         }
     }
 

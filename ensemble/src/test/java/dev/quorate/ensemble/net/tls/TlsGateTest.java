@@ -8,13 +8,14 @@ import dev.quorate.ensemble.CapturedLog;
 import dev.quorate.ensemble.settings.ClientAuth;
 import dev.quorate.testkit.TestCa;
 import io.netty.bootstrap.ServerBootstrap;
-import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.DefaultChannelPipeline;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.handler.ssl.SslHandler;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -42,15 +43,13 @@ class TlsGateTest {
 
     private final TestCa ca = new TestCa("ca");
     private final AtomicInteger closed = new AtomicInteger();
+    private final CompletableFuture<SocketChannel> firstAccepted = new CompletableFuture<>();
 
     @Test
     void handshakeThatWaitsForTheMemberDoesNotTimeOut(@TempDir Path folder) throws Exception {
         var context = TestTls.context(ca, folder);
         var threads = (ThreadPoolExecutor) context.handshakeThreads();
-        var release = new CompletableFuture<Boolean>();
-        for (int i = 0; i < threads.getCorePoolSize(); i++) {
-            threads.execute(new HandshakeTasks.Task(true, 0, release::join));
-        }
+        var release = occupy(threads);
         var group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
         try (var client = Executors.newVirtualThreadPerTaskExecutor()) {
             var sockets = ca.anonymousContext().getSocketFactory();
@@ -106,6 +105,35 @@ class TlsGateTest {
     }
 
     @Test
+    void abandonedHandshakeGetsNoAnswerAndLogsNothing(@TempDir Path folder) throws Exception {
+        var context = TestTls.context(ca, folder);
+        var threads = (ThreadPoolExecutor) context.handshakeThreads();
+        var release = occupy(threads);
+        var engine = ca.anonymousContext().createSSLEngine();
+        engine.setUseClientMode(true);
+        var hello = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
+        engine.wrap(ByteBuffer.allocate(0), hello);
+        var group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+        try (var nettyLog = new CapturedLog(SslHandler.class.getName(), Level.WARN);
+                var socket = new Socket()) {
+            socket.connect(listen(group, context, (int) LIMIT.toMillis()));
+            socket.getOutputStream().write(hello.array(), 0, hello.position());
+            await().atMost(LIMIT).until(() -> !threads.getQueue().isEmpty());
+            SocketChannel channel = firstAccepted.get();
+            channel.config().setAllowHalfClosure(true); // as on the client port
+            socket.shutdownOutput();
+            await().atMost(LIMIT).until(channel::isInputShutdown);
+            release.complete(true);
+
+            assertThat(socket.getInputStream()).isEmpty();
+            assertThat(nettyLog.messages()).isEmpty();
+        } finally {
+            release.complete(true);
+            group.shutdownGracefully(0, LIMIT.toSeconds(), TimeUnit.SECONDS).sync();
+        }
+    }
+
+    @Test
     void handshakesThatHaveBegunGoFirstAndThenTheNewest() {
         List<HandshakeTasks.Task> order = List.of(
                 new HandshakeTasks.Task(true, 2, () -> {}), new HandshakeTasks.Task(true, 3, () -> {}),
@@ -114,14 +142,24 @@ class TlsGateTest {
         assertThat(order.reversed().stream().sorted()).containsExactlyElementsOf(order);
     }
 
+    /** Keeps all threads busy until the result is completed. */
+    private static CompletableFuture<Boolean> occupy(ThreadPoolExecutor threads) {
+        var release = new CompletableFuture<Boolean>();
+        for (int i = 0; i < threads.getCorePoolSize(); i++) {
+            threads.execute(new HandshakeTasks.Task(true, 0, release::join));
+        }
+        return release;
+    }
+
     private InetSocketAddress listen(EventLoopGroup group, TlsContext context, int timeoutMs) throws Exception {
         var tls = new PortTls(PortMode.TLS, context, ClientAuth.NONE, HostCheck.NONE, timeoutMs);
         return (InetSocketAddress) new ServerBootstrap()
                 .group(group)
                 .channel(NioServerSocketChannel.class)
-                .childHandler(new ChannelInitializer<Channel>() {
+                .childHandler(new ChannelInitializer<SocketChannel>() {
                     @Override
-                    protected void initChannel(Channel channel) {
+                    protected void initChannel(SocketChannel channel) {
+                        firstAccepted.complete(channel);
                         tls.accept(channel, reason -> {});
                         channel.closeFuture().addListener(done -> closed.incrementAndGet());
                     }
