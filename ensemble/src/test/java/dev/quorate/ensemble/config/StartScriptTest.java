@@ -71,6 +71,12 @@ class StartScriptTest {
     }
 
     @Test
+    void environmentFileMayHaveWindowsLineEnds() throws Exception {
+        Files.writeString(folder.resolve("my conf/java.env"), "ZK_SERVER_HEAP=300\r\nJVMFLAGS=\"-Xmx400m\"\r\n");
+        assertThat(run(Map.of()).lines()).containsSubsequence("-Xmx300m", "-Xmx400m");
+    }
+
+    @Test
     void environmentFileIsBashAndItsValuesStayText() throws Exception {
         String value = "-Da=$HOME`id`\\n\" * é";
         Files.writeString(folder.resolve("my conf/java.env"), "flags=('" + value + "')\nJVMFLAGS=${flags[0]}\n");
