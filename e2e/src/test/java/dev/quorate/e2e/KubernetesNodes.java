@@ -92,7 +92,7 @@ public final class KubernetesNodes {
         var image = image();
         var token = UUID.randomUUID().toString();
         var network = Network.newNetwork();
-        var server = new K3sContainer(image)
+        var server = newServer()
                 .withStartupTimeout(Duration.ofMinutes(5))
                 .withNetwork(network)
                 .withEnv("K3S_TOKEN", token)
@@ -114,6 +114,17 @@ public final class KubernetesNodes {
         var member = System.getProperty("quorate.test.image", "");
         nodes.tag(member, member + "-next");
         return nodes;
+    }
+
+    /** Returns a control plane's container. With a local engine, only this machine can reach its ports. */
+    public static K3sContainer newServer() {
+        var server = new K3sContainer(image());
+        if (server.getHost().equals("localhost")) {
+            server.setPortBindings(server.getExposedPorts().stream()
+                    .map(port -> "127.0.0.1::" + port)
+                    .toList());
+        }
+        return server;
     }
 
     /**

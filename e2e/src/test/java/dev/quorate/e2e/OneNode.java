@@ -12,8 +12,7 @@ import org.testcontainers.utility.MountableFile;
 
 /** A Kubernetes of one node, for a test that needs a cluster to itself and drives it with kubectl and helm. */
 final class OneNode implements AutoCloseable {
-    private final K3sContainer node =
-            new K3sContainer(KubernetesNodes.image()).withStartupTimeout(Duration.ofMinutes(5));
+    private final K3sContainer node = KubernetesNodes.newServer().withStartupTimeout(Duration.ofMinutes(5));
     private final Path folder;
 
     OneNode(Path folder) throws IOException, InterruptedException {

@@ -16,7 +16,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.testcontainers.containers.wait.strategy.Wait;
-import org.testcontainers.k3s.K3sContainer;
 
 /**
  * An API server with the CRDs, and without a scheduler, controllers or nodes. It is Kubernetes' own if the system property
@@ -54,7 +53,7 @@ record BareApiServer(Path kubeconfig, KubernetesClient client, Runnable stop) im
     }
 
     private static Runnable startK3s(Path kubeconfig) throws IOException {
-        var server = new K3sContainer(KubernetesNodes.image());
+        var server = KubernetesNodes.newServer();
         server.setCommand(
                 "server",
                 "--tls-san=" + server.getHost(),
