@@ -129,7 +129,7 @@ public record Config(
                 + ", sessionTimeoutMs=" + get(Settings.MIN_SESSION_TIMEOUT_MS)
                 + ".." + get(Settings.MAX_SESSION_TIMEOUT_MS)
                 + ", peerTimeoutMs=" + get(Settings.PEER_TIMEOUT_MS)
-                + ", noQuorumLimitMs=" + get(Settings.NO_QUORUM_LIMIT_MS);
+                + ", noQuorumLimitMs=" + (noQuorumLimitIsSet ? get(Settings.NO_QUORUM_LIMIT_MS) : "unset");
     }
 
     /** Returns the {@code host:port} at which clients reach this member. */

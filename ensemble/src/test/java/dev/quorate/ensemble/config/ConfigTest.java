@@ -44,6 +44,13 @@ class ConfigTest {
     }
 
     @Test
+    void summaryShowsTheNoQuorumLimitOnlyIfItIsSet() throws Exception {
+        assertThat(load("clientPort=2181\n").summary()).endsWith("noQuorumLimitMs=unset");
+        assertThat(load("clientPort=2181\nquorate.noQuorumLimitMs=5000\n").summary())
+                .endsWith("noQuorumLimitMs=5000");
+    }
+
+    @Test
     void standaloneMemberNeedsOnlyDataDirAndClientPort() throws Exception {
         var config = load("clientPort=2181\n");
         assertThat(config.identity()).isEqualTo(new Config.Identity(1, "", "", false));

@@ -45,8 +45,8 @@ final class RefusalLog {
         refusals.report(cause, client.connection().remoteAddress(), client.sessionId(), tenant, details);
     }
 
-    void onNotServing(ClientConnection connection, long sessionId) {
-        report(Cause.NOT_SERVING, connection, sessionId, settings.noQuorumLimitMs());
+    void onNotServing(ClientConnection connection, long sessionId, int limitMs) {
+        report(Cause.NOT_SERVING, connection, sessionId, limitMs);
     }
 
     void onClosedForMigration(ClientConnection connection, long sessionId, Migration migration) {

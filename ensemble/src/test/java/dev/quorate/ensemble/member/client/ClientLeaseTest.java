@@ -206,6 +206,14 @@ class ClientLeaseTest extends ClientRig {
     }
 
     @Test
+    void refusalNamesTheLimitThatAppliesToSilentPeers() {
+        clients.onContactChanged(QuorumContact.State.SUSPECTING);
+        clock.nowMs += 60_000;
+        clients.onConnect(new RecordedConnection(), 0, TIMEOUT_MS, 0, new byte[16]);
+        assertThat(log.lines()).anyMatch(line -> line.contains("no quorum for more than 15000 ms"));
+    }
+
+    @Test
     void healthyMemberHoldsNothingForAClientThatWasSilent() {
         RecordedConnection connection = connect();
         clock.nowMs += TIMEOUT_MS - 1;
