@@ -40,7 +40,8 @@ public final class Proxies {
 
     private static String variable(Map<String, String> environment, String name) {
         String upper = environment.getOrDefault(name.toUpperCase(Locale.ROOT), "");
-        return upper.isEmpty() ? environment.getOrDefault(name, "") : upper;
+        // A value from a Secret often ends with a line feed.
+        return (upper.isEmpty() ? environment.getOrDefault(name, "") : upper).strip();
     }
 
     private static boolean matches(String entry, String host, int port) {
@@ -65,7 +66,8 @@ public final class Proxies {
     /** No message quotes the URL, which may hold a password. */
     private static String normalize(String url) {
         try {
-            var proxy = new URI(url.contains("://") ? url : "http://" + url).parseServerAuthority();
+            String escaped = url.replaceAll("@(?=.*@)", "%40"); // as in Go, the last one ends the password
+            var proxy = new URI(url.contains("://") ? escaped : "http://" + escaped).parseServerAuthority();
             if (!"http".equalsIgnoreCase(proxy.getScheme())) {
                 throw CliException.usage("The plugin supports only http:// proxies, not " + proxy.getScheme() + "://");
             }

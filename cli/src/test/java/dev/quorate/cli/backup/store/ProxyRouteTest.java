@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Properties;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ProxyRouteTest {
     @ParameterizedTest
@@ -28,5 +29,17 @@ class ProxyRouteTest {
                 .isEqualTo(isDirect ? new ProxyRoute.Direct() : new ProxyRoute.HttpProxy());
         assertThat(ProxyRoute.select(URI.create("https://" + host), variables, new Properties()))
                 .isEqualTo(isDirect ? new ProxyRoute.Direct() : new ProxyRoute.HttpsProxy(URI.create(proxy)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "http://u:p%40s@proxy.test:3128\n",
+                " u:p%40s@proxy.test:3128\r\n",
+                "http://u:p@s@proxy.test:3128"
+            })
+    void proxyMayHaveALineEndAndAnAtSignInItsPassword(String value) {
+        assertThat(ProxyRoute.select(URI.create("https://s3.test"), Map.of("HTTPS_PROXY", value), new Properties()))
+                .isEqualTo(new ProxyRoute.HttpsProxy(URI.create("http://u:p%40s@proxy.test:3128")));
     }
 }
