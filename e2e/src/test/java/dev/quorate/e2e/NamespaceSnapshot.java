@@ -169,6 +169,11 @@ final class NamespaceSnapshot {
             if (object instanceof PersistentVolumeClaim pvc) {
                 provision(namespace, before.getName());
                 pvc.getSpec().setVolumeName(null);
+            } else if (object instanceof EndpointSlice) {
+                // The controller would delete it within seconds, and an application would use it only by chance.
+                object.getMetadata()
+                        .getLabels()
+                        .remove("endpointslice.kubernetes.io/managed-by", "endpointslice-controller.k8s.io");
             } else if (object instanceof Pod pod) {
                 pod.getSpec().setNodeName(null);
             } else if (object instanceof Service service

@@ -19,7 +19,6 @@ public final class VisitorContainer {
     static final String RESOLVED = "Resolved ";
     static final String WROTE = "Wrote through ";
 
-    /** Far below the second for which a restored EndpointSlice exists. */
     private static final long RETRY_MS = 200;
 
     private static final int TIMEOUT_MS = 3_000;
