@@ -98,12 +98,12 @@ class CertManagerTest {
                 Credential first = issue(cluster, request, root, root);
                 tls.awaitSettled(2);
 
-                // The operator reads the Secret every 30 s.
+                // The operator reads the Secret every 30 s, and the kubelet takes up to 90 s to pass it on.
                 TestCa expiring = root.request("CN=expiring")
-                        .valid(Instant.EPOCH, Instant.now().plusSeconds(90))
+                        .valid(Instant.EPOCH, Instant.now().plusSeconds(150))
                         .issueAuthority();
                 issue(cluster, request, expiring, root);
-                tls.awaitProblem("CertificateExpiring");
+                tls.awaitStatus(status -> Conditions.is(status, "Ready", Condition.Status.True, "CaExpiring"));
                 var expired = tls.awaitOtherThan(Set.of(first.certificate()));
                 tls.awaitProblem("CertificateUnusable");
                 cluster.pod("zk-2").delete();

@@ -43,11 +43,17 @@ class CaExpiryTest {
                 .isEqualTo(EXPIRY.toString());
         assertThat(at(day(19)).getLast()).isInstanceOf(Step.Done.class);
 
+        String subject = expiring == Expiring.INTERMEDIATE ? "CN=middle" : "CN=root";
         Problem warning = problem(at(day(20)));
 
-        assertThat(warning.reason()).isEqualTo(Reason.CertificateExpiring);
-        assertThat(warning.message())
-                .contains(expiring == Expiring.INTERMEDIATE ? "CN=middle" : "CN=root", "expires at " + EXPIRY);
+        assertThat(warning.severity()).as("the Ensemble stays Ready").isEqualTo(Problem.Severity.DEFERRED);
+        assertThat(warning.reason()).isEqualTo(Reason.CaExpiring);
+        assertThat(warning.message()).contains(subject, "expires at " + EXPIRY);
+
+        Problem expired = problem(at(day(31)));
+        assertThat(expired.reason())
+                .isEqualTo(expiring == Expiring.INTERMEDIATE ? Reason.CertificateUnusable : Reason.CertificateExpiring);
+        assertThat(expired.message()).contains(subject, "expired at " + EXPIRY);
     }
 
     @ParameterizedTest

@@ -169,12 +169,15 @@ public record CertificateBundle(
      */
     public Optional<String> defect(ResourceNames names, TlsModes modes, Instant now) {
         for (X509Certificate link : chain) {
+            String name = link.equals(certificate())
+                    ? "the certificate"
+                    : "the CA " + link.getSubjectX500Principal().getName();
             if (now.isAfter(link.getNotAfter().toInstant())) {
-                return Optional.of("a certificate in tls.crt expired at "
-                        + link.getNotAfter().toInstant());
+                return Optional.of(
+                        name + " in tls.crt expired at " + link.getNotAfter().toInstant());
             }
             if (now.isBefore(link.getNotBefore().toInstant())) {
-                return Optional.of("a certificate in tls.crt is not valid before "
+                return Optional.of(name + " in tls.crt is not valid before "
                         + link.getNotBefore().toInstant());
             }
         }

@@ -36,7 +36,7 @@ public record Problem(Reason reason, Explanation explanation) {
         TRANSIENT,
         /** A change that the spec asks for is in progress. */
         PLANNED,
-        /** A change is deferred as the spec asks, or a field has no effect. Nothing is broken. */
+        /** A change is deferred as the spec asks, a field has no effect, or a CA will expire. Nothing is broken. */
         DEFERRED
     }
 
@@ -89,6 +89,7 @@ public record Problem(Reason reason, Explanation explanation) {
         RotatingCredentials(PLANNED),
         SwitchingTls(PLANNED),
         CaOverlap(DEFERRED),
+        CaExpiring(DEFERRED),
         MaintenanceWindow(DEFERRED),
         LevelSettling(DEFERRED),
         LevelHeld(DEFERRED),

@@ -98,7 +98,9 @@ public final class TlsProgress {
         if (source == null) {
             return Optional.of(CertificateSource.problem(observed));
         }
-        if (isExpiring(source, observed.planningInputs().time())) {
+        Instant now = observed.planningInputs().time();
+        if (CertificateBundle.isInLastPart(source.certificate(), CertificateUpdate.URGENT_PARTS, now)
+                || now.isAfter(source.notAfter())) {
             return Optional.of(new Problem(Reason.CertificateExpiring, describeExpiry(observed, source)));
         }
         CertificateBundle current = current(observed).orElse(null);
@@ -106,16 +108,20 @@ public final class TlsProgress {
                 ? Optional.of(new Problem(
                         Reason.LoadingCertificates,
                         "Copying the certificate to Secret " + observed.names().memberCertificates()))
-                : rotation(observed, current);
+                : rotation(observed, current).or(() -> expiringCa(observed, source, now));
     }
 
-    /** A CA gives no longer notice than the members' certificate, because a sixth of its own lifetime can be years. */
-    private static boolean isExpiring(CertificateBundle source, Instant now) {
+    /**
+     * An Ensemble stays Ready while all clients accept its CA. A CA gives no longer notice than the members' certificate,
+     * because a sixth of its own lifetime can be years.
+     */
+    private static Optional<Problem> expiringCa(ObservedState observed, CertificateBundle source, Instant now) {
         int parts = CertificateUpdate.URGENT_PARTS;
         Duration notice = CertificateBundle.lifetime(source.certificate()).dividedBy(parts);
-        return CertificateBundle.isInLastPart(source.certificate(), parts, now)
-                || (!now.plus(notice).isBefore(source.notAfter())
-                        && CertificateBundle.isInLastPart(source.firstToExpire(), parts, now));
+        return !now.plus(notice).isBefore(source.notAfter())
+                        && CertificateBundle.isInLastPart(source.firstToExpire(), parts, now)
+                ? Optional.of(new Problem(Reason.CaExpiring, describeExpiry(observed, source)))
+                : Optional.empty();
     }
 
     private static String describeExpiry(ObservedState observed, CertificateBundle source) {
