@@ -15,6 +15,7 @@ import io.fabric8.certmanager.api.model.v1.Certificate;
 import io.fabric8.crdv2.generator.CRDGenerator;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceDefinition;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.NonDeletingOperation;
 import io.fabric8.kubernetes.client.dsl.Resource;
 import io.fabric8.kubernetes.client.utils.Serialization;
@@ -106,7 +107,16 @@ class CertManagerTest {
                 tls.awaitStatus(status -> Conditions.is(status, "Ready", Condition.Status.True, "CaExpiring"));
                 var expired = tls.awaitOtherThan(Set.of(first.certificate()));
                 tls.awaitProblem("CertificateUnusable");
-                cluster.pod("zk-2").delete();
+                // The only voter restarts, and then can neither report nor accept its observer.
+                cluster.pod("zk-1").delete();
+                await().atMost(LoadedEnsemble.LIMIT)
+                        .pollInterval(Duration.ofSeconds(1))
+                        .ignoreException(KubernetesClientException.class)
+                        .until(
+                                () -> cluster.pod("zk-1")
+                                        .withReadyWaitTimeout(0)
+                                        .getLog(),
+                                log -> log != null && log.contains("TLS handshakes for"));
                 tls.awaitStatus(status -> Conditions.get(status, "Available").status() != Condition.Status.True);
 
                 var next = new TestCa("next");
