@@ -157,6 +157,23 @@ class LoneMembersTest {
     }
 
     @Test
+    @Tag("full")
+    @EnabledIfSystemProperty(named = Release.PROPERTY, matches = ".+", disabledReason = "see .ci/build-releases")
+    void featureLevelRisesOnlyAfterLowerIdsHaveJoined() throws Exception {
+        hosts.runFrom(new Release("0.2.0").serverClassPath());
+        hosts.list(2);
+        hosts.start(2);
+        hosts.create(2, "/of-2");
+        hosts.runFrom(EnsembleProcesses.ownClassPath());
+        hosts.list(1, 2, 3);
+        hosts.start(1, 2, 3);
+        assertThat(hosts.quorate(2, "level", "--raise", 3, "--yes").assertExit(ExitCode.USAGE))
+                .contains("[1] could never join");
+        assertGrows();
+        hosts.quorate(2, "level", "--raise", 3, "--yes").assertExit(ExitCode.OK);
+    }
+
+    @Test
     void toolGivesAStandaloneMemberItsAddress() throws Exception {
         hosts.start(1);
         assertThat(hosts.quorate(1, "members", "--add", hosts.line(1)).assertExit(ExitCode.OK))
