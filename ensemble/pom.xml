@@ -117,6 +117,10 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>license-maven-plugin</artifactId>
+        <configuration>
+          <!-- The copy of the libraries below leaves these out too. -->
+          <excludedArtifacts>netty-tcnative-.*</excludedArtifacts>
+        </configuration>
       </plugin>
       <plugin>
         <!-- Copies the libraries for bin/quorate-server and the image. -->

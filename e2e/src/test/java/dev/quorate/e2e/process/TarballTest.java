@@ -56,19 +56,21 @@ class TarballTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"ensemble", "cli"})
-    void eachLibraryIsListedWithItsLicense(String program) throws Exception {
+    void licenseListNamesExactlyTheShippedLibraries(String program) throws Exception {
         // Each line ends in (GROUP:ARTIFACT:VERSION - URL).
         List<String> listed = Pattern.compile("\\([^: ]+:([^: ]+):([^: ]+) - ")
                 .matcher(Files.readString(home.resolve("licenses/" + program + ".txt")))
                 .results()
                 .map(library -> library.group(1) + "-" + library.group(2))
                 .toList();
+        List<String> shipped;
         try (var jars = Files.list(home.resolve("lib/" + program))) {
-            assertThat(jars.map(jar -> jar.getFileName().toString()))
-                    .filteredOn(jar -> !jar.matches("(admin-api|crds|ensemble|planner|console|cli)-\\d.*"))
-                    .isNotEmpty()
-                    .allMatch(jar -> listed.stream().anyMatch(jar::startsWith));
+            shipped = jars.map(jar -> jar.getFileName().toString())
+                    .filter(jar -> !jar.matches("(admin-api|crds|ensemble|planner|console|cli)-\\d.*"))
+                    .toList();
         }
+        assertThat(shipped).isNotEmpty().allMatch(jar -> listed.stream().anyMatch(jar::startsWith));
+        assertThat(listed).allMatch(library -> shipped.stream().anyMatch(jar -> jar.startsWith(library)));
     }
 
     @Test
