@@ -591,7 +591,7 @@ public final class ClientTable implements ClientListener {
             if (readOnly.isEnabled() && connection.acceptsReadOnly() && !readOnly.isSafe()) {
                 refusals.onReadOnlyUnavailable(connection, sessionId);
             } else {
-                refusals.onNotServing(connection, sessionId, contact.limitMs());
+                refusals.onNotServing(connection, sessionId);
             }
             return false;
         }

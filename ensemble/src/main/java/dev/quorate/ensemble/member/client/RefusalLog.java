@@ -45,8 +45,8 @@ final class RefusalLog {
         refusals.report(cause, client.connection().remoteAddress(), client.sessionId(), tenant, details);
     }
 
-    void onNotServing(ClientConnection connection, long sessionId, int limitMs) {
-        report(Cause.NOT_SERVING, connection, sessionId, limitMs);
+    void onNotServing(ClientConnection connection, long sessionId) {
+        report(Cause.NOT_SERVING, connection, sessionId);
     }
 
     void onClosedForMigration(ClientConnection connection, long sessionId, Migration migration) {
@@ -121,7 +121,8 @@ final class RefusalLog {
     }
 
     void onNoQuorumLimit(Client client, int limitMs) {
-        report(Cause.NO_QUORUM, client, limitMs);
+        var setting = limitMs == settings.noQuorumLimitMs() ? Settings.NO_QUORUM_LIMIT_MS : Settings.SYNC_LIMIT;
+        report(Cause.NO_QUORUM, client, limitMs, setting.key());
     }
 
     void onHandshakeWithoutQuorum(ClientConnection connection, long sessionId) {

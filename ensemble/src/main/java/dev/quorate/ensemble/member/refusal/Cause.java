@@ -109,18 +109,18 @@ public enum Cause {
     // The member does not serve. Its status says so.
     NOT_SERVING(
             REFUSED_CONNECTION,
-            "this member is not serving. It is stopping, is resynchronizing, or has had no quorum for more than {} ms"
+            "this member is not serving. It is stopping, is resynchronizing, or has had no quorum for too long"
                     + " (quorate.noQuorumLimitMs)"),
     STOPPED_SERVING(DISCONNECTED, "{}"),
     MIGRATION_AT_CONNECT(REFUSED_CONNECTION, "{}"),
     MIGRATION(DISCONNECTED, "{}"),
-    NO_QUORUM(DISCONNECTED, "this member has had no quorum for more than {} ms (quorate.noQuorumLimitMs)"),
+    NO_QUORUM(DISCONNECTED, "this member has had no quorum for more than {} ms ({})"),
     HANDSHAKE_WITHOUT_QUORUM(
             REFUSED_CONNECTION, "this member has no quorum, so the client must try another member (fixed limit)"),
     LEASE_LAPSED(
             DISCONNECTED,
-            "this member has had no contact with a leader, and the session is unconfirmed for two thirds of the"
-                    + " session timeout of {} ms (fixed limit)"),
+            "this member is cut off or its links are slow: no quorum has confirmed the session for two thirds of"
+                    + " its timeout of {} ms (fixed limit)"),
     READ_ONLY_UNAVAILABLE(
             REFUSED_CONNECTION,
             "this member is not serving, not even in read-only mode. It is excluded from the quorum, or has not been"

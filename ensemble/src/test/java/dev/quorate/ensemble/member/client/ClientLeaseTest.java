@@ -206,11 +206,18 @@ class ClientLeaseTest extends ClientRig {
     }
 
     @Test
-    void refusalNamesTheLimitThatAppliesToSilentPeers() {
+    void logNamesOnlyTheLimitThatAppliesToSilentPeers() {
+        connect();
         clients.onContactChanged(QuorumContact.State.SUSPECTING);
         clock.nowMs += 60_000;
+        clients.tick();
         clients.onConnect(new RecordedConnection(), 0, TIMEOUT_MS, 0, new byte[16]);
-        assertThat(log.lines()).anyMatch(line -> line.contains("no quorum for more than 15000 ms"));
+        assertThat(log.lines()).anyMatch(line -> line.contains("Refused a connection"));
+        assertThat(log.lines())
+                .filteredOn(line -> line.contains("no quorum for more than"))
+                .singleElement()
+                .asString()
+                .endsWith("15000 ms (syncLimit)");
     }
 
     @Test
