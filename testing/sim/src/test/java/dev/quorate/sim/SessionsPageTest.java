@@ -81,7 +81,7 @@ class SessionsPageTest extends ThreeMembersTestBase {
             }
             case "Its member's host fails or freezes" -> member.pause(scheduler.nowNs() + 4 * TIMEOUT_MS * MS_NS);
             case "Its member is cut off from its peers" -> context.network().separate(List.of(member.id()));
-            case "The same, and 7 s later from the client" -> {
+            case "Its member is cut off from its peers, and 7 s later from the client too" -> {
                 context.network().separate(List.of(member.id()));
                 scheduler.after(7_000 * MS_NS, () -> holders.forEach(LockHolder::loseNetwork));
             }
