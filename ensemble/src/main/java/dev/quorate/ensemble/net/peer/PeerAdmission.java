@@ -150,7 +150,7 @@ final class PeerAdmission {
             return "member " + MemberIds.number(peer.id()) + " belongs to ensemble " + LogText.quote(peer.clusterId())
                     + ", but member "
                     + MemberIds.number(local.id()) + " belongs to " + LogText.quote(local.clusterId())
-                    + ". Correct the server lines of the misplaced member, or start it with the data of its own ensemble";
+                    + ". If this persists, correct the server lines of the misplaced member, or start it with the data of its own ensemble";
         }
         if (forLink && own.isAloneLike(hello)) {
             return "both members have started alone, so their trees are separate. Run 'quorate status' for the next step";
