@@ -17,7 +17,7 @@ final class LinkReplacement {
     private final long keepaliveMs;
     private boolean cancelled;
     private int attempts;
-    private int openConnections;
+    private int openSteps;
 
     LinkReplacement(BooleanSupplier isNeeded, long keepaliveMs) {
         this.isNeeded = isNeeded;
@@ -35,7 +35,7 @@ final class LinkReplacement {
 
     /** A paused peer's kernel accepts connections, and each would cost the peer a handshake when it resumes. */
     boolean needsAttempt() {
-        return openConnections == 0 && isNeeded();
+        return openSteps == 0 && isNeeded();
     }
 
     /** Returns the number of the attempt, from 0. */
@@ -43,16 +43,17 @@ final class LinkReplacement {
         return attempts++;
     }
 
-    void onConnected() {
-        openConnections++;
+    /** A step is an open connection, or the grace after a {@link Knock}. */
+    void onStepStarted() {
+        openSteps++;
     }
 
-    void onClosed() {
-        openConnections--;
+    void onStepEnded() {
+        openSteps--;
     }
 
-    /** Returns the time in which a working link would deliver something, if the peer's hello has taken this long. */
-    long graceMs(long helloMs) {
-        return keepaliveMs + ROUND_TRIPS * helloMs;
+    /** Returns the time in which a working link would deliver something, if the peer's answer has taken this long. */
+    long graceMs(long answerMs) {
+        return keepaliveMs + ROUND_TRIPS * answerMs;
     }
 }

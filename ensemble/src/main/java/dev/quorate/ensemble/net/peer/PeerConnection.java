@@ -218,10 +218,6 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     @Override
     public void channelActive(ChannelHandlerContext context) {
         connectedNs = System.nanoTime();
-        if (replacement != null) {
-            replacement.onConnected();
-            channel.closeFuture().addListener(_ -> replacement.onClosed());
-        }
         send(PeerFrames.Kind.HELLO, ownHelloBytes);
         channel.eventLoop()
                 .schedule(

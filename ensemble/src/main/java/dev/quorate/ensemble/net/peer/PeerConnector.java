@@ -45,7 +45,8 @@ final class PeerConnector implements PeerDialer.Connector {
 
     private final Network network;
     private final Executor loop;
-    private final int timeoutMs;
+    private final TransportSettings settings;
+    private final boolean dialsWithTls;
     private final Handlers handlers;
     private final IntPredicate isLinked;
     private final RateLimitedLog warnings;
@@ -61,10 +62,18 @@ final class PeerConnector implements PeerDialer.Connector {
     /**
      * @param isLinked whether a link to the given member is up; called on the loop
      */
-    PeerConnector(Network network, Executor loop, int timeoutMs, Handlers handlers, IntPredicate isLinked, Logger log) {
+    PeerConnector(
+            Network network,
+            Executor loop,
+            TransportSettings settings,
+            boolean dialsWithTls,
+            Handlers handlers,
+            IntPredicate isLinked,
+            Logger log) {
         this.network = network;
         this.loop = loop;
-        this.timeoutMs = timeoutMs;
+        this.settings = settings;
+        this.dialsWithTls = dialsWithTls;
         this.handlers = handlers;
         this.isLinked = isLinked;
         this.warnings = new RateLimitedLog(log, WARNING_INTERVAL_MS);
@@ -77,7 +86,13 @@ final class PeerConnector implements PeerDialer.Connector {
 
     @Override
     public void dialBeside(PeerAddress peer, LinkReplacement replacement) {
-        open(new Dial(peer, false, replacement, null), () -> {});
+        var dial = new Dial(peer, false, replacement, null);
+        Runnable attempt = () -> open(dial, () -> {});
+        if (dialsWithTls) {
+            open(dial, _ -> new Knock(replacement, settings.linkTimeoutMs(), attempt), () -> {});
+        } else {
+            attempt.run();
+        }
     }
 
     /** Finds out which process is at an address, also while its member has a link. */
@@ -90,6 +105,10 @@ final class PeerConnector implements PeerDialer.Connector {
     }
 
     private void open(Dial dial, Runnable onFailure) {
+        open(dial, handlers, onFailure);
+    }
+
+    private void open(Dial dial, Handlers factory, Runnable onFailure) {
         var peer = dial.target();
         if (closed) {
             return;
@@ -98,7 +117,7 @@ final class PeerConnector implements PeerDialer.Connector {
             try {
                 var addresses = InetAddress.getAllByName(peer.host());
                 var address = addresses[ThreadLocalRandom.current().nextInt(addresses.length)];
-                var handler = handlers.create(dial);
+                var handler = factory.create(dial);
                 loop.execute(() -> connect(dial, new InetSocketAddress(address, peer.port()), handler, onFailure));
             } catch (SSLException e) {
                 loop.execute(() -> fail(peer, true, "TLS cannot start: " + e.getMessage(), onFailure));
@@ -126,24 +145,29 @@ final class PeerConnector implements PeerDialer.Connector {
         }
         int attempt = timeouts.getOrDefault(peer.id(), 0) + 1;
         timeouts.remove(peer.id());
+        int timeoutMs = settings.timeoutMs();
         int limitMs = attempt % TIMEOUTS_PER_LONG_ATTEMPT == 0 ? Math.max(timeoutMs, LONG_ATTEMPT_MS) : timeoutMs;
-        new Bootstrap()
+        var connecting = new Bootstrap()
                 .group(network.peers())
                 .channel(network.clientChannel())
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.SO_KEEPALIVE, true)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, limitMs)
                 .handler(handler)
-                .connect(address)
-                .addListener(done -> {
-                    if (done.cause() instanceof ConnectTimeoutException) {
-                        loop.execute(() -> timeouts.put(peer.id(), attempt));
-                    }
-                    if (!done.isSuccess()) {
-                        loop.execute(() ->
-                                fail(peer, true, String.valueOf(done.cause().getMessage()), onFailure));
-                    }
-                });
+                .connect(address);
+        connecting.addListener(done -> {
+            if (done.cause() instanceof ConnectTimeoutException) {
+                loop.execute(() -> timeouts.put(peer.id(), attempt));
+            }
+            var replacement = dial.replacement();
+            if (!done.isSuccess()) {
+                loop.execute(() -> fail(peer, true, String.valueOf(done.cause().getMessage()), onFailure));
+            } else if (replacement != null) {
+                // Not in the handler, which learns of the connection only after the TLS handshake.
+                replacement.onStepStarted();
+                connecting.channel().closeFuture().addListener(_ -> replacement.onStepEnded());
+            }
+        });
     }
 
     private void fail(PeerAddress peer, boolean resolved, String reason, Runnable onFailure) {

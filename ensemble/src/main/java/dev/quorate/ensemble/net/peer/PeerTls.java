@@ -72,6 +72,10 @@ public final class PeerTls {
         return port.withHostCheck(this::checkCaller)::accept;
     }
 
+    boolean dialsWithTls() {
+        return dialsWithTls;
+    }
+
     /** Must not be called on a network thread. */
     PortTls.Setup forDialing() throws SSLException {
         return dialsWithTls ? port.prepareDial() : PortTls.PLAIN::accept;

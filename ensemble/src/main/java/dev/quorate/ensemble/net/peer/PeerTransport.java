@@ -81,7 +81,8 @@ public final class PeerTransport implements Transport, TreeInquiries, WatermarkS
         this.tls = tls;
         this.loop = loop;
         this.admission = new PeerAdmission(settings.key(), rollbackDetector, twins, this::identify, counters, log);
-        this.connector = new PeerConnector(network, loop, settings.timeoutMs(), this::prepareDial, this::isLinked, log);
+        this.connector =
+                new PeerConnector(network, loop, settings, tls.dialsWithTls(), this::prepareDial, this::isLinked, log);
         this.dialers = new PeerDialers(connector, admission::selfId, this::isLinked, settings.timeoutMs());
         this.links = new PeerLinks(settings, dialers, rollbackDetector, twins, diskIsFull, counters, log);
         this.port = new ListeningPort(

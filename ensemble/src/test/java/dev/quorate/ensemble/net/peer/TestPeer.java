@@ -85,6 +85,18 @@ public final class TestPeer implements Listener, AutoCloseable {
             long maxQueuedBytes,
             int linkTimeoutMs)
             throws IOException {
+        this(start, remembered, addresses, key, maxQueuedBytes, linkTimeoutMs, PeerTls.NONE);
+    }
+
+    TestPeer(
+            DiskWatermark start,
+            List<DiskWatermark> remembered,
+            List<InetSocketAddress> addresses,
+            byte @Nullable [] key,
+            long maxQueuedBytes,
+            int linkTimeoutMs,
+            PeerTls tls)
+            throws IOException {
         this.id = start.id();
         this.rollbackDetector = rollbackPorts.newDetector(start, remembered);
         this.members = new ArrayList<>();
@@ -102,7 +114,7 @@ public final class TestPeer implements Listener, AutoCloseable {
                         linkTimeoutMs,
                         maxQueuedBytes,
                         16 << 20),
-                PeerTls.NONE,
+                tls,
                 rollbackDetector,
                 twins,
                 loop,
