@@ -21,6 +21,7 @@ final class PeerLink implements PeerConnection.WriteObserver {
     /** The sequence number that the member with the larger id gave this link. A later link has a larger one. */
     private final long order;
 
+    private final SilenceTolerance tolerance;
     private final long upSinceNs = System.nanoTime();
 
     private final AtomicLong queuedBytes = new AtomicLong();
@@ -28,11 +29,12 @@ final class PeerLink implements PeerConnection.WriteObserver {
     private List<Message> queued = new ArrayList<>();
     private long batchBytes;
 
-    PeerLink(long number, LocalInfo peer, PeerConnection connection, long order) {
+    PeerLink(long number, LocalInfo peer, PeerConnection connection, long order, SilenceTolerance tolerance) {
         this.number = number;
         this.peer = peer;
         this.connection = connection;
         this.order = order;
+        this.tolerance = tolerance;
     }
 
     long number() {
@@ -45,6 +47,10 @@ final class PeerLink implements PeerConnection.WriteObserver {
 
     PeerConnection connection() {
         return connection;
+    }
+
+    SilenceTolerance tolerance() {
+        return tolerance;
     }
 
     long ageMs() {

@@ -37,7 +37,7 @@ final class PeerLinks implements PeerConnection.Listener {
     private final Map<Integer, PeerLink> links = new LinkedHashMap<>();
     /** Connections that delivered more than the disk can absorb. They are not read until the disk has caught up. */
     private final Set<PeerConnection> paused = new LinkedHashSet<>();
-    /** Has an entry for each link that is silent. */
+    /** Has an entry for each link that has been silent for too long. */
     private final Map<PeerConnection, LinkReplacement> replacements = new HashMap<>();
     /** Links with messages to flush at the end of the batch. */
     private final List<PeerLink> dirty = new ArrayList<>();
@@ -189,7 +189,8 @@ final class PeerLinks implements PeerConnection.Listener {
 
     @Override
     public void onSilence(PeerConnection connection) {
-        if (isReplaceable(connection)) {
+        var link = currentLink(connection);
+        if (link != null && isReplaceable(connection) && link.tolerance().onSilence(link.ageMs())) {
             var replacement = replacements.computeIfAbsent(
                     connection, _ -> new LinkReplacement(() -> isReplaceable(connection), settings.keepaliveMs()));
             if (replacement.needsAttempt()) {
@@ -206,6 +207,10 @@ final class PeerLinks implements PeerConnection.Listener {
 
     @Override
     public void onSilenceEnded(PeerConnection connection) {
+        var link = currentLink(connection);
+        if (link != null) {
+            link.tolerance().onSilenceEnded(link.ageMs());
+        }
         var replacement = replacements.remove(connection);
         if (replacement != null) {
             replacement.cancel();
@@ -284,7 +289,8 @@ final class PeerLinks implements PeerConnection.Listener {
             connection.close("another process with this member id was admitted meanwhile");
             return;
         }
-        var link = new PeerLink(++lastLinkNumber, connection.peer(), connection, order);
+        var link = new PeerLink(
+                ++lastLinkNumber, connection.peer(), connection, order, new SilenceTolerance(settings.linkTimeoutMs()));
         var previous = links.get(link.peerId());
         if (previous != null && link.isOlderThan(previous)) {
             connection.close("a newer connection exists");

@@ -116,6 +116,21 @@ class LinkReplacementTest {
         assertThat(one.link(2)).isEqualTo(1);
     }
 
+    @Test
+    void linkThatHasJustResumedIsReplacedLater() {
+        link(true, false);
+        holdsAll = true;
+        await().atMost(LIMIT).during(A_FEW_TIMEOUTS).until(() -> seen.size() == 2);
+        holdsAll = false;
+        two.send(1, new MemberMessage.SyncRequest(1));
+        await().atMost(LIMIT).until(() -> !one.messages.isEmpty());
+
+        forgotten = Set.copyOf(seen);
+
+        await().atMost(LIMIT).during(A_FEW_TIMEOUTS).until(() -> seen.size() == 2);
+        awaitDelivery();
+    }
+
     /** A proxy may end an empty connection by itself. */
     @Test
     void pausedPeerBehindAProxyGetsOneHandshakeAtATime() {
