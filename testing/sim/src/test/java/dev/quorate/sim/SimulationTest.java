@@ -12,14 +12,18 @@ import dev.quorate.sim.member.CatchUpStep;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -41,6 +45,7 @@ import org.junit.jupiter.api.Timeout;
 class SimulationTest {
     private static final boolean FULL = Boolean.getBoolean("quorate.full");
     private static final int SECONDS = 120;
+    private static final Duration SEED_LIMIT = Duration.ofMinutes(10);
     /** A test that searches for a state gives up after this seed, or after {@link #MAX_RUNS}. */
     private static final int MAX_SEED = 2_000;
 
@@ -53,46 +58,44 @@ class SimulationTest {
 
     @Test
     @Tag("integration")
-    void firstSeedsPass() throws InterruptedException {
+    void firstSeedsPass() {
         assertThat(assertSeedsPass(1, 20).followerCommitShare()).isGreaterThan(0.1);
     }
 
+    /** The total time depends on the machine, so {@link #SEED_LIMIT} detects a hang. */
     @Test
     @Tag("integration")
-    void allSeedsPass() throws InterruptedException {
+    @Timeout(value = 2, unit = TimeUnit.HOURS)
+    void allSeedsPass() {
         assertThat(assertSeedsPass(21, FULL ? 150 : 60).voters()).contains(1, 2, 3, 4, 5);
         if (FULL) {
             assertThat(assertSeedsPass(1_000_001, 1_000_900).voters()).contains(1, 2, 3, 4, 5, 6, 7);
         }
     }
 
-    private static RunStatistics assertSeedsPass(long firstSeed, long lastSeed) throws InterruptedException {
+    private static RunStatistics assertSeedsPass(long firstSeed, long lastSeed) {
         RunStatistics progress = new RunStatistics(System.out);
-        AtomicLong next = new AtomicLong(firstSeed);
-        List<String> failed = new CopyOnWriteArrayList<>();
-        List<Thread> threads = new ArrayList<>();
-        for (int i = 0; i < THREADS; i++) {
-            threads.add(Thread.ofPlatform()
-                    .uncaughtExceptionHandler((thread, e) -> failed.add(e.toString()))
-                    .start(() -> {
-                        for (long seed = next.getAndIncrement();
-                                seed <= lastSeed && failed.isEmpty();
-                                seed = next.getAndIncrement()) {
-                            Simulation.Result result = progress.run(Schedule.of(seed, SECONDS));
-                            Failure failure = result.failure();
-                            if (failure != null) {
-                                failed.add(failure.text(result.schedule(), result.options()));
-                            }
-                        }
-                    }));
+        ExecutorService pool = Executors.newFixedThreadPool(
+                THREADS, Thread.ofPlatform().daemon().factory());
+        try {
+            Map<Long, Future<?>> runs = new TreeMap<>();
+            LongStream.rangeClosed(firstSeed, lastSeed)
+                    .forEach(seed -> runs.put(
+                            seed, pool.submit(() -> assertNoFailure(progress.run(Schedule.of(seed, SECONDS))))));
+            runs.forEach((seed, run) -> assertThat(run).as("seed %d", seed).succeedsWithin(SEED_LIMIT));
+        } finally {
+            pool.shutdownNow();
+            System.out.println(progress.report(firstSeed + ".." + lastSeed));
         }
-        for (Thread each : threads) {
-            each.join();
-        }
-        System.out.println(progress.report(firstSeed + ".." + lastSeed));
-        assertThat(failed).isEmpty();
         assertThat(progress.seeds()).isEqualTo(Math.toIntExact(lastSeed - firstSeed + 1));
         return progress;
+    }
+
+    private static void assertNoFailure(Simulation.Result result) {
+        Failure failure = result.failure();
+        if (failure != null) {
+            throw new AssertionError(failure.text(result.schedule(), result.options()));
+        }
     }
 
     @Test
