@@ -1,10 +1,14 @@
 package dev.quorate.ensemble.wire;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
 
 import dev.quorate.ensemble.TestEnsemble;
 import dev.quorate.testkit.EmbeddedZooKeeper;
+import dev.quorate.testkit.RawClient;
+import java.io.EOFException;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -45,7 +49,7 @@ import org.junit.jupiter.api.io.TempDirFactory;
  *   <li>/zookeeper, except for the quotas in it.
  *   <li>deleteContainer, unknown opcodes, and a createContainer or createTTL with a mode of another kind.
  *   <li>getAllChildrenNumber of an invalid path.
- *   <li>Resuming a session with another timeout.
+ *   <li>Resuming a session with another timeout, or with a zxid that the server has not reached.
  * </ul>
  */
 @Tag("integration")
@@ -91,6 +95,22 @@ class DifferentialTest {
                     throw new AssertionError("Seed " + seed + " did not finish: " + e + "\n" + program, e);
                 }
             }
+        }
+    }
+
+    @Test
+    void onlyQuorateExpiresTheSessionOfAnotherHistory(@TempDir(factory = InMemory.class) Path dir) throws Exception {
+        try (var zooKeeper = startZooKeeper(dir.resolve("zookeeper"));
+                TestEnsemble quorate = new TestEnsemble(dir.resolve("quorate"), 1, quorateSettings())) {
+            assertThatThrownBy(() -> resumeWithNewerZxid(zooKeeper.address())).isInstanceOf(EOFException.class);
+            assertThatThrownBy(() -> resumeWithNewerZxid(quorate.socketAddress(1)))
+                    .isInstanceOf(RawClient.SessionExpiredException.class);
+        }
+    }
+
+    private static void resumeWithNewerZxid(InetSocketAddress server) throws IOException {
+        try (var client = new RawClient(server)) {
+            client.handshake(new RawClient.Session(42, new byte[16]), 2 * TICK_MS, Long.MAX_VALUE);
         }
     }
 
