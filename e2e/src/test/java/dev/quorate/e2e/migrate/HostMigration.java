@@ -45,6 +45,8 @@ final class HostMigration implements AutoCloseable {
     final EnsembleProcesses quorate;
     private final Path token;
     private boolean movesNames = true;
+    /** Until then Quorate may be open and empty, and would tell ZooKeeper's clients that their sessions have expired. */
+    private volatile boolean cutOverHasBegun;
 
     /** Reacts to a line of the tool before the administrator does. */
     interface Observer {
@@ -115,10 +117,10 @@ final class HostMigration implements AutoCloseable {
         movesNames = false;
     }
 
-    /** Like a DNS name that the administrator points to a member while its server is stopped. */
+    /** Like a DNS name that the administrator points to a member while its server is stopped, from step 2 on. */
     InetSocketAddress resolve(InetSocketAddress name) {
         for (MemberProcess server : zooKeeper.members()) {
-            if (movesNames && server.clientPort() == name.getPort() && !server.isAlive()) {
+            if (movesNames && cutOverHasBegun && server.clientPort() == name.getPort() && !server.isAlive()) {
                 return address(quorate.member((server.id() - 1) % 3 + 1));
             }
         }
@@ -196,6 +198,9 @@ final class HostMigration implements AutoCloseable {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 System.out.printf("%6.2f s  %s%n", (System.nanoTime() - startNs) / 1e9, line);
                 output.append(line).append('\n');
+                if (line.startsWith("Step 2")) {
+                    cutOverHasBegun = true;
+                }
                 observer.onLine(line, tool);
                 administer(line);
             }

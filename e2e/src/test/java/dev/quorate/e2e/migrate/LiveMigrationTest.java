@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -117,6 +118,17 @@ class LiveMigrationTest {
                         }
                     })
                     .assertSucceeded();
+            load.verify();
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void migrationBeginsWhileAServerIsDown() throws Exception {
+        try (var load = new Load(folder)) {
+            load.hosts.zooKeeper.awaitLeader(HostMigration.LIMIT).kill();
+            load.awaitProgress();
+            load.hosts.migrate(HostMigration.Observer.NONE).assertSucceeded();
             load.verify();
         }
     }
