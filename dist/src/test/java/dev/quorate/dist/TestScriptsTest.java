@@ -72,6 +72,19 @@ class TestScriptsTest {
     }
 
     @Test
+    void partForAnotherKubernetesNamesWhatTheClusterLacks() throws Exception {
+        shell.run("""
+                echo 'old kubernetes/1.30 OneTest' >>.ci/parts
+                mkdir -p cluster dist/images && touch cluster/env
+                cp .ci/install-tools cluster/up && cp .ci/install-tools dist/images/build-test-base""");
+
+        var result = shell.attempt("QUORATE_TEST_CLUSTER=cluster .ci/run --full old");
+
+        assertThat(result.output()).contains("cluster has no program node-image", "Kubernetes 1.30");
+        assertThat(result.exitCode()).isOne();
+    }
+
+    @Test
     void partsResumeAfterAnInterruptionAndKeepTheirFirstResults() throws Exception {
         replace(".ci/run", """
                 [ "$1" = --full ] || exec cut -d' ' -f1 .ci/parts
