@@ -71,8 +71,8 @@ public final class MigrateStatefulSetCommand extends KubeCommand {
     @Option(
             names = "--zookeeper-setting",
             paramLabel = "KEY=VALUE",
-            description = "A line of ZooKeeper's zoo.cfg that its servers do not tell, such as jute.maxbuffer=10485760."
-                    + " Repeatable.")
+            description = "A line of ZooKeeper's zoo.cfg that its servers do not report, such as"
+                    + " jute.maxbuffer=10485760. Repeatable.")
     private Map<String, String> given = new LinkedHashMap<>();
 
     @Mixin

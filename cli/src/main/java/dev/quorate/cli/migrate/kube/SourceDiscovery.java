@@ -146,7 +146,7 @@ final class SourceDiscovery {
                     standalone ? new SourceServer(1, host, 2888, 3888, clientPort, true) : listed.getFirst();
             return List.of(new SourceServer(only.id(), host, only.quorumPort(), only.electionPort(), clientPort, true));
         } else if (listed.isEmpty()) {
-            throw refusal("lists no ZooKeeper servers, and its Pods do not tell them on port " + clientPort
+            throw refusal("lists no ZooKeeper servers, and its Pods do not report them on port " + clientPort
                     + ". Correct the port with --zookeeper-setting clientPort=PORT, or name each server with"
                     + " --zookeeper-setting server.N=HOST:2888:3888");
         }
