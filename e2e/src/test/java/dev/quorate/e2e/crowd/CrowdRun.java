@@ -75,7 +75,8 @@ public final class CrowdRun {
 
     private Ensemble start(ServerKind kind, Row.Servers servers) throws IOException, InterruptedException {
         int voters = servers == Row.Servers.THREE ? 3 : 1;
-        var options = new Ensemble.Options(voters, 0, servers == Row.Servers.TLS, MAX_REQUEST_BYTES, List.of(), null);
+        var options =
+                new Ensemble.Options(voters, 0, servers == Row.Servers.TLS, MAX_REQUEST_BYTES, List.of(), null, null);
         var ensemble =
                 new Ensemble(new ZooKeeperApiServer(kind), options, network, folder.resolve(kind + "-" + servers));
         ensemble.start();

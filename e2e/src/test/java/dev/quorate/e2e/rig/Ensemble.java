@@ -28,6 +28,7 @@ public final class Ensemble implements AutoCloseable {
      * @param tls between the members, and on a second client port
      * @param settings further lines of zoo.cfg
      * @param slowFsync the compiled {@code slow-fsync.c}, or null for disks that cannot be slowed down
+     * @param compilerOptions an argument file for Quorate's JVMs, or null for the JVM's defaults
      */
     public record Options(
             int voters,
@@ -35,7 +36,8 @@ public final class Ensemble implements AutoCloseable {
             boolean tls,
             int maxRequestBytes,
             List<String> settings,
-            @Nullable Path slowFsync) {}
+            @Nullable Path slowFsync,
+            @Nullable Path compilerOptions) {}
 
     /** Adds a host for each member, and starts no process. */
     public Ensemble(Product product, Options options, Network network, Path folder)

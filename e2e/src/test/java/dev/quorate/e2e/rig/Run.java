@@ -70,13 +70,16 @@ final class Run implements AutoCloseable {
         List<String> settings = scenario.events().stream()
                 .flatMap(event -> event.settings().stream())
                 .toList();
+        // Under a CPU limit, a member starts with flags that leave less of its time to the compilers.
+        boolean hasCpuLimit = scenario.events().stream().anyMatch(MemberEvents.CpuLimit.class::isInstance);
         var options = new Ensemble.Options(
                 scenario.voters(),
                 scenario.observers(),
                 scenario.tls(),
                 DEFAULT_MAX_REQUEST_BYTES,
                 settings,
-                programs.resolve("slow-fsync"));
+                programs.resolve("slow-fsync"),
+                hasCpuLimit ? programs.resolve("compiler.options") : null);
         this.ensemble = new Ensemble(product, options, network, folder);
     }
 

@@ -8,6 +8,7 @@ import dev.quorate.testkit.Jvm;
 import dev.quorate.testkit.RawClient;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -76,6 +77,10 @@ public record ZooKeeperApiServer(String name, ServerKind kind, List<String> clas
                 Files.write(member.folder().resolve("zoo.cfg"), settings(member, ensemble))
                         .toString());
         command.addAll(1, jvmFlags);
+        Path compilerOptions = ensemble.options().compilerOptions();
+        if (kind == ServerKind.QUORATE && compilerOptions != null) {
+            command.add(1, "@" + compilerOptions);
+        }
         return command;
     }
 
