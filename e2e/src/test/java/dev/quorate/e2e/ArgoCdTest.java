@@ -50,7 +50,7 @@ class ArgoCdTest {
         try (var argo = new ArgoCd(node)) {
             argo.commit("quorate", release.resolve("quorate-operator"), operatorValues(SPEC));
             argo.createApplication("quorate", false);
-            awaitReady("zk"); // The CRDs of 0.6.0 are never Synced.
+            awaitReady("zk");
             installEnsembleChart(argo, false);
             String before = memberContainers();
 
