@@ -34,7 +34,10 @@ public final class Main {
                    quorate-server --dev, for one member on 127.0.0.1:2181
                    quorate-server --throwaway, for one member on a free port that keeps no data""";
 
-    /** Acknowledged writes are already durable, so exiting after this limit loses none of them. */
+    /**
+     * Counts from the signal, and a configured drain extends it. Acknowledged writes are already durable, so exiting
+     * after this limit loses none of them.
+     */
     private static final Duration CLOSE_LIMIT = Duration.ofSeconds(10);
 
     private Main() {}
@@ -56,7 +59,8 @@ public final class Main {
             var config = configure(args[0]);
             // Recovery can take long, so handle SIGTERM before it begins. The data on disk is always crash-safe.
             var running = new AtomicReference<@Nullable Server>();
-            Runtime.getRuntime().addShutdownHook(new Thread(() -> shutDown(running), "shutdown"));
+            var closeLimit = CLOSE_LIMIT.plusMillis(config.drainIsSet() ? config.get(Settings.DRAIN_MS) : 0);
+            Runtime.getRuntime().addShutdownHook(new Thread(() -> shutDown(running, closeLimit), "shutdown"));
             var server = start(config, running);
             StartCache.onStarted();
             if (args[0].equals(DEV)) {
@@ -170,13 +174,13 @@ public final class Main {
     }
 
     /** @param running holds null while the data is being opened */
-    private static void shutDown(AtomicReference<@Nullable Server> running) {
+    private static void shutDown(AtomicReference<@Nullable Server> running, Duration limit) {
         try {
             var closing = Thread.ofPlatform().name("closing").daemon().start(() -> close(running));
-            if (!closing.join(CLOSE_LIMIT)) {
+            if (!closing.join(limit)) {
                 log().warn(
                                 "Shutdown did not finish within {} s, probably because the disk is stalled; exiting",
-                                CLOSE_LIMIT.toSeconds());
+                                limit.toSeconds());
             }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();

@@ -238,7 +238,7 @@ public final class Server implements AutoCloseable {
      * @throws UnusableDataDirException if this member must not use the data
      */
     static Server start(Config config, Fatal fatal) throws IOException, BindFailedException {
-        return start(config, NioDisk::new, fatal);
+        return start(config, NioDisk::waitingForLocks, fatal);
     }
 
     /** @param disk creates the disk, given a consumer for the duration of each fsync in nanoseconds */

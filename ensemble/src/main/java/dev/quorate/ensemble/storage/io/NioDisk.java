@@ -18,6 +18,8 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +35,13 @@ public final class NioDisk implements Disk {
     /** A member's group keeps what the umask allows, for backup agents and for a Pod's {@code fsGroup}. */
     private static final String MEMBER_DIR_MODE = "rwxrwx---";
 
+    /** Outlasts the shutdown of a member with the default settings. */
+    private static final int LOCK_WAIT_MS = 10_000;
+
+    private static final int LOCK_POLL_MS = 20;
+
     private final LongConsumer fsyncListener;
+    private final int lockWaitMs;
     private final FileAttribute<?> dirMode;
     private final FileAttribute<?> fileMode;
 
@@ -45,11 +53,12 @@ public final class NioDisk implements Disk {
      * @param fsyncListener receives the duration of each {@link DiskFile#force} in nanoseconds, on the calling thread
      */
     public NioDisk(LongConsumer fsyncListener) {
-        this(fsyncListener, MEMBER_DIR_MODE);
+        this(fsyncListener, MEMBER_DIR_MODE, 0);
     }
 
-    private NioDisk(LongConsumer fsyncListener, String dirMode) {
+    private NioDisk(LongConsumer fsyncListener, String dirMode, int lockWaitMs) {
         this.fsyncListener = fsyncListener;
+        this.lockWaitMs = lockWaitMs;
         this.dirMode = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(dirMode));
         this.fileMode =
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(dirMode.replace('x', '-')));
@@ -57,7 +66,12 @@ public final class NioDisk implements Disk {
 
     /** Returns a disk whose new files and directories only their owner can use. */
     public static NioDisk ownerOnly() {
-        return new NioDisk(ns -> {}, "rwx------");
+        return new NioDisk(ns -> {}, "rwx------", 0);
+    }
+
+    /** Returns a disk whose {@link #lock} gives another process the time to shut down. */
+    public static NioDisk waitingForLocks(LongConsumer fsyncListener) {
+        return new NioDisk(fsyncListener, MEMBER_DIR_MODE, LOCK_WAIT_MS);
     }
 
     @Override
@@ -161,7 +175,7 @@ public final class NioDisk implements Disk {
         FileChannel channel =
                 FileChannel.open(Path.of(path), Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE), fileMode);
         try {
-            if (channel.tryLock() != null) {
+            if (channel.tryLock() != null || awaitLock(channel, path)) {
                 return channel;
             }
         } catch (OverlappingFileLockException e) {
@@ -169,6 +183,20 @@ public final class NioDisk implements Disk {
         }
         channel.close();
         return null;
+    }
+
+    private boolean awaitLock(FileChannel channel, String path) throws IOException {
+        if (lockWaitMs > 0) {
+            LOG.info("Waiting up to {} ms for another process to release {}", lockWaitMs, path);
+        }
+        long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(lockWaitMs);
+        while (System.nanoTime() - endNs < 0) {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(LOCK_POLL_MS));
+            if (channel.tryLock() != null) {
+                return true;
+            }
+        }
+        return false;
     }
 
     record NioFile(FileChannel channel, LongConsumer fsyncListener) implements DiskFile {
