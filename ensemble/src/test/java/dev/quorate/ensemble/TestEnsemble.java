@@ -35,7 +35,7 @@ public final class TestEnsemble extends InProcessMembers<RunningMember> {
     @Override
     protected RunningMember launch(Path file, Map<String, String> environment) throws Exception {
         if (hasDefaultDrain) {
-            Files.writeString(file, Files.readString(file).replace("quorate.drainMs=0", ""));
+            Files.writeString(file, Files.readString(file).replaceAll("quorate.drainMs=\\d+", ""));
         }
         Config config = Config.load(file, environment, "127.0.0.1");
         return launch(

@@ -2,8 +2,9 @@ package dev.quorate.ensemble.lifecycle;
 
 import dev.quorate.ensemble.admin.MemberView;
 import dev.quorate.ensemble.member.Member;
+import dev.quorate.ensemble.member.client.ShutdownOrder;
 import dev.quorate.ensemble.net.client.ClientServer;
-import dev.quorate.ensemble.zab.PeerView;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -16,8 +17,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Prepares a member to exit without disturbing the ensemble. The member hands leadership over, and then keeps serving
- * its clients while load balancers notice that it is no longer ready. If many remain, it disconnects them gradually.
- * Every wait has a time limit.
+ * its clients while load balancers notice that it is no longer ready. If many TLS clients remain, it disconnects them
+ * gradually. It accepts and serves clients throughout, and every wait has a time limit.
  */
 public final class GracefulShutdown {
     private static final Logger LOG = LoggerFactory.getLogger(GracefulShutdown.class);
@@ -25,7 +26,7 @@ public final class GracefulShutdown {
     private static final int LOOP_LIMIT_MS = 300;
     private static final int POLL_MS = 5;
 
-    /** The other members can take this many clients at once. Each further one adds {@link #MS_PER_CLIENT}. */
+    /** The other members can take this many TLS clients at once. Each further one adds {@link #MS_PER_CLIENT}. */
     private static final int FEW_CLIENTS = 50;
 
     private static final int MS_PER_CLIENT = 50;
@@ -34,17 +35,11 @@ public final class GracefulShutdown {
     /** Counts from the signal. Docker kills the process after 10 s. */
     private static final int LAST_DISCONNECT_MS = 7_400;
 
-    /** Under a CPU limit, the hand-over can outlast the drain. A longer time without a quorum ends the pacing. */
-    private static final int ELECTION_LIMIT_MS = 2_000;
-
     private final Executor loop;
     private final Supplier<MemberView> observe;
     private final Member member;
     private final ClientServer clients;
     private final long startNs = System.nanoTime();
-
-    /** Until when the member counts as part of an ensemble that can take its clients. The loop writes this. */
-    private volatile long hasPeersUntilMs;
 
     /**
      * @param loop runs tasks on the thread that owns the member
@@ -61,14 +56,14 @@ public final class GracefulShutdown {
      * Blocks until the member has given up leadership and its clients have left or {@code drainMs} have passed. Must
      * not be called on the loop.
      *
-     * @param mayPace whether to disconnect a crowd of clients gradually after that
+     * @param mayPace whether to disconnect a crowd of TLS clients gradually after that
      */
     public void run(int drainMs, boolean mayPace) throws InterruptedException {
         handOver();
         await(observed -> observed.traffic().connections() == 0, drainMs);
-        if (mayPace && clients.traffic().connections() > FEW_CLIENTS && hasPeers()) {
+        if (mayPace && clients.traffic().tlsSessions() > FEW_CLIENTS && othersKeepQuorum()) {
             disconnectGradually();
-            if (hasPeers()) {
+            if (othersKeepQuorum()) {
                 handOver(); // it may have been elected meanwhile
             }
         }
@@ -76,49 +71,37 @@ public final class GracefulShutdown {
     }
 
     private void handOver() throws InterruptedException {
-        loop.execute(() -> {
-            checkPeers();
-            member.handOverForShutdown();
-        });
+        loop.execute(member::handOverForShutdown);
         await(GracefulShutdown::isHandOverDone, HAND_OVER_LIMIT_MS);
         // If the successor shuts down too, it could hand leadership back. A follower that is asked to hand over
         // declines to become leader.
-        loop.execute(() -> {
-            checkPeers();
-            member.handOver("about to exit");
-        });
+        loop.execute(() -> member.handOver("about to exit"));
     }
 
     /** All at once, the clients would queue for TLS handshakes on the other members, time out, and try again. */
     private void disconnectGradually() throws InterruptedException {
-        clients.stopAccepting();
-        int crowd = clients.traffic().connections();
+        int crowd = clients.traffic().tlsSessions();
         long durationMs = Math.min((long) (crowd - FEW_CLIENTS) * MS_PER_CLIENT, LAST_DISCONNECT_MS - elapsedMs());
         long endMs = elapsedMs() + durationMs;
-        LOG.info("Disconnecting {} clients over {} ms", crowd, durationMs);
-        for (long leftMs = durationMs; leftMs > 0; leftMs = endMs - elapsedMs()) {
-            if (!hasPeers() || clients.traffic().connections() == 0) {
+        ShutdownOrder order = ask(member::shutdownOrder, durationMs).orElse(null);
+        if (order == null) {
+            return;
+        }
+        LOG.info("Disconnecting {} TLS clients over {} ms", crowd, durationMs);
+        for (long leftMs = endMs - elapsedMs(); leftMs > 0; leftMs = endMs - elapsedMs()) {
+            int roundsLeft = (int) Math.ceilDiv(leftMs, ROUND_MS);
+            if (!ask(() -> member.othersKeepQuorum() && order.disconnectDue(roundsLeft), leftMs)
+                    .orElse(false)) {
                 return;
             }
-            int roundsLeft = (int) Math.ceilDiv(leftMs, ROUND_MS);
-            loop.execute(() -> {
-                checkPeers();
-                member.disconnectForShutdown(roundsLeft);
-            });
             Thread.sleep(Math.min(leftMs, ROUND_MS));
         }
     }
 
-    private void checkPeers() {
-        PeerView peer = member.view();
-        if (peer.inSync()
-                && (peer.isSyncedLearner() || peer.configuration().voters().size() > 1)) {
-            hasPeersUntilMs = elapsedMs() + HAND_OVER_LIMIT_MS + ELECTION_LIMIT_MS;
-        }
-    }
-
-    private boolean hasPeers() {
-        return elapsedMs() < hasPeersUntilMs;
+    /** Without such a quorum the clients have nowhere to go, and are back soonest if this member restarts at once. */
+    private boolean othersKeepQuorum() throws InterruptedException {
+        return ask(member::othersKeepQuorum, Math.max(LOOP_LIMIT_MS, LAST_DISCONNECT_MS - elapsedMs()))
+                .orElse(false);
     }
 
     private long elapsedMs() {
@@ -137,19 +120,28 @@ public final class GracefulShutdown {
     }
 
     private void await(Predicate<MemberView> condition, int limitMs) throws InterruptedException {
-        long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(limitMs);
-        while (System.nanoTime() < deadlineNs) {
-            var observed = new CompletableFuture<MemberView>();
-            loop.execute(() -> observed.complete(observe.get()));
-            try {
-                if (condition.test(observed.get(LOOP_LIMIT_MS, TimeUnit.MILLISECONDS))) {
-                    return;
-                }
-            } catch (ExecutionException | TimeoutException unresponsive) {
+        long endMs = elapsedMs() + limitMs;
+        while (elapsedMs() < endMs) {
+            Optional<MemberView> observed = ask(observe, LOOP_LIMIT_MS);
+            if (observed.isEmpty()) {
                 LOG.warn("The loop did not respond within {} ms; continuing the shutdown", LOOP_LIMIT_MS);
                 return;
             }
+            if (condition.test(observed.get())) {
+                return;
+            }
             Thread.sleep(POLL_MS);
+        }
+    }
+
+    /** Runs the task on the loop. Returns empty if it has not finished within the limit. */
+    private <T> Optional<T> ask(Supplier<T> task, long limitMs) throws InterruptedException {
+        var answer = new CompletableFuture<T>();
+        loop.execute(() -> answer.complete(task.get()));
+        try {
+            return Optional.of(answer.get(limitMs, TimeUnit.MILLISECONDS));
+        } catch (ExecutionException | TimeoutException unresponsive) {
+            return Optional.empty();
         }
     }
 }

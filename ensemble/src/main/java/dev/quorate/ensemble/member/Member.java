@@ -3,6 +3,7 @@ package dev.quorate.ensemble.member;
 import dev.quorate.ensemble.member.catchup.CatchUpLog;
 import dev.quorate.ensemble.member.catchup.CatchUpSender;
 import dev.quorate.ensemble.member.client.ClientTable;
+import dev.quorate.ensemble.member.client.ShutdownOrder;
 import dev.quorate.ensemble.member.client.TenantStatus;
 import dev.quorate.ensemble.member.client.diagnostics.RequestSampler;
 import dev.quorate.ensemble.member.client.order.SyncRequests;
@@ -243,9 +244,16 @@ public final class Member implements Loop.Handler {
         return clients.rebalance(targetConnections);
     }
 
-    /** Closes the client connections that are due in one round of a shutdown. */
-    public void disconnectForShutdown(int roundsLeft) {
-        clients.disconnectForShutdown(roundsLeft);
+    /** Returns the order in which a shutdown closes the TLS connections that are open now. */
+    public ShutdownOrder shutdownOrder() {
+        return clients.shutdownOrder();
+    }
+
+    /** Returns whether the other voters that are linked to this member, and are not shutting down, form a quorum. */
+    public boolean othersKeepQuorum() {
+        return driver.view()
+                .configuration()
+                .isQuorum((voter, _) -> health.exchange().isStaying(voter));
     }
 
     /** Returns why the requests of a session wait on the loop. */

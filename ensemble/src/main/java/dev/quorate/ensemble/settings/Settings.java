@@ -178,7 +178,7 @@ public final class Settings {
             integer(0, 600_000, "ms"),
             "500",
             "How long a member keeps serving its clients after SIGTERM. If unset, it serves for 500 ms, and then "
-                    + "disconnects many clients [gradually](#shutdown).");
+                    + "disconnects many TLS clients [gradually](#shutdown).");
     public static final Setting<String> ZONE = optional(
             "quorate.zone",
             new SettingType<>(

@@ -525,9 +525,9 @@ public final class ClientTable implements ClientListener {
         return selected.size();
     }
 
-    /** Closes the connections that are {@linkplain ShutdownOrder#due due}. Their sessions stay open. */
-    public void disconnectForShutdown(int roundsLeft) {
-        ShutdownOrder.due(byConnection.values(), roundsLeft).forEach(this::close);
+    /** Returns the order in which a shutdown closes the TLS connections that are open now. */
+    public ShutdownOrder shutdownOrder() {
+        return new ShutdownOrder(byConnection.values(), this::close);
     }
 
     /**

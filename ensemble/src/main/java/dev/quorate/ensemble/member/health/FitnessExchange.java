@@ -75,6 +75,11 @@ public final class FitnessExchange {
         }
     }
 
+    /** Returns whether a peer is linked, and has not announced the worst fitness, as one that shuts down does. */
+    public boolean isStaying(int peer) {
+        return peers.containsKey(peer) && handicapOf(peer) < Fitness.WORST.handicap();
+    }
+
     int handicapOf(int peer) {
         Linked linked = peers.get(peer);
         return linked == null ? 0 : linked.handicap();

@@ -13,6 +13,10 @@ public interface ClientConnection {
     /** Returns the client's address without the port, in the form used by {@code ip} ACLs. */
     String remoteAddress();
 
+    default boolean usesTls() {
+        return false;
+    }
+
     /** Returns the client's verified certificate, followed by its issuers. Empty if the client presented none. */
     default List<X509Certificate> certificateChain() {
         return List.of();

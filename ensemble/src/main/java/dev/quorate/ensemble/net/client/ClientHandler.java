@@ -304,7 +304,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
         flow.onConnectRequest();
         withReadOnly = request.hasReadOnly();
         connection.setAcceptsReadOnly(request.readOnly());
-        connection.setCertificateChain(PortTls.certificateChain(channel));
+        connection.setTls(PortTls.isEncrypted(channel), PortTls.certificateChain(channel));
         knownToLoop = true;
         server.loop()
                 .execute(() -> server.clients()

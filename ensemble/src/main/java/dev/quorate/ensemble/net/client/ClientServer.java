@@ -229,15 +229,10 @@ public final class ClientServer implements AutoCloseable {
         return (int) admission.usage().requests();
     }
 
-    /** Stops accepting connections. Open connections stay open. */
-    public void stopAccepting() {
-        port.close();
-        securePort.close();
-    }
-
     @Override
     public void close() {
-        stopAccepting();
+        port.close();
+        securePort.close();
         socketMemory.close();
     }
 

@@ -32,6 +32,7 @@ final class LoopConnection implements ClientConnection {
     private volatile String tenant = RefusalCounts.NO_TENANT;
     private volatile boolean acceptsReadOnly;
     private volatile boolean allowsLargeMultiReads;
+    private volatile boolean usesTls;
     private volatile List<X509Certificate> certificateChain = List.of();
 
     LoopConnection(Consumer<Outgoing.Batch> handler, ConnectionFlow flow, int smallBytes, String remoteAddress) {
@@ -47,12 +48,18 @@ final class LoopConnection implements ClientConnection {
     }
 
     @Override
+    public boolean usesTls() {
+        return usesTls;
+    }
+
+    @Override
     public List<X509Certificate> certificateChain() {
         return certificateChain;
     }
 
     /** Runs on the channel's thread, before the loop learns of the connection. */
-    void setCertificateChain(List<X509Certificate> chain) {
+    void setTls(boolean usesTls, List<X509Certificate> chain) {
+        this.usesTls = usesTls;
         certificateChain = chain;
     }
 

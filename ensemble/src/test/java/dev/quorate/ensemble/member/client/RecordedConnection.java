@@ -19,6 +19,7 @@ public final class RecordedConnection implements ClientConnection {
     public boolean closed;
     boolean acceptsReadOnly;
     boolean readOnly;
+    boolean usesTls;
     boolean full;
     boolean memberFull;
     boolean leavesReserve;
@@ -38,6 +39,11 @@ public final class RecordedConnection implements ClientConnection {
     @Override
     public String remoteAddress() {
         return address;
+    }
+
+    @Override
+    public boolean usesTls() {
+        return usesTls;
     }
 
     @Override
