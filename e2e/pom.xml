@@ -163,8 +163,8 @@
     <profile>
       <id>ci</id>
       <properties>
-        <!-- CI runs the life cycle on Kubernetes instead. -->
-        <e2e.tier>!lifecycle</e2e.tier>
+        <!-- CI runs the life cycle on Kubernetes instead, and the routines in a phase of their own. -->
+        <e2e.tier>!lifecycle &amp; !routines</e2e.tier>
       </properties>
     </profile>
     <profile>

@@ -17,7 +17,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        phase: [lint, site, modules, e2e, kubernetes]
+        phase: [lint, site, modules, e2e, routines, kubernetes]
     steps:
       - uses: actions/checkout@v5
         with:

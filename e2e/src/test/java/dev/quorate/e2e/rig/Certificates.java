@@ -3,23 +3,21 @@ package dev.quorate.e2e.rig;
 import dev.quorate.testkit.Credential;
 import dev.quorate.testkit.TestCa;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
+import org.apache.zookeeper.client.ZKClientConfig;
 
 /** One certificate that all members and clients present, in the forms that they need. */
-final class Certificates {
+public final class Certificates {
     private static final String PASSWORD = "secret";
 
     private final Path folder;
     private final SSLContext context;
 
-    Certificates(Path folder, List<Member> members) {
-        String[] names = Stream.concat(
-                        Stream.of("localhost"),
-                        members.stream().map(member -> member.host().address()))
-                .toArray(String[]::new);
+    /** @param hosts the members' addresses */
+    public Certificates(Path folder, Stream<String> hosts) {
+        String[] names = Stream.concat(Stream.of("localhost"), hosts).toArray(String[]::new);
         Credential credential = new TestCa("ca").issue("CN=rig", names);
         this.folder = credential.writePem(folder);
         this.context = credential.context();
@@ -29,16 +27,25 @@ final class Certificates {
     }
 
     /** Holds {@code tls.crt}, {@code tls.key} and {@code ca.crt}. */
-    Path folder() {
+    public Path folder() {
         return folder;
     }
 
-    SSLContext context() {
+    public SSLContext context() {
         return context;
     }
 
+    /** Returns the settings with which ZooKeeper's Java client uses TLS. */
+    public ZKClientConfig clientConfig() {
+        var config = new ZKClientConfig();
+        config.setProperty("zookeeper.client.secure", "true");
+        config.setProperty("zookeeper.clientCnxnSocket", "org.apache.zookeeper.ClientCnxnSocketNetty");
+        stores().forEach((key, value) -> config.setProperty("zookeeper.ssl." + key, value));
+        return config;
+    }
+
     /** Returns ZooKeeper's settings for the stores, without their prefix. */
-    Map<String, String> stores() {
+    public Map<String, String> stores() {
         return Map.ofEntries(
                 Map.entry("keyStore.location", folder.resolve("keys.jks").toString()),
                 Map.entry("keyStore.password", PASSWORD),

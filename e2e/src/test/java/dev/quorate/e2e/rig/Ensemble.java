@@ -47,7 +47,11 @@ public final class Ensemble implements AutoCloseable {
         for (int id = 1; id <= options.voters() + options.observers(); id++) {
             members.add(new Member(this, id, network.addHost(), folder.resolve(Integer.toString(id))));
         }
-        certificates = options.tls() ? new Certificates(folder.resolve("tls"), members) : null;
+        certificates = options.tls()
+                ? new Certificates(
+                        folder.resolve("tls"),
+                        members.stream().map(member -> member.host().address()))
+                : null;
     }
 
     /** Returns when all members serve. */
@@ -72,13 +76,7 @@ public final class Ensemble implements AutoCloseable {
 
     /** Returns the settings for Java's client, which select TLS if the ensemble has it. */
     public ZKClientConfig clientConfig() {
-        var config = new ZKClientConfig();
-        if (certificates != null) {
-            config.setProperty("zookeeper.client.secure", "true");
-            config.setProperty("zookeeper.clientCnxnSocket", "org.apache.zookeeper.ClientCnxnSocketNetty");
-            certificates.stores().forEach((key, value) -> config.setProperty("zookeeper.ssl." + key, value));
-        }
-        return config;
+        return certificates == null ? new ZKClientConfig() : certificates.clientConfig();
     }
 
     public Product product() {

@@ -12,13 +12,15 @@ import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.client.HostProvider;
+import org.apache.zookeeper.client.ZKClientConfig;
 
 /** ZooKeeper's own client, in this process. */
-final class JavaClient implements Client {
+public final class JavaClient implements Client {
     private final ZooKeeper client;
 
-    JavaClient(Ensemble ensemble, List<Member> members, int timeoutSeconds, Listener listener) throws IOException {
-        boolean tls = ensemble.options().tls();
+    /** @param members in the order in which the client tries them */
+    public JavaClient(List<InetSocketAddress> members, ZKClientConfig config, int timeoutSeconds, Listener listener)
+            throws IOException {
         Watcher states = event -> {
             switch (event.getState()) {
                 case Disconnected -> listener.disconnected();
@@ -26,15 +28,9 @@ final class JavaClient implements Client {
                 default -> {}
             }
         };
-        var hosts = new OrderedHosts(
-                members.stream().map(member -> member.address(tls)).toList());
-        client = new ZooKeeper(
-                members.getFirst().connectString(tls),
-                timeoutSeconds * 1_000,
-                states,
-                false,
-                hosts,
-                ensemble.clientConfig());
+        String first =
+                members.getFirst().getHostString() + ":" + members.getFirst().getPort();
+        client = new ZooKeeper(first, timeoutSeconds * 1_000, states, false, new OrderedHosts(members), config);
     }
 
     @Override

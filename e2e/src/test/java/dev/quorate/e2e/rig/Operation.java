@@ -1,7 +1,7 @@
 package dev.quorate.e2e.rig;
 
 /** The requests of the rig's clients. */
-enum Operation {
+public enum Operation {
     READ,
     WRITE,
     /** Creates a sequential znode. */

@@ -7,11 +7,10 @@ import dev.quorate.e2e.rig.net.Libc;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A library of another language, in one of the programs in {@code src/test/rig}.
@@ -20,33 +19,25 @@ import java.util.stream.Collectors;
  * certificates. It starts a request for each line {@code ID OPERATION PATH BYTES} of its input. It prints the lines
  * {@code ok ID}, {@code error ID TEXT}, {@code disconnected} and {@code expired}.
  */
-final class ProgramClient implements Client {
+public final class ProgramClient implements Client {
     private final Process process;
     private final PrintWriter requests;
     private final Map<String, CompletableFuture<Boolean>> pending = new ConcurrentHashMap<>();
     private int lastId;
 
-    ProgramClient(Run run, Library library, List<Member> members, int timeoutSeconds, Listener listener)
+    /** Starts the program. Another thread must then call {@link #readUntilExit}. */
+    public ProgramClient(ProcessBuilder program, String hosts, int timeoutSeconds, @Nullable Certificates tls)
             throws IOException {
-        String name = library.name().toLowerCase(Locale.ROOT) + "-client";
-        Certificates tls = library.usesOnePlainPort() ? null : run.ensemble().certificates();
-        String hosts = members.stream()
-                .limit(library.usesOnePlainPort() ? 1 : members.size())
-                .map(member -> member.connectString(tls != null))
-                .collect(Collectors.joining(","));
-        var command =
-                new ProcessBuilder(run.programs().resolve(name).toString(), hosts, Integer.toString(timeoutSeconds));
+        program.command().addAll(List.of(hosts, Integer.toString(timeoutSeconds)));
         if (tls != null) {
-            command.command().add(tls.folder().toString());
+            program.command().add(tls.folder().toString());
         }
-        process = command.redirectError(ProcessBuilder.Redirect.appendTo(
-                        run.folder().resolve(name + ".log").toFile()))
-                .start();
+        process = program.start();
         requests = new PrintWriter(process.outputWriter(UTF_8), true);
-        run.inBackground(() -> {
-            process.inputReader(UTF_8).lines().forEach(line -> onLine(line, listener));
-            throw new IOException(name + " has exited");
-        });
+    }
+
+    public void readUntilExit(Listener listener) {
+        process.inputReader(UTF_8).lines().forEach(line -> onLine(line, listener));
     }
 
     private void onLine(String line, Listener listener) {
