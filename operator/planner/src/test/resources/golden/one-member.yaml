@@ -286,7 +286,7 @@ metadata:
       :{\"note\":\"b\"},\"tolerations\":[{\"key\":\"dedicated\",\"operator\":\"Exists\"\
       }],\"nodeSelector\":{\"disk\":\"ssd\"},\"topologySpreadConstraints\":[],\"priorityClassName\"\
       :\"high\",\"imagePullPolicy\":\"Always\",\"securityContext\":{}}}"
-    quorate.dev/template-revision: "11"
+    quorate.dev/template-revision: "12"
   labels:
     app.kubernetes.io/component: "member"
     app.kubernetes.io/instance: "zk"
@@ -330,6 +330,10 @@ spec:
           optional: false
     image: "quorate/ensemble:0.1.0"
     imagePullPolicy: "Always"
+    lifecycle:
+      preStop:
+        sleep:
+          seconds: 15
     livenessProbe:
       failureThreshold: 6
       httpGet:
@@ -394,7 +398,7 @@ spec:
   securityContext: {}
   serviceAccountName: "zk-members"
   subdomain: "zk-members"
-  terminationGracePeriodSeconds: 30
+  terminationGracePeriodSeconds: 45
   tolerations:
   - key: "dedicated"
     operator: "Exists"

@@ -274,7 +274,7 @@ metadata:
     quorate.dev/founded: "true"
     quorate.dev/input-hash: "f71f66f11a"
     quorate.dev/inputs: "{\"image\":\"quorate/ensemble:0.1.0\"}"
-    quorate.dev/template-revision: "11"
+    quorate.dev/template-revision: "12"
   labels:
     app.kubernetes.io/component: "member"
     app.kubernetes.io/instance: "zk"
@@ -336,6 +336,10 @@ spec:
           optional: false
     image: "quorate/ensemble:0.1.0"
     imagePullPolicy: "IfNotPresent"
+    lifecycle:
+      preStop:
+        sleep:
+          seconds: 15
     livenessProbe:
       failureThreshold: 6
       httpGet:
@@ -404,7 +408,7 @@ spec:
       type: "RuntimeDefault"
   serviceAccountName: "zk-members"
   subdomain: "zk-members"
-  terminationGracePeriodSeconds: 30
+  terminationGracePeriodSeconds: 45
   volumes:
   - name: "data"
     persistentVolumeClaim:

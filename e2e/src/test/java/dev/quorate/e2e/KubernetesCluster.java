@@ -450,6 +450,7 @@ final class KubernetesCluster implements Cluster {
                     .call()) {
                 uninstall(release.getName());
             }
+            client.pods().inNamespace(namespace).withGracePeriod(0).delete(); // Skips the members' preStop sleep.
             own.delete();
             own.waitUntilCondition(Objects::isNull, LIMIT.toSeconds(), TimeUnit.SECONDS);
         }

@@ -72,7 +72,7 @@ class QuorumLossTest {
 
     private static void lose(Cluster cluster, int id) {
         cluster.pvc("data-zk-" + id).delete();
-        cluster.pod("zk-" + id).delete();
+        cluster.pod("zk-" + id).withGracePeriod(1).delete(); // While it serves, it could be replaced.
     }
 
     static EnsembleStatus awaitStatus(Cluster cluster, Predicate<EnsembleStatus> reached) {

@@ -207,7 +207,7 @@ class DisturbancesUnderLoadTest extends UnderLoadTestBase {
         String lost = ensemble.pods().getLast().getMetadata().getName();
         ensemble.scenario("a volume lost, its member replaced automatically", () -> {
             cluster.pvc("data-" + lost).delete();
-            ensemble.pod(lost).delete();
+            ensemble.pod(lost).withGracePeriod(1).delete(); // While it serves, it could be replaced.
             ensemble.awaitStatus(status ->
                     status.members().stream().noneMatch(member -> member.pod().equals(lost)));
             ensemble.awaitSettled(3);

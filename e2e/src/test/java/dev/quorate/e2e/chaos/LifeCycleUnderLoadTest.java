@@ -164,7 +164,7 @@ class LifeCycleUnderLoadTest extends UnderLoadTestBase {
         String id = lost.substring(lost.lastIndexOf('-') + 1);
         ensemble.scenario("a volume lost, its member replaced", () -> {
             cluster.pvc("data-" + lost).delete();
-            ensemble.pod(lost).delete();
+            ensemble.pod(lost).withGracePeriod(1).delete(); // While it serves, it could be replaced.
             ensemble.awaitStatus(status -> Conditions.is(status, "Degraded", Condition.Status.True, "ClaimLost"));
             ensemble.resource()
                     .patch(

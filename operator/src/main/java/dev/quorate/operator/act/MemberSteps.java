@@ -78,6 +78,7 @@ final class MemberSteps {
                 throw new StaleViewException("PVC " + name + " has changed");
             }
         }
+        requirePods(names, step.counted());
         commands.change(step, names);
         return true;
     }
@@ -328,6 +329,7 @@ final class MemberSteps {
     /** Deletion bypasses the disruption budget, so the other members must confirm that they are in sync. */
     boolean restart(Step.RestartUnready step, ResourceNames names) {
         Pod pod = requireUnreadyPod(step.pod(), step.uid(), step.next(), names);
+        requirePods(names, step.others());
         commands.checkInSync(step.others());
         delete(pod);
         return true;
@@ -363,6 +365,11 @@ final class MemberSteps {
         }
         step.uidsByPod().forEach((pod, uid) -> delete(requirePod(names, pod, uid)));
         return true;
+    }
+
+    /** A member whose Pod is terminating still reports that it is in sync. */
+    private void requirePods(ResourceNames names, List<Contact> members) {
+        members.forEach(member -> requirePod(names, names.pod(member.id()), member.podUid()));
     }
 
     private Pod requirePod(ResourceNames names, String name, String uid) {

@@ -14,6 +14,7 @@ import dev.quorate.operator.desired.meta.ResourceNames;
 import dev.quorate.operator.desired.pod.PodApi;
 import dev.quorate.operator.desired.pod.PodNamespace;
 import dev.quorate.operator.desired.pod.PodRuntime;
+import dev.quorate.operator.desired.pod.PodTermination;
 import dev.quorate.operator.desired.pod.SecurityContexts;
 import dev.quorate.operator.desired.storage.LogVolumes;
 import io.fabric8.kubernetes.api.model.Affinity;
@@ -56,14 +57,11 @@ import org.jspecify.annotations.Nullable;
 /** Builds the Pod of one member. */
 public final class Pods {
     /** Incremented when the operator's part of the template changes. A member gets it when its Pod is next created. */
-    static final int TEMPLATE_REVISION = 11;
+    static final int TEMPLATE_REVISION = 12;
 
     static final String CONTAINER = EnsembleNames.MEMBER_CONTAINER;
 
     private static final String PVC_UID = "QUORATE_CLAIM_UID";
-
-    /** Covers the leadership hand-over (1 s), draining clients (5 s) and a slow final fsync. */
-    private static final long TERMINATION_GRACE_SECONDS = 30;
 
     /** One hour, so that a member is not killed while it replays a long log. */
     private static final int STARTUP_PROBES = 3600;
@@ -111,7 +109,7 @@ public final class Pods {
                         Objects.requireNonNullElse(template.serviceAccountName(), names.serviceAccount()))
                 .withAutomountServiceAccountToken(Boolean.TRUE.equals(template.automountServiceAccountToken()))
                 .withEnableServiceLinks(false)
-                .withTerminationGracePeriodSeconds(TERMINATION_GRACE_SECONDS)
+                .withTerminationGracePeriodSeconds(PodTermination.of(spec).graceSeconds())
                 .withSecurityContext(SecurityContexts.ofPod(template))
                 .withRuntimeClassName(runtime.runtimeClassName())
                 .withSchedulerName(runtime.schedulerName())
@@ -243,6 +241,7 @@ public final class Pods {
                 .withVolumeMounts(mounts(configKey(desired, id)))
                 .addAllToVolumeMounts(parts.mounts)
                 .addAllToVolumeMounts(PodApi.readAll(template.volumeMounts(), VolumeMount.class))
+                .withLifecycle(PodTermination.of(desired.spec()).lifecycle())
                 .withStartupProbe(probe("/livez", 1, 2, STARTUP_PROBES))
                 .withLivenessProbe(probe("/livez", 10, 5, 6))
                 .withReadinessProbe(probe("/readyz", 1, 1, 3))

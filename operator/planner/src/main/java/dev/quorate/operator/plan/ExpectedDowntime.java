@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * make the ensemble Degraded. Every case has a time limit, so that a member that hangs is still reported.
  */
 final class ExpectedDowntime {
-    /** Twice the grace period of a member's Pod. */
+    /** Twice the time that a member's Pod has to stop once it no longer serves. */
     static final long STOP_MS = 60_000;
 
     /** How long a starting member may report that it is excluded from the quorum. */

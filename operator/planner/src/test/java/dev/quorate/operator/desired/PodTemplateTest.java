@@ -188,4 +188,12 @@ class PodTemplateTest {
                         .getSpec())
                 .isEqualTo(pod("").getSpec());
     }
+
+    @ParameterizedTest
+    @CsvSource({"0, 30", "500, 31", "12000, 42", "600000, 630"})
+    void drainReplacesTheSleepAndExtendsTheGracePeriod(String drainMs, long graceSeconds) {
+        Pod pod = pod("config: {quorate.drainMs: '" + drainMs + "'}");
+        assertThat(pod.getSpec().getContainers().getFirst().getLifecycle()).isNull();
+        assertThat(pod.getSpec().getTerminationGracePeriodSeconds()).isEqualTo(graceSeconds);
+    }
 }

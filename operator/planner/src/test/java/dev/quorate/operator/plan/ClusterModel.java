@@ -54,6 +54,9 @@ final class ClusterModel {
 
         boolean terminal;
         boolean terminating;
+        /** When a deleted Pod on a healthy node is gone. */
+        long goneAtMs = Long.MAX_VALUE;
+
         long unreadySinceMs;
         long createdAtMs;
 
@@ -145,6 +148,9 @@ final class ClusterModel {
     /** The members whose trees differ from the majority's. */
     final Set<Integer> differing = new TreeSet<>();
 
+    /** How long a running member keeps serving after its Pod's deletion. */
+    long preStopMs;
+
     boolean treeFull;
 
     /** The size of the tree as a share of its limit. */
@@ -171,6 +177,12 @@ final class ClusterModel {
      */
     void settle() {
         nowMs += 1000;
+        List.copyOf(pods.entrySet()).stream()
+                .filter(pod -> pod.getValue().goneAtMs <= nowMs)
+                .filter(pod -> !downNodes.contains(pod.getValue().node))
+                .map(Map.Entry::getKey)
+                .toList()
+                .forEach(this::podDeleted);
         collectGarbage();
         removeUnusedPvcs();
         pods.forEach((id, member) -> {
@@ -372,6 +384,16 @@ final class ClusterModel {
         return !voters.isEmpty() && upOf(voters) > voters.size() / 2;
     }
 
+    boolean isTerminating(int id) {
+        Member member = pods.get(id);
+        return member != null && member.terminating;
+    }
+
+    /** Whether a quorum is left once the terminating Pods are gone. */
+    boolean quorumStays() {
+        return upOf(voters.stream().filter(id -> !isTerminating(id)).toList()) > voters.size() / 2;
+    }
+
     long upOf(Collection<Integer> ids) {
         return ids.stream()
                 .filter(id -> runs(id)
@@ -407,7 +429,7 @@ final class ClusterModel {
 
     /** Evicts as many voters as the PodDisruptionBudget allows. */
     void drain() {
-        boolean counted = quorumRuns()
+        boolean counted = quorumStays()
                 && voters.stream()
                         .filter(id -> pods.containsKey(id))
                         .allMatch(id -> "true".equals(Objects.requireNonNull(pods.get(id)).voterLabel));
@@ -424,11 +446,11 @@ final class ClusterModel {
                 + objects.get("PodDisruptionBudget/zk-members");
         while (any) {
             any = List.copyOf(pods.keySet()).stream()
-                    .filter(id -> voters.contains(id) && runs(id) && evict(id))
+                    .filter(id -> voters.contains(id) && runs(id) && !isTerminating(id) && evict(id))
                     .findFirst()
                     .isPresent();
         }
-        check(quorumRuns(), "The budget allowed a drain to break the quorum: " + before);
+        check(quorumStays(), "The budget allowed a drain to break the quorum: " + before);
     }
 
     /** Returns false if the PodDisruptionBudget refuses the eviction. */
@@ -438,6 +460,7 @@ final class ClusterModel {
                 && "true".equals(Objects.requireNonNull(pods.get(id)).voterLabel)) {
             long healthy = pods.entrySet().stream()
                     .filter(pod -> "true".equals(pod.getValue().voterLabel) && isReady(pod.getKey()))
+                    .filter(pod -> !pod.getValue().terminating)
                     .count();
             if (healthy - (isReady(id) ? 1 : 0)
                     < limits.getSpec().getMinAvailable().getIntVal()) {
@@ -453,6 +476,9 @@ final class ClusterModel {
         Member member = pods.get(id);
         if (member != null && member.node != null && !member.terminal && downNodes.contains(member.node)) {
             member.terminating = true;
+        } else if (member != null && preStopMs > 0 && runs(id)) {
+            member.terminating = true;
+            member.goneAtMs = Math.min(member.goneAtMs, nowMs + preStopMs);
         } else {
             podDeleted(id);
         }
@@ -473,7 +499,7 @@ final class ClusterModel {
     void nodesReturn() {
         downNodes.clear();
         goneNodes.clear();
-        pods.values().removeIf(member -> member.terminating);
+        pods.values().removeIf(member -> member.terminating && member.goneAtMs == Long.MAX_VALUE);
         // A kubelet that comes back kills the processes that belong to no Pod.
         pvcs.forEach((id, pvc) -> {
             if (!runs(id)) {

@@ -82,6 +82,8 @@ final class ModelActuator {
         boolean sameEnsemble = decidedFor.equals(cluster.owner);
         Set<Integer> before = cluster.serving();
         boolean quorum = cluster.quorumRuns();
+        boolean quorumStayed = cluster.quorumStays();
+        Set<Integer> votersBefore = Set.copyOf(cluster.voters);
         switch (step) {
             case Step.Bootstrap bootstrap -> {
                 if (sameEnsemble) {
@@ -167,8 +169,7 @@ final class ModelActuator {
             case Step.RestartUnready restart -> {
                 if (has(restart.id(), restart.uid())
                         && !cluster.isReady(restart.id())
-                        && restart.others().stream()
-                                .allMatch(other -> has(other.id(), other.podUid()) && cluster.inSync(other.id()))) {
+                        && restart.others().stream().allMatch(other -> stays(other) && cluster.inSync(other.id()))) {
                     cluster.deletePod(restart.id());
                 }
             }
@@ -211,6 +212,10 @@ final class ModelActuator {
                 left || alone || lost.size() <= most,
                 step + " stopped too many members: " + before + " became " + cluster.serving());
         ClusterModel.check(!quorum || cluster.quorumRuns() || alone, step + " cost the quorum");
+        boolean newVoters = left && !votersBefore.equals(cluster.voters);
+        ClusterModel.check(
+                !(quorumStayed || newVoters) || cluster.quorumStays() || alone,
+                step + " left a quorum that depends on a terminating Pod");
         ClusterModel.check(
                 cluster.voters.isEmpty() || cluster.voters.size() % 2 == 1, "Even number of voters: " + cluster.voters);
     }
@@ -262,6 +267,10 @@ final class ModelActuator {
         return member != null && member.uid.equals(podUid);
     }
 
+    private boolean stays(Contact member) {
+        return has(member.id(), member.podUid()) && !cluster.isTerminating(member.id());
+    }
+
     private boolean isLeader(Contact contact) {
         return cluster.leader == contact.id()
                 && cluster.inSync(cluster.leader)
@@ -273,7 +282,10 @@ final class ModelActuator {
         boolean kept = step.pvcs().stream()
                 .allMatch(name ->
                         cluster.findPvc(name) != null && !cluster.pvc(name).removed && !cluster.pvc(name).terminating);
-        if (!isLeader(step.leader()) || cluster.configVersion != step.fromVersion() || !kept) {
+        if (!isLeader(step.leader())
+                || cluster.configVersion != step.fromVersion()
+                || !kept
+                || !step.counted().stream().allMatch(this::stays)) {
             return;
         }
         var nextVoters = new TreeSet<>(cluster.voters);

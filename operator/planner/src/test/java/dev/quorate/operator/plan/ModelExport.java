@@ -81,6 +81,7 @@ final class ModelExport {
         return new PodBuilder(Objects.requireNonNull(cluster.pods.get(pod.id())).pod)
                 .editMetadata()
                 .withUid(pod.uid())
+                .withDeletionTimestamp(pod.terminating() ? since.toString() : null)
                 .addToLabels(Labels.VOTER, pod.labels().voter())
                 .addToAnnotations(Labels.PLAN_HINTS, hints)
                 .endMetadata()

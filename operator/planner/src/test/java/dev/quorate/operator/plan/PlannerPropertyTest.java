@@ -138,6 +138,18 @@ class PlannerPropertyTest {
         Seeds.playAll(0, VARIANT_SEEDS / 2, seed -> play(new Random(seed), SpecOptions::change));
     }
 
+    @Test
+    void stepsAreSafeAndConvergeWhileDeletedPodsKeepServing() {
+        Seeds.playAll(0, VARIANT_SEEDS, seed -> play(new Random(seed), PlannerPropertyTest::deleteSlowly));
+    }
+
+    private static void deleteSlowly(ClusterModel cluster, Random random) {
+        cluster.preStopMs = 3_000;
+        if (cluster.quorumStays() && random.nextInt(4) == 0) {
+            cluster.deletePod(List.copyOf(cluster.voters).get(random.nextInt(cluster.voters.size())));
+        }
+    }
+
     /** Users also orphan the ensemble's objects, and other controllers take some of them. */
     @Test
     @Tag("integration")

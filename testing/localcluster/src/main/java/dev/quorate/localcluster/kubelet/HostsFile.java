@@ -70,9 +70,10 @@ final class HostsFile {
     }
 
     private static boolean isReady(Pod pod) {
-        return pod.getStatus().getConditions().stream()
-                .anyMatch(condition -> condition.getType().equals("Ready")
-                        && condition.getStatus().equals("True"));
+        return !pod.isMarkedForDeletion()
+                && pod.getStatus().getConditions().stream()
+                        .anyMatch(condition -> condition.getType().equals("Ready")
+                                && condition.getStatus().equals("True"));
     }
 
     /** The JDK sometimes resolves the machine's own name, and uses only the hosts file for it. */

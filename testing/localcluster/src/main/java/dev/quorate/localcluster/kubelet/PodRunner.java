@@ -3,6 +3,8 @@ package dev.quorate.localcluster.kubelet;
 import dev.quorate.testkit.ChildProcess;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerState;
+import io.fabric8.kubernetes.api.model.Lifecycle;
+import io.fabric8.kubernetes.api.model.LifecycleHandler;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -17,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +34,12 @@ final class PodRunner {
     private static final long RETRY_MS = 200;
     private static final long FIRST_BACKOFF_MS = 1_000;
     private static final long LONGEST_BACKOFF_MS = 30_000;
+
+    /** No Service lags here, so a preStop sleep only has to show that a terminating Pod still runs. */
+    private static final long LONGEST_PRE_STOP_MS = 250;
+
+    /** A container gets this long after SIGTERM, even if its hook has used up the grace period. */
+    private static final long SHORTEST_STOP_MS = 2_000;
 
     /** What all pods of a node share. */
     record Node(
@@ -53,6 +62,7 @@ final class PodRunner {
     private @Nullable ContainerState last;
     private int restarts;
     private long deadlineMs = Long.MAX_VALUE;
+    private long sigtermAtMs = Long.MAX_VALUE;
     private boolean hasVolumes;
 
     PodRunner(Node node, Pod pod) {
@@ -198,9 +208,6 @@ final class PodRunner {
         @Nullable Prober readiness = null;
         while (running.isAlive() && !closed) {
             long now = nowMs();
-            if (isDeleted()) {
-                terminate(running, now);
-            }
             if (!startup.succeeds()) {
                 startup.run(now);
             }
@@ -213,10 +220,10 @@ final class PodRunner {
                 liveness.run(now);
             }
             boolean dead = startup.hasGivenUp(now) || (liveness != null && liveness.hasGivenUp(now));
-            if (dead && deadlineMs == Long.MAX_VALUE) {
-                terminate(running, now);
+            if (dead || isDeleted() || deadlineMs != Long.MAX_VALUE) {
+                terminate(container, running, now);
             }
-            boolean ready = readiness != null && readiness.succeeds() && !isDeleted();
+            boolean ready = readiness != null && readiness.succeeds();
             report("Running", observe(container, PodStatuses.running(startedAt), startup.succeeds(), ready));
             sleep(TICK_MS);
         }
@@ -230,19 +237,32 @@ final class PodRunner {
         }
     }
 
-    /** Sends SIGTERM, and SIGKILL after the grace period. Called repeatedly until the process exits. */
-    private void terminate(ChildProcess running, long nowMs) {
+    /** Sleeps for the preStop hook, sends SIGTERM, and SIGKILL after the grace period. Called repeatedly until the process exits. */
+    private void terminate(Container container, ChildProcess running, long nowMs) {
         if (deadlineMs == Long.MAX_VALUE) {
             var metadata = pod.getMetadata();
             var grace = metadata.getDeletionGracePeriodSeconds() == null
                     ? pod.getSpec().getTerminationGracePeriodSeconds()
                     : metadata.getDeletionGracePeriodSeconds();
-            deadlineMs = nowMs + 1000 * Objects.requireNonNullElse(grace, 30L);
+            long graceMs = 1000 * Objects.requireNonNullElse(grace, 30L);
+            sigtermAtMs = nowMs + Math.min(graceMs, preStopMs(container));
+            deadlineMs = Math.max(nowMs + graceMs, sigtermAtMs + SHORTEST_STOP_MS);
+        }
+        if (nowMs >= sigtermAtMs) {
+            sigtermAtMs = Long.MAX_VALUE;
             running.terminate();
         }
         if (nowMs >= deadlineMs) {
             running.kill();
         }
+    }
+
+    private static long preStopMs(Container container) {
+        return Optional.ofNullable(container.getLifecycle())
+                .map(Lifecycle::getPreStop)
+                .map(LifecycleHandler::getSleep)
+                .map(sleep -> Math.min(1000 * sleep.getSeconds(), LONGEST_PRE_STOP_MS))
+                .orElse(0L);
     }
 
     private void backOff() throws InterruptedException {

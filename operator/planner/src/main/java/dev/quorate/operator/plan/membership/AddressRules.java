@@ -34,7 +34,7 @@ public final class AddressRules {
                 ? Optional.empty()
                 : MemberContacts.leader(observed)
                         .map(leader -> new Step.ChangeMembers(
-                                membership.version(), lines, List.of(), List.of(), true, leader));
+                                membership.version(), lines, List.of(), List.of(), List.of(), true, leader));
     }
 
     /**
@@ -52,7 +52,8 @@ public final class AddressRules {
                 .map(id -> desired.memberLine(id, membership.voters().contains(id), advertised))
                 .toList();
         return MemberContacts.leader(observed)
-                .map(leader -> new Step.ChangeMembers(membership.version(), lines, List.of(), List.of(), true, leader));
+                .map(leader -> new Step.ChangeMembers(
+                        membership.version(), lines, List.of(), List.of(), List.of(), true, leader));
     }
 
     public static boolean namesAnotherNamespace(ObservedState observed, Membership membership) {

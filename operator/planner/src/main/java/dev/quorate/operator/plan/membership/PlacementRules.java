@@ -102,9 +102,8 @@ public final class PlacementRules {
                     : Optional.empty();
         }
         if (!observed.serves(id)) {
-            long inSync = membership.voters().stream()
-                    .filter(voter -> observed.isInSync(voter))
-                    .count();
+            long inSync =
+                    membership.voters().stream().filter(observed::staysInSync).count();
             return inSync >= membership.quorum()
                     ? Optional.of(new Step.StopReplaced(id, pod.name(), pod.uid(), Method.DELETE))
                     : Optional.empty();

@@ -176,8 +176,11 @@ public final class Replacements {
                 .isPresent();
     }
 
+    /** While the member that was replaced last still runs, Services may not lead to its successor yet. */
     private static boolean mayBegin(ObservedState observed, Membership membership, int id) {
         return !membership.changing()
+                && observed.pods().keySet().stream()
+                        .noneMatch(other -> observed.isTerminating(other) && observed.hasRecentReport(other))
                 && observed.areReady(membership, id)
                 && (MaintenanceWindows.isOpen(observed) || observed.losesVolume(id));
     }

@@ -66,6 +66,11 @@ public final class ScaleRules {
                         .map(id -> observed.names().pvc(id))
                         .toList(),
                 target.leaving(membership),
+                target.voters().stream()
+                        .filter(id -> isFit(observed, membership, id))
+                        .flatMap(id -> Stream.ofNullable(observed.pods().get(id)))
+                        .flatMap(pod -> MemberContacts.of(pod).stream())
+                        .toList(),
                 false,
                 contact));
     }
@@ -74,13 +79,28 @@ public final class ScaleRules {
         return membership.joining().stream().filter(target::contains).toList();
     }
 
-    /** Asks a leader that is about to be removed to hand over first, which is faster than detecting its absence. */
+    /**
+     * Asks a leader that is about to be removed or stopped to hand over first, which is faster than detecting its
+     * absence.
+     */
     public static Optional<Step> handOverBefore(ObservedState observed, DesiredState desired, Membership membership) {
         boolean leads = isDue(observed, membership)
                 && membership.voters().size() > 1
                 && TargetMembership.of(observed, membership).leaving(membership).stream()
                         .anyMatch(id -> MemberContacts.isLeader(observed, id));
-        return leads ? MemberContacts.leader(observed).map(Step.HandOverLeader::new) : Optional.empty();
+        return MemberContacts.leader(observed)
+                .filter(leader -> leads || isOnlyOneToStop(observed, membership, leader.id()))
+                .map(Step.HandOverLeader::new);
+    }
+
+    /**
+     * A leader also hands over on SIGTERM, but by then a short grace period may be used up, or a mesh's proxy may have
+     * exited. The leader chooses its successor, so two terminating voters could pass the leadership back and forth.
+     */
+    private static boolean isOnlyOneToStop(ObservedState observed, Membership membership, int leader) {
+        List<Integer> voters = membership.voters();
+        return voters.stream().filter(observed::isTerminating).toList().equals(List.of(leader))
+                && voters.stream().filter(observed::staysInSync).count() >= membership.quorum();
     }
 
     private static boolean mayChange(ObservedState observed, Membership membership) {
@@ -105,11 +125,11 @@ public final class ScaleRules {
     }
 
     /**
-     * A joining member must be Ready. An existing member only has to be in sync, since the change makes its readiness
+     * A joining member must be Ready. An existing member only has to stay in sync, since the change makes its readiness
      * no worse.
      */
     private static boolean isFit(ObservedState observed, Membership membership, int id) {
-        return membership.joining().contains(id) ? observed.isReady(id) : observed.isInSync(id);
+        return membership.joining().contains(id) ? observed.isReady(id) : observed.staysInSync(id);
     }
 
     /**

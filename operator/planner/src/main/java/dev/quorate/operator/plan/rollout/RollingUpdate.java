@@ -72,7 +72,7 @@ public final class RollingUpdate {
                 && !DivergenceHold.isActive(observed)
                 && membership.joining().stream()
                         .allMatch(id -> observed.isReady(id) || waitsForCapacity(observed, membership, id))
-                && membership.all().stream().allMatch(id -> observed.hasRecentReport(id) && observed.isInSync(id));
+                && membership.all().stream().allMatch(id -> observed.hasRecentReport(id) && observed.staysInSync(id));
     }
 
     /** Returns the Pod that halts the rolling update because it has the new spec and is not becoming Ready. */

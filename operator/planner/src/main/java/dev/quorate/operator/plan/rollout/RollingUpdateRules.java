@@ -87,7 +87,9 @@ public final class RollingUpdateRules {
             return true;
         }
         if (MemberContacts.leader(observed).isPresent()) {
-            return observed.report(pod.id()).isPresent() || isQuorumWithout(observed, membership, pod.id());
+            // The leader proves that a quorum exists without this member, but that quorum may be about to end.
+            boolean lasts = membership.voters().stream().noneMatch(observed::isTerminating);
+            return (lasts && observed.report(pod.id()).isPresent()) || isQuorumWithout(observed, membership, pod.id());
         }
         // Give an election time to finish. If no Pod is Ready after that, a restart risks nothing. Each member follows
         // as soon as the previous one responds, so that they can bootstrap together.
@@ -106,11 +108,10 @@ public final class RollingUpdateRules {
      */
     private static boolean isQuorumWithout(ObservedState observed, Membership membership, int silent) {
         List<Integer> outdated = RollingUpdate.outdated(observed, membership).stream()
-                .filter(pod -> !pod.terminating())
                 .map(ObservedPod::id)
                 .toList();
         return membership.voters().stream()
-                        .filter(id -> id != silent)
+                        .filter(id -> id != silent && !observed.isTerminating(id))
                         .filter(id ->
                                 observed.report(id).map(MemberReport::inSync).orElse(outdated.contains(id)))
                         .count()

@@ -389,9 +389,20 @@ public record ObservedState(
         return report(id).filter(MemberReport::inSync).isPresent();
     }
 
-    /** Whether all members are Ready. For member {@code exempt} (0 for none) it is enough to be in sync. */
+    /** Whether the member's Pod is being deleted. The member may still be in sync and Ready for many seconds. */
+    public boolean isTerminating(int id) {
+        ObservedPod pod = pods.get(id);
+        return pod != null && pod.terminating();
+    }
+
+    /** Whether the member is in sync and not about to stop. Only such members count toward the quorum after a step. */
+    public boolean staysInSync(int id) {
+        return isInSync(id) && !isTerminating(id);
+    }
+
+    /** Whether all members are Ready. For member {@code exempt} (0 for none) it is enough to stay in sync. */
     public boolean areReady(Membership membership, int exempt) {
-        return membership.all().stream().allMatch(id -> isReady(id) || (id == exempt && isInSync(id)));
+        return membership.all().stream().allMatch(id -> isReady(id) || (id == exempt && staysInSync(id)));
     }
 
     /**

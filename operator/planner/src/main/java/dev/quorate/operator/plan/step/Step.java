@@ -413,6 +413,7 @@ public sealed interface Step {
      * @param add the {@code server.N} lines of members that join or change their role
      * @param pvcs the PVCs of the joining members, none of which may be marked as removed
      * @param remove the ids of the members that leave
+     * @param counted the voters that count toward the new quorum; the step is dropped if one's Pod is terminating
      * @param addressesOnly whether only addresses change
      */
     record ChangeMembers(
@@ -420,6 +421,7 @@ public sealed interface Step {
             List<MemberLine> add,
             List<String> pvcs,
             List<Integer> remove,
+            List<Contact> counted,
             boolean addressesOnly,
             Contact leader)
             implements Action {
