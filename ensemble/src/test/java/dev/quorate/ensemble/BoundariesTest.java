@@ -8,10 +8,15 @@ import com.tngtech.archunit.ArchConfiguration;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import dev.quorate.ensemble.member.port.Clock;
+import dev.quorate.ensemble.net.peer.Dial;
+import dev.quorate.ensemble.net.peer.HandshakeAction;
+import dev.quorate.ensemble.net.peer.PeerAdmission;
+import dev.quorate.ensemble.net.peer.PeerHandshake;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -152,6 +157,21 @@ class BoundariesTest {
                 .orShould()
                 .dependOnClassesThat()
                 .belongToAnyOf(Clock.class, System.class, Thread.class)
+                .check(CLASSES);
+    }
+
+    @Test
+    void peerHandshakeHasNoNettyClockOrRandomness() {
+        noClasses()
+                .that()
+                .belongToAnyOf(PeerHandshake.class, HandshakeAction.class, PeerAdmission.class, Dial.class)
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage(
+                        "io.netty..", "java.time..", "java.util.concurrent..", "java.security..", "org.slf4j..")
+                .orShould()
+                .dependOnClassesThat()
+                .belongToAnyOf(Clock.class, System.class, Thread.class, Random.class)
                 .check(CLASSES);
     }
 

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * One question of {@link TreeInquiries}. Its connection closes after the hellos and the proofs, which cover the hellos.
  * It never becomes a link, and carries no rollback evidence. Only the loop's thread uses it.
  */
-final class Inquiry {
+public final class Inquiry {
     private final Consumer<@Nullable Answer> onDone;
     private @Nullable Answer answer;
     private boolean done;

@@ -10,7 +10,7 @@ import java.util.function.BooleanSupplier;
  * paused peer delays both alike. A complete handshake replaces the link on any release, so the new connection withholds
  * its proof until then. Runs on the loop's thread.
  */
-final class LinkReplacement {
+public final class LinkReplacement {
     private static final int ROUND_TRIPS = 3;
 
     private final BooleanSupplier isNeeded;
@@ -19,7 +19,7 @@ final class LinkReplacement {
     private int attempts;
     private int openSteps;
 
-    LinkReplacement(BooleanSupplier isNeeded, long keepaliveMs) {
+    public LinkReplacement(BooleanSupplier isNeeded, long keepaliveMs) {
         this.isNeeded = isNeeded;
         this.keepaliveMs = keepaliveMs;
     }

@@ -1,12 +1,11 @@
 package dev.quorate.ensemble.net.peer;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static dev.quorate.ensemble.net.peer.PeerHandshake.ACCEPTED;
 
 import dev.quorate.ensemble.logging.LogText;
 import dev.quorate.ensemble.member.port.Transport.LocalInfo;
 import dev.quorate.ensemble.member.rollback.DiskWatermark;
-import dev.quorate.ensemble.member.twin.TwinDetector;
-import dev.quorate.ensemble.net.peer.PeerAdmission.Refusal;
+import dev.quorate.ensemble.net.peer.HandshakeAction.Cause;
 import dev.quorate.ensemble.wire.MalformedPacketException;
 import dev.quorate.ensemble.wire.PeerCodec;
 import dev.quorate.ensemble.zab.MemberIds;
@@ -23,6 +22,7 @@ import io.netty.handler.timeout.IdleState;
 import io.netty.handler.timeout.IdleStateEvent;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -34,27 +34,14 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The netty handler of one connection between two members, dialed or accepted. It runs the handshake, then encodes and
- * decodes messages.
- *
- * <p>Both sides send HELLO at once, and each answers the other's HELLO with PROOF. The member with the larger id then
- * sends ADOPT to make the connection the link. Only one side decides, so two simultaneous connections cannot both be
- * dropped.
- *
- * <p>A member that is dialed by a process that it does not know withholds its PROOF until the {@link TwinDetector} admits
- * that process. A twin of any release therefore gets neither a link nor rollback evidence.
+ * The netty handler of one connection between two members, dialed or accepted. It performs the actions of its {@link
+ * PeerHandshake}, and then encodes and decodes messages.
  *
  * <p>Methods run on the channel's thread unless their comment names another.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the channel, and the close is reported
-final class PeerConnection extends ChannelInboundHandlerAdapter {
-    /** The dialed id of a connection that the peer opened. */
-    static final int ACCEPTED = 0;
-
+final class PeerConnection extends ChannelInboundHandlerAdapter implements PeerHandshake.Remote {
     private static final int CHUNK_BYTES = 256 << 10;
-    private static final int MIN_HANDSHAKE_TIMEOUT_MS = 2000;
-    private static final int ADMISSION_POLL_MS = 10;
-    private final long maxUnprocessedBytes;
 
     /** Receives the events of connections. Methods run on the loop unless their comment names another thread. */
     interface Listener {
@@ -96,101 +83,68 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         boolean onWritten(long bytes);
     }
 
-    private enum Phase {
-        AWAITING_HELLO,
-        /** A {@link LinkReplacement} gives the old link time to deliver. */
-        AWAITING_OLD_LINK,
-        AWAITING_PROOF,
-        AWAITING_ADMISSION,
-        AWAITING_ADOPTION,
-        OPEN,
-        CLOSED
-    }
+    /** What all connections of a member use. */
+    record Shared(
+            TransportSettings settings,
+            PeerAdmission admission,
+            PeerRefusals refusals,
+            PeerConnector connector,
+            PeerTls tls,
+            SecureRandom random,
+            Executor loop,
+            Listener listener) {}
 
     private final Channel channel;
     private final PeerFrames frames;
     private final @Nullable Dial dial;
-    private final @Nullable LinkReplacement replacement;
-    private final int dialedId;
-    private final int timeoutMs;
-    private final int linkTimeoutMs;
-    private final PeerAdmission admission;
-    private final PeerTls tls;
+    private final Shared shared;
+    private final TransportSettings settings;
     private final Executor loop;
     private final Listener listener;
+    private final PeerHandshake handshake;
     /** Bytes that were passed to the loop and that it has not processed yet. */
     private final AtomicLong unprocessedBytes = new AtomicLong();
 
     private volatile boolean paused;
-    private final @Nullable Inquiry inquiry;
-    private final PeerHello ownHello;
-    private final byte[] ownHelloBytes;
-    private byte[] peerHelloBytes = {};
-    private Phase phase = Phase.AWAITING_HELLO;
     private List<Message> batch = new ArrayList<>();
     private long batchBytes;
     private long lastActivityReportNs = System.nanoTime();
     private volatile String closeReason = "the connection was lost";
-    private volatile @Nullable PeerHello peerHello;
-    /** Evidence that the peer's disk was rolled back, or null if there is none. */
-    private @Nullable String evidence;
-
-    private boolean proofSent;
-
-    /** A proof that has arrived in {@link Phase#AWAITING_OLD_LINK}. */
-    private byte @Nullable [] earlyProof;
-
-    private long connectedNs;
     /** Whether this connection ever became a link. Only the loop's thread uses it. */
     private boolean linked;
 
     /** @param dial null if the peer opened the connection */
-    PeerConnection(
-            Channel channel,
-            PeerFrames frames,
-            @Nullable Dial dial,
-            TransportSettings settings,
-            PeerAdmission admission,
-            PeerTls tls,
-            Executor loop,
-            Listener listener) {
+    PeerConnection(Channel channel, PeerFrames frames, @Nullable Dial dial, Shared shared) {
         this.channel = channel;
         this.frames = frames;
-        this.maxUnprocessedBytes = settings.maxUnprocessedBytes();
         this.dial = dial;
-        this.replacement = dial == null ? null : dial.replacement();
-        this.dialedId = dial == null ? ACCEPTED : dial.target().id();
-        this.timeoutMs = settings.timeoutMs();
-        this.linkTimeoutMs = settings.linkTimeoutMs();
-        this.admission = admission;
-        this.tls = tls;
-        this.loop = loop;
-        this.listener = listener;
-        var body = Unpooled.buffer();
-        this.inquiry = dial == null ? null : dial.inquiry();
-        this.ownHello = admission.newHello(inquiry != null);
-        ownHello.encode(body);
-        this.ownHelloBytes = ByteBufUtil.getBytes(body);
+        this.shared = shared;
+        this.settings = shared.settings();
+        this.loop = shared.loop();
+        this.listener = shared.listener();
+        byte[] nonce = new byte[PeerHello.NONCE_BYTES];
+        shared.random().nextBytes(nonce);
+        this.handshake = new PeerHandshake(shared.admission(), dial, this, nonce);
     }
 
-    /** Returns the id of the dialed member, or {@link #ACCEPTED}. */
+    /** Returns the id of the dialed member, or {@link PeerHandshake#ACCEPTED}. */
     int dialedId() {
-        return dialedId;
+        return handshake.dialedId();
     }
 
     /** Whether a {@link PeerDialer} waits for the outcome. */
     boolean isDialedForALink() {
-        return dial != null && !dial.isBesideALink();
+        return dial instanceof Dial.ForLink;
     }
 
     /** Returns the identity from the peer's hello. It can be trusted once the peer is authenticated. */
     LocalInfo peer() {
-        return requirePeerHello().member();
+        return handshake.peerHello().member();
     }
 
     /** Returns the disk watermark with which the peer's process started. */
     DiskWatermark peerWatermark() {
-        return requirePeerHello().start();
+        return handshake.peerHello().start();
     }
 
     /** Runs on the loop. */
@@ -203,38 +157,20 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         return linked;
     }
 
-    private PeerHello requirePeerHello() {
-        var hello = peerHello;
-        if (hello == null) {
-            throw new IllegalStateException("The peer has not sent its hello yet");
-        }
-        return hello;
-    }
-
     String closeReason() {
         return closeReason;
     }
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
-        connectedNs = System.nanoTime();
-        send(PeerFrames.Kind.HELLO, ownHelloBytes);
-        channel.eventLoop()
-                .schedule(
-                        () -> {
-                            if (phase != Phase.OPEN && channel.isActive()) {
-                                close("the handshake timed out");
-                            }
-                        },
-                        Math.max(MIN_HANDSHAKE_TIMEOUT_MS, linkTimeoutMs),
-                        TimeUnit.MILLISECONDS);
+        perform(handshake.onConnected(System.nanoTime(), settings.linkTimeoutMs()));
     }
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) throws MalformedPacketException {
         var frame = (ByteBuf) message;
         try {
-            if (phase != Phase.CLOSED) {
+            if (!handshake.isClosed()) {
                 read(PeerFrames.readKind(frame), frame);
             }
         } finally {
@@ -245,7 +181,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
         if (linked && channel.isActive()) {
-            admission.twins().onHeard(peer().id());
+            shared.admission().twins().onHeard(peer().id());
         }
         if (batch.isEmpty()) {
             reportPartialMessage();
@@ -255,7 +191,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         long bytes = batchBytes;
         batch = new ArrayList<>();
         batchBytes = 0;
-        if (unprocessedBytes.addAndGet(bytes) > maxUnprocessedBytes) {
+        if (unprocessedBytes.addAndGet(bytes) > settings.maxUnprocessedBytes()) {
             channel.config().setAutoRead(false);
         }
         loop.execute(() -> listener.onMessages(this, messages, bytes));
@@ -264,8 +200,8 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     /** Keeps the peer from timing out while a long message, with heartbeats queued behind it, is in transit. */
     private void reportPartialMessage() {
         long now = System.nanoTime();
-        boolean due = now - lastActivityReportNs > TimeUnit.MILLISECONDS.toNanos(timeoutMs) / 4;
-        if (due && phase == Phase.OPEN && frames.hasPartialMessage()) {
+        boolean due = now - lastActivityReportNs > TimeUnit.MILLISECONDS.toNanos(settings.timeoutMs()) / 4;
+        if (due && handshake.isOpen() && frames.hasPartialMessage()) {
             lastActivityReportNs = now;
             loop.execute(() -> listener.onActivity(this));
         }
@@ -281,19 +217,19 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         if (!(event instanceof IdleStateEvent idle)) {
             return;
         }
-        if (idle.state() == IdleState.WRITER_IDLE && phase == Phase.OPEN) {
-            send(PeerFrames.Kind.KEEPALIVE, new byte[0]);
+        if (idle.state() == IdleState.WRITER_IDLE && handshake.isOpen()) {
+            send(FrameKind.KEEPALIVE, new byte[0]);
         } else if (idle.state() == IdleState.READER_IDLE && isReading()) {
-            close("nothing was received for " + linkTimeoutMs
+            close("nothing was received for " + settings.linkTimeoutMs()
                     + " ms (this member, that member or the network stalled)");
         }
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        phase = Phase.CLOSED;
+        handshake.onClosed();
         loop.execute(() -> listener.onClosed(this));
-        if (inquiry != null) {
+        if (dial instanceof Dial.ForInquiry(var _, var inquiry)) {
             loop.execute(inquiry::finish);
         }
     }
@@ -302,10 +238,10 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         var reason = cause instanceof DecoderException && cause.getCause() != null ? cause.getCause() : cause;
         if (reason instanceof DecoderException || reason instanceof MalformedPacketException) {
-            refuse(Refusal.BAD_FRAME, "received a bad frame: " + reason.getMessage());
+            perform(handshake.onBadFrame(reason.getMessage()));
         } else {
             // In TLS 1.3, the dialer learns only after its own handshake that its certificate was refused.
-            if (reason instanceof SSLException && phase == Phase.AWAITING_HELLO) {
+            if (reason instanceof SSLException && handshake.isAwaitingHello()) {
                 onTlsFailure("the TLS handshake failed: " + LogText.quote(reason.getMessage()));
             }
             close(String.valueOf(reason.getMessage()));
@@ -314,20 +250,27 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
 
     /** Logs why the TLS handshake failed. The caller closes the connection. */
     void onTlsFailure(String reason) {
-        var address = String.valueOf(channel.remoteAddress());
-        admission.onRefused(
-                Refusal.TLS_HANDSHAKE,
-                dialedId,
-                dialedId == ACCEPTED ? address : "member " + MemberIds.number(dialedId) + " at " + address,
-                reason);
+        shared.refusals()
+                .onRefused(
+                        Cause.TLS_HANDSHAKE,
+                        dialedId(),
+                        dialedId() == ACCEPTED ? address() : memberAt(dialedId()),
+                        reason);
     }
 
-    /** Returns why the peer's certificate does not fit its member id, or null if it does. Any thread may call this. */
-    @Nullable
-    String checkCertificate() {
-        return dial != null && inquiry != null
-                ? tls.checkMember(channel, dialedId, true, List.of(dial.target()))
-                : tls.checkMember(channel, peer().id(), dialedId != ACCEPTED);
+    /** Any thread may call this. */
+    @Override
+    public @Nullable String checkCertificate(int member) {
+        return dial instanceof Dial.ForInquiry
+                ? shared.tls().checkMember(channel, dialedId(), true, List.of(dial.target()))
+                : shared.tls().checkMember(channel, member, dialedId() != ACCEPTED);
+    }
+
+    @Override
+    public @Nullable String host() {
+        return channel.remoteAddress() instanceof InetSocketAddress remote
+                ? remote.getAddress().getHostAddress()
+                : null;
     }
 
     /** Sends the messages in order. {@code bytes} is their estimated size. Runs on the loop. */
@@ -364,7 +307,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
 
     private void resumeReadingIfCaughtUp() {
         if (!paused
-                && unprocessedBytes.get() < maxUnprocessedBytes / 2
+                && unprocessedBytes.get() < settings.maxUnprocessedBytes() / 2
                 && !channel.config().isAutoRead()) {
             channel.config().setAutoRead(true);
         }
@@ -372,7 +315,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
 
     /** Makes this connection the link. Runs on the loop of the member with the larger id. */
     void sendAdopt(long order) {
-        send(PeerFrames.Kind.ADOPT, Unpooled.copyLong(order).array());
+        perform(PeerHandshake.adopt(order));
     }
 
     /**
@@ -381,19 +324,19 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
      */
     Optional<InetAddress> reachableAddress() {
         return channel.remoteAddress() instanceof InetSocketAddress remote
-                        && (dialedId != ACCEPTED || !remote.getAddress().isLoopbackAddress())
+                        && (dialedId() != ACCEPTED || !remote.getAddress().isLoopbackAddress())
                 ? Optional.of(remote.getAddress())
                 : Optional.empty();
     }
 
     /** Sends an encoded {@link PeerDirectory}. Runs on the loop. */
     void sendDirectory(byte[] directory) {
-        send(PeerFrames.Kind.DIRECTORY, directory);
+        send(FrameKind.DIRECTORY, directory);
     }
 
     /** Sends the zxid up to which this member's history is committed and durable. Runs on the loop. */
     void sendDurableZxid(long zxid) {
-        send(PeerFrames.Kind.DURABLE_ZXID, Unpooled.copyLong(zxid).array());
+        send(FrameKind.DURABLE_ZXID, Unpooled.copyLong(zxid).array());
     }
 
     /** Any thread may call this. */
@@ -402,231 +345,86 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         channel.close();
     }
 
-    private void read(PeerFrames.Kind kind, ByteBuf body) throws MalformedPacketException {
+    private void read(FrameKind kind, ByteBuf body) throws MalformedPacketException {
         switch (kind) {
-            case HELLO -> onHello(body);
-            case PROOF -> onProof(body);
-            case ADOPT -> onAdopt(body);
             case MESSAGE -> {
-                require(phase == Phase.OPEN, "MESSAGE before the handshake completed");
+                require(handshake.isOpen(), "MESSAGE before the handshake completed");
                 batchBytes += body.readableBytes();
                 batch.add(PeerCodec.decode(body));
             }
             case DIRECTORY -> {
-                require(phase == Phase.OPEN, "DIRECTORY before the handshake completed");
+                require(handshake.isOpen(), "DIRECTORY before the handshake completed");
                 var directory = PeerDirectory.decode(body);
                 loop.execute(() -> listener.onDirectory(this, directory));
             }
             case DURABLE_ZXID -> {
                 require(
-                        phase == Phase.OPEN && body.readableBytes() == Long.BYTES,
+                        handshake.isOpen() && body.readableBytes() == Long.BYTES,
                         "Unexpected or malformed durable zxid");
                 long zxid = body.readLong();
                 loop.execute(() -> listener.onDurableZxid(this, zxid));
             }
-            case REFUSAL -> {
-                // Ignored on accepted connections: any remote process could otherwise write to the log.
-                if (dialedId != ACCEPTED && phase != Phase.OPEN) {
-                    admission.onRefusedByPeer(dialedId, text(body));
+            case HELLO, PROOF, ADOPT, REFUSAL, KEEPALIVE ->
+                perform(handshake.onFrame(kind, ByteBufUtil.getBytes(body), System.nanoTime()));
+        }
+    }
+
+    private void perform(List<HandshakeAction> actions) {
+        actions.forEach(this::perform);
+    }
+
+    private void perform(HandshakeAction action) {
+        switch (action) {
+            case HandshakeAction.Send(var kind, var body) -> send(kind, body);
+            case HandshakeAction.StartTimer(var timer, long delayMs) ->
+                channel.eventLoop().schedule(() -> onTimer(timer), delayMs, TimeUnit.MILLISECONDS);
+            case HandshakeAction.Identify(var identification) ->
+                shared.connector().identify(identification);
+            case HandshakeAction.Admitted(boolean decides) -> {
+                frames.onAuthenticated();
+                shared.refusals().onAuthenticated(channel);
+                if (decides) {
+                    loop.execute(() -> listener.onAuthenticated(this));
                 }
             }
-            // The peer is in phase OPEN, and may send keepalives, before its loop sends ADOPT.
-            case KEEPALIVE ->
-                require(
-                        phase == Phase.OPEN || phase == Phase.AWAITING_ADOPTION,
-                        "KEEPALIVE before the handshake completed");
+            case HandshakeAction.Adopted(long order) -> loop.execute(() -> listener.onAdopted(this, order));
+            case HandshakeAction.ReportRollback(var evidence) ->
+                loop.execute(() -> shared.admission().rollbackDetector().onEvidence(peer().id(), evidence));
+            case HandshakeAction.Refused(var cause, var reason) ->
+                shared.refusals()
+                        .onRefused(
+                                cause,
+                                dialedId(),
+                                handshake.hasPeerHello() ? memberAt(peer().id()) : address(),
+                                reason);
+            case HandshakeAction.RefusedByPeer(var reason) -> shared.refusals().onRefusedByPeer(dialedId(), reason);
+            case HandshakeAction.Close(var reason) -> close(reason);
         }
     }
 
-    private void onHello(ByteBuf body) {
-        require(phase == Phase.AWAITING_HELLO, "Duplicate HELLO");
-        peerHelloBytes = ByteBufUtil.getBytes(body);
-        var hello = PeerHello.decode(body);
-        var mismatch = admission.checkHello(ownHello, hello, dialedId);
-        if (mismatch != null) {
-            refuse(Refusal.INCOMPATIBLE_HELLO, mismatch);
-            return;
-        }
-        peerHello = hello;
-        var wrongCertificate = checkCertificate();
-        if (wrongCertificate != null) {
-            refuse(Refusal.WRONG_CERTIFICATE, wrongCertificate);
-            return;
-        }
-        if (isInquiry()) {
-            onInquiryHello(hello);
-            return;
-        }
-        if (dial != null && admission.twins().addressesOf(dialedId).contains(dial.target())) {
-            admission.twins().onFoundAtAddress(hello.start());
-        }
-        if (dial != null && dial.onlyIdentifies()) {
-            abandon("the peer is identified");
-            return;
-        }
-        if (replacement != null) {
-            phase = Phase.AWAITING_OLD_LINK;
-            long graceMs = replacement.graceMs(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - connectedNs));
-            channel.eventLoop().schedule(() -> onGraceEnded(replacement), graceMs, TimeUnit.MILLISECONDS);
-            return;
-        }
-        phase = Phase.AWAITING_PROOF;
-        if (dial != null || admission.twins().isIncumbent(hello.start())) {
-            sendProofOnce();
+    private void onTimer(HandshakeAction.Timer timer) {
+        if (channel.isActive()) {
+            perform(handshake.onTimer(timer));
         }
     }
 
-    private boolean isInquiry() {
-        return inquiry != null || requirePeerHello().inquires();
+    private String memberAt(int id) {
+        return "member " + MemberIds.number(id) + " at " + address();
     }
 
-    private void onInquiryHello(PeerHello hello) {
-        if (hello.tree() == null) {
-            abandon("the peer answers no inquiry"); // after a proof, it would take the connection for a link
-            return;
-        }
-        phase = Phase.AWAITING_PROOF;
-        if (inquiry != null) {
-            sendProofOnce();
-        }
-    }
-
-    private void onGraceEnded(LinkReplacement attempt) {
-        if (phase == Phase.CLOSED || !attempt.isNeeded()) {
-            abandon("the link needs no replacement");
-            return;
-        }
-        phase = Phase.AWAITING_PROOF;
-        sendProofOnce();
-        if (earlyProof != null) {
-            onProof(Unpooled.wrappedBuffer(earlyProof));
-        }
-    }
-
-    /** The proof covers any rollback evidence, which costs the peer its vote. Both sides may have evidence. */
-    private void sendProofOnce() {
-        if (proofSent) {
-            return;
-        }
-        proofSent = true;
-        evidence = isInquiry() ? null : admission.rollbackDetector().evidenceAgainst(peerWatermark());
-        byte[] sentEvidence = evidence == null ? new byte[0] : evidence.getBytes(UTF_8);
-        var proof = admission.proof();
-        byte[] own = proof == null
-                ? new byte[PeerProof.BYTES]
-                : proof.compute(dialedId != ACCEPTED, sentEvidence, ownHelloBytes, peerHelloBytes);
-        send(
-                PeerFrames.Kind.PROOF,
-                ByteBufUtil.getBytes(Unpooled.buffer().writeBytes(own).writeBytes(sentEvidence)));
-    }
-
-    private void onProof(ByteBuf body) {
-        boolean isEarly = phase == Phase.AWAITING_OLD_LINK && earlyProof == null;
-        require(
-                (isEarly || phase == Phase.AWAITING_PROOF) && body.readableBytes() >= PeerProof.BYTES,
-                "Unexpected or malformed PROOF");
-        if (isEarly) {
-            earlyProof = ByteBufUtil.getBytes(body);
-            return;
-        }
-        byte[] given = ByteBufUtil.getBytes(body.readSlice(PeerProof.BYTES));
-        byte[] sentEvidence = ByteBufUtil.getBytes(body);
-        var proof = admission.proof();
-        if (proof != null && !proof.accepts(given, dialedId == ACCEPTED, sentEvidence, peerHelloBytes, ownHelloBytes)) {
-            sendProofOnce(); // lets the peer count the failure too
-            refuse(
-                    Refusal.WRONG_KEY,
-                    "the peer keys differ. Give all members the same quorate.peerKeyFile or QUORATE_PEER_KEY");
-            return;
-        }
-        if (isInquiry()) {
-            sendProofOnce();
-            if (inquiry != null) {
-                inquiry.onAuthenticated(ownHello, requirePeerHello());
-            }
-            abandon("the inquiry is answered");
-            return;
-        }
-        phase = Phase.AWAITING_ADMISSION;
-        if (!tryAdmission(sentEvidence.length > 0 ? text(body) : null)) {
-            admission.identify(peer().id());
-        }
-    }
-
-    /**
-     * Returns whether the peer is admitted now.
-     *
-     * @param against its evidence that this member's disk was rolled back, or null
-     */
-    private boolean tryAdmission(@Nullable String against) {
-        if (phase != Phase.AWAITING_ADMISSION || !(channel.remoteAddress() instanceof InetSocketAddress remote)) {
-            return false;
-        }
-        var verdict =
-                admission.twins().decide(peerWatermark(), remote.getAddress().getHostAddress(), against != null);
-        switch (verdict) {
-            case ADMIT -> onAdmitted(against);
-            case WAIT -> {
-                if (proofSent) {
-                    abandon("the peer may be a twin"); // it would take the connection for a link
-                } else {
-                    channel.eventLoop().schedule(() -> tryAdmission(against), ADMISSION_POLL_MS, TimeUnit.MILLISECONDS);
-                }
-            }
-            case REFUSE ->
-                refuse(
-                        Refusal.TWIN,
-                        "the process is a twin of member " + MemberIds.number(peer().id())
-                                + ", such as a cloned host or a restored volume. Stop it, or block its access to the"
-                                + " peer ports. If the member has moved there, change its address with a reconfig");
-        }
-        return verdict == TwinDetector.Verdict.ADMIT;
-    }
-
-    private void onAdmitted(@Nullable String against) {
-        sendProofOnce();
-        if (against != null) {
-            loop.execute(() -> admission.rollbackDetector().onEvidence(peer().id(), against));
-            refuse(Refusal.LOCAL_DISK_ROLLBACK, "it knows a later state of this member's data: " + against);
-        } else if (evidence != null) {
-            refuse(
-                    Refusal.PEER_DISK_ROLLBACK,
-                    "the data of member " + MemberIds.number(peer().id()) + " was rolled back, so it must not vote: "
-                            + evidence);
-        } else {
-            open();
-        }
-    }
-
-    private void open() {
-        frames.onAuthenticated();
-        admission.onAuthenticated(channel);
-        if (admission.selfId() > peer().id()) {
-            phase = Phase.OPEN;
-            loop.execute(() -> listener.onAuthenticated(this));
-        } else {
-            phase = Phase.AWAITING_ADOPTION;
-        }
-    }
-
-    private void onAdopt(ByteBuf body) {
-        require(
-                phase == Phase.AWAITING_ADOPTION && body.readableBytes() == Long.BYTES,
-                "Unexpected or malformed ADOPT");
-        phase = Phase.OPEN;
-        long order = body.readLong();
-        loop.execute(() -> listener.onAdopted(this, order));
+    private String address() {
+        return String.valueOf(channel.remoteAddress());
     }
 
     /** Closes the link on failure. A link may lose a suffix of its messages, but must never skip one. */
     private void encodeOrClose(WriteObserver observer, List<Message> messages, long bytes) {
-        if (phase == Phase.CLOSED) {
+        if (handshake.isClosed()) {
             return;
         }
         try {
             encode(observer, messages, bytes);
         } catch (Throwable failed) { // includes OutOfMemoryError, which the next link may not hit
-            phase = Phase.CLOSED;
+            handshake.onClosed();
             listener.onEncodeFailure(this, failed);
             close("a message could not be encoded: " + failed.getMessage());
         }
@@ -652,7 +450,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
 
     private static void encode(Message message, ByteBuf out) {
         try {
-            int start = PeerFrames.begin(PeerFrames.Kind.MESSAGE, out);
+            int start = PeerFrames.begin(FrameKind.MESSAGE, out);
             PeerCodec.encode(message, out);
             PeerFrames.finish(start, out);
         } catch (Throwable failed) {
@@ -669,38 +467,12 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         });
     }
 
-    private void send(PeerFrames.Kind kind, byte[] body) {
+    private void send(FrameKind kind, byte[] body) {
         var out = channel.alloc().ioBuffer(body.length + 16);
         int start = PeerFrames.begin(kind, out);
         out.writeBytes(body);
         PeerFrames.finish(start, out);
         channel.writeAndFlush(out);
-    }
-
-    /** Closes the connection, and ignores the frames that have already arrived. */
-    private void abandon(String reason) {
-        phase = Phase.CLOSED;
-        close(reason);
-    }
-
-    private void refuse(Refusal cause, String reason) {
-        phase = Phase.CLOSED;
-        var hello = peerHello;
-        var address = String.valueOf(channel.remoteAddress());
-        admission.onRefused(
-                cause,
-                dialedId,
-                hello == null
-                        ? address
-                        : "member " + MemberIds.number(hello.member().id()) + " at " + address,
-                reason);
-        send(PeerFrames.Kind.REFUSAL, reason.getBytes(UTF_8));
-        close(reason);
-    }
-
-    /** Decodes text from the peer, replacing characters that could break a log line. */
-    private static String text(ByteBuf body) {
-        return body.toString(UTF_8).replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", " ");
     }
 
     private static void require(boolean condition, String message) {

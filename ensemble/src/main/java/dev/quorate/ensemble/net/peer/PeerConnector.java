@@ -81,12 +81,12 @@ final class PeerConnector implements PeerDialer.Connector {
 
     @Override
     public void dial(PeerAddress peer, Runnable onFailure) {
-        open(new Dial(peer, false, null, null), onFailure);
+        open(new Dial.ForLink(peer), onFailure);
     }
 
     @Override
     public void dialBeside(PeerAddress peer, LinkReplacement replacement) {
-        var dial = new Dial(peer, false, replacement, null);
+        var dial = new Dial.ForReplacement(peer, replacement);
         Runnable attempt = () -> open(dial, () -> {});
         if (dialsWithTls) {
             open(dial, _ -> new Knock(replacement, settings.linkTimeoutMs(), attempt), () -> {});
@@ -96,12 +96,12 @@ final class PeerConnector implements PeerDialer.Connector {
     }
 
     /** Finds out which process is at an address, also while its member has a link. */
-    void identify(PeerAddress peer) {
-        open(new Dial(peer, true, null, null), () -> {});
+    void identify(Dial.ForIdentification dial) {
+        open(dial, () -> {});
     }
 
     void inquire(PeerAddress peer, Inquiry inquiry) {
-        open(new Dial(peer, false, null, inquiry), inquiry::finish);
+        open(new Dial.ForInquiry(peer, inquiry), inquiry::finish);
     }
 
     private void open(Dial dial, Runnable onFailure) {
@@ -140,7 +140,7 @@ final class PeerConnector implements PeerDialer.Connector {
     private void connect(Dial dial, InetSocketAddress address, ChannelHandler handler, Runnable onFailure) {
         var peer = dial.target();
         // A link may have come up during the lookup, and a new connection would replace it.
-        if (closed || (isLinked.test(peer.id()) && !dial.isBesideALink())) {
+        if (closed || (isLinked.test(peer.id()) && dial instanceof Dial.ForLink)) {
             return;
         }
         int attempt = timeouts.getOrDefault(peer.id(), 0) + 1;
@@ -159,10 +159,9 @@ final class PeerConnector implements PeerDialer.Connector {
             if (done.cause() instanceof ConnectTimeoutException) {
                 loop.execute(() -> timeouts.put(peer.id(), attempt));
             }
-            var replacement = dial.replacement();
             if (!done.isSuccess()) {
                 loop.execute(() -> fail(peer, true, String.valueOf(done.cause().getMessage()), onFailure));
-            } else if (replacement != null) {
+            } else if (dial instanceof Dial.ForReplacement(var _, var replacement)) {
                 // Not in the handler, which learns of the connection only after the TLS handshake.
                 replacement.onStepStarted();
                 connecting.channel().closeFuture().addListener(_ -> replacement.onStepEnded());

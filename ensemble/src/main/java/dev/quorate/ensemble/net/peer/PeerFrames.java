@@ -13,28 +13,10 @@ import org.jspecify.annotations.Nullable;
  * Splits a peer connection into frames and verifies their checksums.
  *
  * <p>A frame is the length of the body (4 bytes), its CRC32C (4 bytes) and the body, whose first byte is the {@link
- * Kind}. TCP's checksum is too weak for data that is stored durably. Frames must be short until the peer is
+ * FrameKind}. TCP's checksum is too weak for data that is stored durably. Frames must be short until the peer is
  * authenticated, so an unauthenticated connection cannot make this member buffer a long one.
  */
 final class PeerFrames extends LengthFieldBasedFrameDecoder {
-    /** The type of a frame. The codes are part of the wire format. */
-    enum Kind {
-        HELLO(1),
-        PROOF(2),
-        ADOPT(3),
-        MESSAGE(4),
-        KEEPALIVE(5),
-        DIRECTORY(6),
-        REFUSAL(7),
-        DURABLE_ZXID(8);
-
-        private final int code;
-
-        Kind(int code) {
-            this.code = code;
-        }
-    }
-
     /** Large enough for the largest transaction, {@link dev.quorate.ensemble.wire.TxnCodec#MAX_BYTES}. */
     static final int MAX_BODY_BYTES = 80 << 20;
 
@@ -43,7 +25,7 @@ final class PeerFrames extends LengthFieldBasedFrameDecoder {
 
     private static final int LENGTH_BYTES = 4;
     private static final int CRC_BYTES = 4;
-    private static final Kind[] KINDS = Kind.values();
+    private static final FrameKind[] KINDS = FrameKind.values();
 
     private boolean authenticated;
 
@@ -85,7 +67,7 @@ final class PeerFrames extends LengthFieldBasedFrameDecoder {
     }
 
     /** Reads the first byte of a body. */
-    static Kind readKind(ByteBuf body) {
+    static FrameKind readKind(ByteBuf body) {
         int code = body.readUnsignedByte();
         for (var kind : KINDS) {
             if (kind.code == code) {
@@ -96,7 +78,7 @@ final class PeerFrames extends LengthFieldBasedFrameDecoder {
     }
 
     /** Writes the frame header and returns the index to pass to {@link #finish}. The caller then writes the payload. */
-    static int begin(Kind kind, ByteBuf out) {
+    static int begin(FrameKind kind, ByteBuf out) {
         int start = out.writerIndex();
         out.writeZero(LENGTH_BYTES + CRC_BYTES);
         out.writeByte(kind.code);

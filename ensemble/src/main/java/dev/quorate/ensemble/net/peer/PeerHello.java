@@ -6,6 +6,8 @@ import dev.quorate.ensemble.member.port.TreeInquiries.TreeUse;
 import dev.quorate.ensemble.member.rollback.DiskWatermark;
 import dev.quorate.ensemble.zab.PeerInfo;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.CorruptedFrameException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -21,14 +23,14 @@ import org.jspecify.annotations.Nullable;
  * @param tree null if the sender answers no {@link Inquiry}
  * @param inquires whether the sender has opened this connection for an inquiry, and not for a link
  */
-record PeerHello(
+public record PeerHello(
         LocalInfo member,
         DiskWatermark start,
         boolean authenticates,
         byte[] nonce,
         @Nullable TreeInfo tree,
         boolean inquires) {
-    static final int NONCE_BYTES = 32;
+    public static final int NONCE_BYTES = 32;
 
     private static final int MAGIC = 0x51525052; // "QRPR"
     private static final int VERSION = 3;
@@ -36,7 +38,8 @@ record PeerHello(
     private static final int TREE_BYTES = 3;
     private static final List<TreeUse> USE_BY_CODE = List.of(TreeUse.NONE, TreeUse.UNUSED, TreeUse.USED);
 
-    void encode(ByteBuf out) {
+    byte[] encode() {
+        var out = Unpooled.buffer();
         out.writeInt(MAGIC);
         out.writeShort(VERSION);
         out.writeInt(member.id());
@@ -58,10 +61,12 @@ record PeerHello(
             out.writeBoolean(tree.alone());
             out.writeBoolean(inquires);
         }
+        return ByteBufUtil.getBytes(out);
     }
 
     /** @throws CorruptedFrameException if the bytes are not a hello of this protocol version */
-    static PeerHello decode(ByteBuf in) {
+    static PeerHello decode(byte[] bytes) {
+        var in = Unpooled.wrappedBuffer(bytes);
         try {
             if (in.readInt() != MAGIC) {
                 throw new CorruptedFrameException("Not a Quorate peer hello");

@@ -88,7 +88,7 @@ final class PeerLinks implements PeerConnection.Listener {
     }
 
     private static boolean closeIfWrongCertificate(PeerConnection connection) {
-        var mismatch = connection.checkCertificate();
+        var mismatch = connection.checkCertificate(connection.peer().id());
         if (mismatch != null) {
             connection.close(mismatch);
         }

@@ -16,6 +16,7 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.security.SecureRandom;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
@@ -28,8 +29,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The TCP transport between members. It owns the peer port and connects the parts: {@link PeerDialers} decides when to
- * dial, {@link PeerConnector} opens the socket, {@link PeerConnection} runs the handshake under the rules of
- * {@link PeerAdmission}, and {@link PeerLinks} keeps one link per peer.
+ * dial, {@link PeerConnector} opens the socket, {@link PeerConnection} carries the frames, {@link PeerHandshake} admits
+ * the peer, and {@link PeerLinks} keeps one link per peer.
  *
  * <p>A peer is identified by its member id and its proof of the shared key or its certificate. Its address only
  * matters to the {@link TwinDetector}.
@@ -39,7 +40,9 @@ public final class PeerTransport implements Transport, TreeInquiries, WatermarkS
     private final PeerTls tls;
     private final Executor loop;
     private final PeerCounters counters = new PeerCounters();
+    private final SecureRandom random = new SecureRandom();
     private final PeerAdmission admission;
+    private final PeerRefusals refusals;
     private final PeerConnector connector;
     private final PeerDialers dialers;
     private final PeerLinks links;
@@ -80,7 +83,8 @@ public final class PeerTransport implements Transport, TreeInquiries, WatermarkS
         this.settings = settings;
         this.tls = tls;
         this.loop = loop;
-        this.admission = new PeerAdmission(settings.key(), rollbackDetector, twins, this::identify, counters, log);
+        this.admission = new PeerAdmission(settings.key(), rollbackDetector, twins);
+        this.refusals = new PeerRefusals(counters, log);
         this.connector =
                 new PeerConnector(network, loop, settings, tls.dialsWithTls(), this::prepareDial, this::isLinked, log);
         this.dialers = new PeerDialers(connector, admission::selfId, this::isLinked, settings.timeoutMs());
@@ -98,7 +102,7 @@ public final class PeerTransport implements Transport, TreeInquiries, WatermarkS
 
     /** Limits the unauthenticated connections to the port's share of the file descriptors. Call it before listening. */
     public void limitDescriptors(int connections) {
-        admission.limitUnauthenticated(connections);
+        refusals.limitUnauthenticated(connections);
     }
 
     /**
@@ -204,10 +208,6 @@ public final class PeerTransport implements Transport, TreeInquiries, WatermarkS
         return connector;
     }
 
-    private void identify(PeerAddress address) {
-        connector.identify(address);
-    }
-
     private Initializer prepareDial(Dial dial) throws SSLException {
         return new Initializer(dial, tls.forDialing());
     }
@@ -240,10 +240,11 @@ public final class PeerTransport implements Transport, TreeInquiries, WatermarkS
                 return;
             }
             if (dial == null) {
-                admission.onAccepted(channel);
+                refusals.onAccepted(channel);
             }
             var frames = new PeerFrames();
-            var connection = new PeerConnection(channel, frames, dial, settings, admission, tls, loop, links);
+            var shared = new PeerConnection.Shared(settings, admission, refusals, connector, tls, random, loop, links);
+            var connection = new PeerConnection(channel, frames, dial, shared);
             // In front of TLS, so that a part of a record counts as activity.
             channel.pipeline()
                     .addLast(new IdleLinkHandler(

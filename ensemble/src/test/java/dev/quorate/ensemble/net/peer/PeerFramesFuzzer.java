@@ -6,6 +6,7 @@ import dev.quorate.ensemble.wire.MalformedPacketException;
 import dev.quorate.ensemble.wire.PeerCodec;
 import dev.quorate.ensemble.zab.Message;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.CorruptedFrameException;
@@ -35,7 +36,7 @@ public final class PeerFramesFuzzer {
         Message message = null;
         try {
             switch (PeerFrames.readKind(body)) {
-                case HELLO -> PeerHello.decode(body);
+                case HELLO -> PeerHello.decode(ByteBufUtil.getBytes(body));
                 case DIRECTORY -> PeerDirectory.decode(body);
                 default -> message = PeerCodec.decode(body);
             }

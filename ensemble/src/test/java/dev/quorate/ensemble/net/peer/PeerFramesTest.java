@@ -18,7 +18,7 @@ class PeerFramesTest {
     void largestTransactionFitsIntoAFrame() {
         var longest = new Message.Propose(1, List.of(new Entry(1, 1, new Payload(new byte[TxnCodec.MAX_BYTES]))));
         var out = Unpooled.buffer(PeerCodec.sizeHint(longest) + 64);
-        int start = PeerFrames.begin(PeerFrames.Kind.MESSAGE, out);
+        int start = PeerFrames.begin(FrameKind.MESSAGE, out);
         PeerCodec.encode(longest, out);
         PeerFrames.finish(start, out);
         assertThat(out.getInt(start)).isGreaterThan(TxnCodec.MAX_BYTES);
