@@ -37,6 +37,8 @@ public final class SessionCheck {
 
     private final List<SentMessage> sent = new ArrayList<>();
 
+    private boolean historyIsGivenUp;
+
     private record Touch(int leader, long atNs) {}
 
     /** A reply or event at {@code zxid}, on a connection that was established at {@code beganZxid}. */
@@ -103,6 +105,11 @@ public final class SessionCheck {
         }
     }
 
+    /** A forced recovery may commit an old expiry, although the lost members have served that session since. */
+    public void onHistoryGivenUp() {
+        historyIsGivenUp = true;
+    }
+
     void onImported(long session, int itsTimeoutMs) {
         timeoutMs.put(session, itsTimeoutMs);
     }
@@ -110,7 +117,7 @@ public final class SessionCheck {
     private void checkNotEarly(long session, int timeout, long nowNs) {
         long pinged = pingedNs.getOrDefault(session, Long.MIN_VALUE / 2);
         InvariantViolation.unless(
-                nowNs - pinged >= MIN_SHARE_AFTER_PING * timeout * 1e6,
+                historyIsGivenUp || nowNs - pinged >= MIN_SHARE_AFTER_PING * timeout * 1e6,
                 () -> "A session (timeout %d ms, id 0x%x) expired %.0f ms after an answered ping"
                         .formatted(timeout, session, (nowNs - pinged) / 1e6));
     }

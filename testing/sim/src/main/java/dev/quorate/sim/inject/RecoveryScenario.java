@@ -180,6 +180,7 @@ public final class RecoveryScenario {
         recovered = id;
         if (!haveClientsQuit && (lostKeepRunning || givenUp > 0)) {
             haveClientsQuit = true;
+            context.sessions().onHistoryGivenUp();
             clients.forEach(SimClient::quit);
             checkHistory.run();
         }
