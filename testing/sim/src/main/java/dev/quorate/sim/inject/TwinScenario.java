@@ -9,7 +9,7 @@ import dev.quorate.sim.fault.Fault;
 import dev.quorate.sim.kernel.SimRandom;
 import dev.quorate.sim.member.SimMember;
 import dev.quorate.sim.network.SimNetwork;
-import dev.quorate.sim.network.SimTransport;
+import dev.quorate.sim.network.SimTwin;
 import java.util.List;
 import java.util.Objects;
 
@@ -67,6 +67,8 @@ public final class TwinScenario {
         ensemble.context().faultCounts().count(Fault.TWIN);
         ensemble.context().trace().event(ensemble.nowNs(), real.id(), "twin", 0, kind);
         ensemble.pauseClients(false);
+        // A member that stays without a link for a peer timeout counts as unreachable, and a twin may take its place.
+        network.setRedialsPromptly(true);
 
         if (appearsAlone) {
             stop(real);
@@ -76,7 +78,8 @@ public final class TwinScenario {
         isRunning = true;
         long epoch = copied.peer().epoch() + (kind == Kind.RECOVERED ? EPOCHS_PER_GENERATION : 0);
         DiskWatermark twin = twinOf(copied);
-        others.forEach(other -> keepDialing(twin, new Message.Lead(epoch, true, epoch, Zxid.of(epoch, 1)), other));
+        var first = new Message.Lead(epoch, true, epoch, Zxid.of(epoch, 1));
+        others.forEach(other -> keepDialing(twinFor(other, twin, first), other));
         awaitReports(others);
 
         stop(real);
@@ -89,6 +92,7 @@ public final class TwinScenario {
         start(forgetful);
         awaitReports(others);
         isRunning = false;
+        network.setRedialsPromptly(false);
         ensemble.pauseClients(true);
     }
 
@@ -100,21 +104,36 @@ public final class TwinScenario {
                 : new DiskWatermark(real.id(), real.incarnation(), real.boot() + 1, random.nextLong(), zxid);
     }
 
-    private void keepDialing(DiskWatermark twin, Message first, SimMember target) {
-        if (!isRunning) {
-            return;
+    private SimTwin twinFor(SimMember target, DiskWatermark twin, Message first) {
+        Status.MemberInfo known = status(target).identity();
+        List<DiskWatermark> remembered = kind == Kind.REPORTS_ROLLBACK
+                ? List.of(new DiskWatermark(known.id(), known.incarnation(), known.boot() + 100, 0, Zxid.NONE))
+                : List.of();
+        return new SimTwin(
+                network,
+                twin,
+                known.clusterId(),
+                remembered,
+                target.id(),
+                detector -> InvariantViolation.unless(
+                        !canTell(target) || (appearsAlone && !detector.believes(twin, first)),
+                        () -> "Member %d took a twin (%s) for member %d".formatted(target.id(), kind, twin.id())));
+    }
+
+    /** Without the real member, only a working quorum can tell the twin from it. */
+    private boolean canTell(SimMember target) {
+        return isRunning && (!appearsAlone || target.isInSync());
+    }
+
+    private void keepDialing(SimTwin twin, SimMember target) {
+        if (canTell(target)) {
+            twin.dial();
         }
-        SimTransport transport = network.listening(target.id());
-        // Without the real member, only a working quorum can tell the twin from it.
-        if (transport != null && (!appearsAlone || target.isInSync())) {
-            boolean admitted = transport.admitsCaller(twin, kind == Kind.REPORTS_ROLLBACK);
-            InvariantViolation.unless(
-                    !admitted || (appearsAlone && !transport.twins().believes(twin, first)),
-                    () -> "Member %d took a twin (%s) for member %d".formatted(target.id(), kind, twin.id()));
+        if (isRunning) {
+            ensemble.context()
+                    .scheduler()
+                    .after(random.between(1, peerTimeoutNs() / 2), () -> keepDialing(twin, target));
         }
-        ensemble.context()
-                .scheduler()
-                .after(random.between(1, peerTimeoutNs() / 2), () -> keepDialing(twin, first, target));
     }
 
     private void awaitReports(List<SimMember> others) {

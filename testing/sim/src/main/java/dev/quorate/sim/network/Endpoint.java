@@ -1,7 +1,10 @@
 package dev.quorate.sim.network;
 
 import dev.quorate.ensemble.member.port.Transport;
-import dev.quorate.ensemble.member.rollback.DiskRollbackDetector;
+import dev.quorate.ensemble.member.rollback.DiskWatermark;
+import dev.quorate.ensemble.net.peer.Dial;
+import dev.quorate.ensemble.net.peer.HandshakeAction;
+import dev.quorate.ensemble.net.peer.PeerHandshake;
 import dev.quorate.ensemble.zab.MemberMessage;
 import dev.quorate.ensemble.zab.Message;
 import java.util.ArrayDeque;
@@ -13,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One end of a simulated connection between two members. It delivers the packets that its process sends, in order, and
- * applies delays, partitions, corruption and resets to them.
+ * applies delays, partitions, corruption and resets to them. It becomes a link if its {@link SimHandshake} succeeds.
  */
 final class Endpoint {
     /** Capacity of the socket buffers. Only bytes beyond it count as queued in the process. */
@@ -24,7 +27,12 @@ final class Endpoint {
     private final SimNetwork network;
     private final MemberConnection connection;
     private final SimTransport transport;
-    private final long link;
+    private final SimHandshake handshake;
+    /** 0 until it is a link. */
+    private long link;
+    /** Counts the {@link #handle} calls that wait for the loop. Later arrivals must not overtake them. */
+    private int waitingInputs;
+
     private @Nullable Endpoint remote;
     private List<Message> unflushed = new ArrayList<>();
     private final Deque<Packet> inFlight = new ArrayDeque<>();
@@ -45,33 +53,46 @@ final class Endpoint {
         }
     }
 
-    /** The messages of one flush, or a member directory. A packet with neither marks the end of the stream. */
+    /** The messages of one flush, a member directory or a handshake frame. A packet with none ends the stream. */
     private static final class Packet {
         final List<Message> messages;
         final Transport.@Nullable Directory directory;
+        final HandshakeAction.@Nullable Send frame;
         final long bytes;
         final long checksum;
         boolean held;
         boolean lost;
         boolean corrupt;
 
-        Packet(CodecRoundTrip.Packed packed, Transport.@Nullable Directory directory) {
+        Packet(
+                CodecRoundTrip.Packed packed,
+                Transport.@Nullable Directory directory,
+                HandshakeAction.@Nullable Send frame) {
             this.directory = directory;
+            this.frame = frame;
             this.messages = packed.messages();
             this.bytes = packed.bytes();
             this.checksum = packed.checksum();
         }
     }
 
-    Endpoint(SimNetwork network, MemberConnection connection, SimTransport transport) {
+    Endpoint(SimNetwork network, MemberConnection connection, SimTransport transport, @Nullable Dial dial) {
         this.network = network;
         this.connection = connection;
         this.transport = transport;
-        this.link = transport.nextLink();
+        this.handshake = new SimHandshake(network, transport, this, dial);
     }
 
     void connect(Endpoint other) {
         remote = other;
+    }
+
+    void start() {
+        handshake.start();
+    }
+
+    SimTransport transport() {
+        return transport;
     }
 
     int member() {
@@ -80,6 +101,10 @@ final class Endpoint {
 
     int peer() {
         return remote().member();
+    }
+
+    private DiskWatermark peerProcess() {
+        return handshake.peerHello().start();
     }
 
     long link() {
@@ -106,10 +131,39 @@ final class Endpoint {
         return remote;
     }
 
-    /** Reports the link as up after the handshake. */
-    void announce() {
+    /** A twin's connection closes as soon as either side would trust the other. */
+    boolean closesForTwin() {
+        if (remote().transport.host() instanceof SimTwin twin) {
+            twin.onAdmittedBy(transport);
+        }
+        if (!connection.isForLink()) {
+            close();
+        }
+        return closed;
+    }
+
+    void adopt() {
+        long order = connection.number();
+        send(PeerHandshake.adopt(order));
+        becomeLink(order);
+    }
+
+    /**
+     * Reports the link as up, by the rules of the server's {@code PeerLinks}. A half-open older link is dropped, and goes
+     * down either before or after the new one comes up.
+     */
+    void becomeLink(long order) {
+        Endpoint old = transport.linkTo(peer());
+        if (!transport.twins().isIncumbent(peerProcess()) || (old != null && old.connection.number() > order)) {
+            close();
+            return;
+        }
+        if (old != null) {
+            old.onReplaced(network.random().chance(0.5));
+        }
+        link = transport.nextLink();
         transport.add(this);
-        Transport.LocalInfo info = remote().transport.self();
+        Transport.LocalInfo info = handshake.peerHello().member();
         transport
                 .host()
                 .post(
@@ -130,20 +184,27 @@ final class Endpoint {
         if (watermarkHeld) {
             return;
         }
-        DiskRollbackDetector sender = transport.rollbackDetector();
-        long zxid = sender.announcedZxid();
-        network.scheduler().at(Math.max(lastArrivalNs, network.scheduler().nowNs() + network.minDelayNs()), () -> {
-            if (!remote().closed
-                    && remote().passes(remote().transport.twins().believesDurableZxid(transport.process(), zxid))) {
-                remote().transport.rollbackDetector().onPeerWatermark(sender.startWatermark(), zxid);
-            }
-        });
+        long zxid = transport.rollbackDetector().announcedZxid();
+        network.scheduler()
+                .at(
+                        Math.max(lastArrivalNs, network.scheduler().nowNs() + network.minDelayNs()),
+                        () -> remote().inOrder(() -> remote().onWatermark(zxid)));
+    }
+
+    private void onWatermark(long zxid) {
+        if (link != 0 && passes(transport.twins().believesDurableZxid(peerProcess(), zxid))) {
+            transport.rollbackDetector().onPeerWatermark(peerProcess(), zxid);
+        }
     }
 
     void sendDirectory() {
         if (!closed) {
-            send(CodecRoundTrip.Packed.END, transport.directory());
+            send(new Packet(CodecRoundTrip.Packed.END, transport.directory(), null));
         }
+    }
+
+    void send(HandshakeAction.Send frame) {
+        send(new Packet(CodecRoundTrip.Packed.END, null, frame));
     }
 
     /** Returns whether this is the first message since the last flush. */
@@ -161,11 +222,10 @@ final class Endpoint {
     }
 
     private void send(CodecRoundTrip.Packed packed) {
-        send(packed, null);
+        send(new Packet(packed, null, null));
     }
 
-    private void send(CodecRoundTrip.Packed packed, Transport.@Nullable Directory directory) {
-        Packet packet = new Packet(packed, directory);
+    private void send(Packet packet) {
         packet.corrupt = corruptsNext;
         corruptsNext = false;
         inFlight.add(packet);
@@ -221,19 +281,41 @@ final class Endpoint {
                             "to " + peer(),
                             () -> transport.listener().onDrained(peer(), link));
         }
-        if (packet.messages.isEmpty() && packet.directory == null) {
-            remote().onClosed();
+        Endpoint receiver = remote();
+        HandshakeAction.Send frame = packet.frame;
+        if (packet.messages.isEmpty() && packet.directory == null && frame == null) {
+            receiver.inOrder(receiver::onClosed);
         } else if (packet.corrupt) {
-            remote().close();
+            receiver.inOrder(receiver::close);
+        } else if (frame != null) {
+            receiver.handle(frame.kind(), () -> receiver.handshake.onFrame(frame));
         } else {
-            remote().receive(packet);
+            receiver.inOrder(() -> receiver.receive(packet));
+        }
+    }
+
+    /** Runs a step of the handshake on the loop, so that a paused process does not answer. */
+    void handle(Object what, Runnable step) {
+        if (!closed) {
+            waitingInputs++;
+            transport.host().post("handshake", peer(), what, () -> {
+                waitingInputs--;
+                if (!closed) {
+                    step.run();
+                }
+            });
+        }
+    }
+
+    private void inOrder(Runnable arrival) {
+        if (waitingInputs > 0) {
+            handle("arrival", arrival);
+        } else if (!closed) {
+            arrival.run();
         }
     }
 
     private void receive(Packet packet) {
-        if (closed) {
-            return;
-        }
         transport.twins().onHeard(peer());
         Transport.Directory directory = packet.directory;
         if (directory != null) {
@@ -247,13 +329,13 @@ final class Endpoint {
     }
 
     private void deliver(Transport.Directory directory) {
-        if (passes(transport.twins().believes(remote().transport.process(), directory))) {
+        if (passes(transport.twins().believes(peerProcess(), directory))) {
             transport.listener().onDirectory(peer(), directory);
         }
     }
 
     private void deliver(Message message) {
-        if (passes(transport.twins().believes(remote().transport.process(), message))) {
+        if (passes(transport.twins().believes(peerProcess(), message))) {
             transport.listener().onMessage(peer(), link, message);
         }
     }
@@ -292,13 +374,13 @@ final class Endpoint {
 
     /** Delivers a reset after the surviving packets. Packets that are sent in the meantime are lost. */
     void scheduleReset() {
-        Packet end = new Packet(CodecRoundTrip.Packed.END, null);
+        Packet end = new Packet(CodecRoundTrip.Packed.END, null, null);
         remote().inFlight.add(end);
         remote().lastArrivalNs =
                 Math.max(remote().lastArrivalNs, network.scheduler().nowNs() + 1);
         network.scheduler().at(remote().lastArrivalNs, () -> {
             remote().dropInFlight();
-            onClosed();
+            inOrder(this::onClosed);
         });
     }
 
@@ -314,16 +396,16 @@ final class Endpoint {
     void onProcessExit(boolean silently) {
         loseSuffix();
         closed = true;
-        transport.remove(this);
         if (!silently) {
             send(CodecRoundTrip.Packed.END);
         }
     }
 
     /** Closes the endpoint because a newer connection replaces it. */
-    void onReplaced(boolean delayed) {
+    private void onReplaced(boolean delayed) {
         closed = true;
         transport.remove(this);
+        network.forgetClosed();
         long delayNs = delayed ? network.random().between(1, 50_000_000) : 0;
         if (delayNs == 0) {
             postDown();
@@ -335,8 +417,10 @@ final class Endpoint {
     private void onClosed() {
         if (!closed) {
             closed = true;
-            transport.remove(this);
-            postDown();
+            if (link != 0) {
+                transport.remove(this);
+                postDown();
+            }
             network.onClosed(connection);
         }
     }

@@ -1,21 +1,27 @@
 package dev.quorate.sim.network;
 
-import dev.quorate.sim.kernel.SimRandom;
-import java.util.List;
+import dev.quorate.ensemble.net.peer.Dial;
 import org.jspecify.annotations.Nullable;
 
 /** A connection between two member processes. Each endpoint sees it open and close at its own time. */
 final class MemberConnection {
-    private final SimNetwork network;
     private final Endpoint one;
     private final Endpoint other;
+    private final Dial dial;
+    private final long number;
 
-    MemberConnection(SimNetwork network, SimTransport first, SimTransport second) {
-        this.network = network;
-        this.one = new Endpoint(network, this, first);
-        this.other = new Endpoint(network, this, second);
+    MemberConnection(SimNetwork network, SimTransport dialer, SimTransport acceptor, Dial dial, long number) {
+        this.number = number;
+        this.dial = dial;
+        this.one = new Endpoint(network, this, dialer, dial);
+        this.other = new Endpoint(network, this, acceptor, null);
         one.connect(other);
         other.connect(one);
+    }
+
+    /** A later connection has a larger number. */
+    long number() {
+        return number;
     }
 
     Endpoint one() {
@@ -39,22 +45,13 @@ final class MemberConnection {
         return one.isClosed() && other.isClosed();
     }
 
-    /**
-     * Reports the link as up at both endpoints. An endpoint that still holds a half-open older connection drops it, and
-     * sees that link go down either before or after the new one comes up.
-     */
-    void open(List<MemberConnection> old) {
-        for (Endpoint end : List.of(one, other)) {
-            SimRandom random = network.random();
-            boolean delayed = random.chance(0.5);
-            for (MemberConnection connection : old) {
-                Endpoint stale = connection.endpointOf(end.member());
-                if (stale != null && !stale.isClosed()) {
-                    stale.onReplaced(delayed);
-                }
-            }
-            end.announce();
-        }
+    boolean isOpen() {
+        return !one.isClosed() && !other.isClosed();
+    }
+
+    /** Whether it is the link between two members, or may become it. */
+    boolean isForLink() {
+        return !(dial instanceof Dial.ForIdentification || one.transport().host() instanceof SimTwin);
     }
 
     /** Sends the packets that a partition held back. */

@@ -1,19 +1,25 @@
 package dev.quorate.sim.network;
 
+import dev.quorate.ensemble.member.port.Transport.PeerAddress;
 import dev.quorate.ensemble.member.rollback.DiskRollbackDetector;
 import dev.quorate.ensemble.member.twin.TwinDetector;
+import dev.quorate.ensemble.net.peer.Dial;
 import dev.quorate.sim.kernel.Scheduler;
 import dev.quorate.sim.kernel.SimRandom;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The simulated network between members 1 to n. Two members have one connection at a time, provided that at least one
- * dials the other. Members are reached by id, and addresses are ignored.
+ * The simulated network between members 1 to n. Two members have one link or one attempt at a time, provided that at
+ * least one dials the other. Members are reached by id, and addresses are ignored.
  */
 public final class SimNetwork {
+    /** The first backoff of the server's {@code PeerDialer}. */
+    private static final long PROMPT_REDIAL_NS = 20_000_000;
+
     private final Scheduler scheduler;
     private final SimRandom random;
     private final NetworkOptions options;
@@ -31,6 +37,8 @@ public final class SimNetwork {
 
     private final boolean[] moved;
     private final CodecRoundTrip wire = new CodecRoundTrip();
+    private long opened;
+    private boolean redialsPromptly;
     private int dropsLargePacketsOf;
     private List<Integer> separated = List.of();
 
@@ -61,10 +69,11 @@ public final class SimNetwork {
      * @param silently true if the machine went down, which leaves its connections half-open
      */
     public void detach(int member, boolean silently) {
+        SimTransport stopped = transports[member];
         transports[member] = null;
         for (MemberConnection connection : List.copyOf(connections)) {
             Endpoint end = connection.endpointOf(member);
-            if (end != null && !end.isClosed()) {
+            if (end != null && end.transport() == stopped && !end.isClosed()) {
                 end.onProcessExit(silently);
             }
         }
@@ -140,14 +149,9 @@ public final class SimNetwork {
         onListening(member);
     }
 
-    /** Returns the transport of a member that answers handshakes, or null. */
-    public @Nullable SimTransport listening(int member) {
-        SimTransport transport = transports[member];
-        return transport != null && transport.isStarted() && transport.isAccepting() ? transport : null;
-    }
-
-    boolean hasMoved(int member) {
-        return moved[member];
+    /** While set, members dial as soon as the server does after a start, or after a lasting link has broken. */
+    public void setRedialsPromptly(boolean promptly) {
+        redialsPromptly = promptly;
     }
 
     Scheduler scheduler() {
@@ -193,10 +197,12 @@ public final class SimNetwork {
     /** Schedules a reconnect after an endpoint has closed. */
     void onClosed(MemberConnection connection) {
         forgetClosed();
-        redial(connection.one().member(), connection.other().member());
+        if (connection.isForLink()) {
+            redial(connection.one().member(), connection.other().member());
+        }
     }
 
-    private void forgetClosed() {
+    void forgetClosed() {
         connections.removeIf(MemberConnection::isClosed);
     }
 
@@ -204,7 +210,8 @@ public final class SimNetwork {
         int pair = index(Math.min(one, other), Math.max(one, other));
         if (!dialing[pair]) {
             dialing[pair] = true;
-            scheduler.after(random.between(options.delayMinNs(), options.redialMaxNs()), () -> {
+            long maxNs = redialsPromptly ? PROMPT_REDIAL_NS : options.redialMaxNs();
+            scheduler.after(random.between(options.delayMinNs(), maxNs), () -> {
                 dialing[pair] = false;
                 dial(one, other);
             });
@@ -217,39 +224,49 @@ public final class SimNetwork {
         if (first == null || second == null || !first.isStarted() || !second.isStarted()) {
             return; // dialed again when the missing member starts
         }
-        if (!first.dials(other) && !second.dials(one)) {
+        PeerAddress forward = moved[other] ? null : first.addressOf(other);
+        PeerAddress backward = moved[one] ? null : second.addressOf(one);
+        if (forward == null && backward == null) {
             return; // dialed again when one learns of the other
         }
-        for (MemberConnection connection : connections) {
-            if (connection.joins(one, other)
-                    && !connection.one().isClosed()
-                    && !connection.other().isClosed()) {
-                return;
-            }
-        }
-        if (isBlocked(one, other) || isBlocked(other, one) || !first.isAccepting() || !second.isAccepting()) {
-            redial(one, other);
+        if (connections.stream().anyMatch(each -> each.joins(one, other) && each.isForLink() && each.isOpen())) {
             return;
         }
-        boolean secondDials = !first.dials(other) || (second.dials(one) && secondDialsNext[index(one, other)]);
-        secondDialsNext[index(one, other)] = !secondDials;
-        if (!(secondDials ? first.admitsCaller(second) : second.admitsCaller(first))) {
+        int pair = index(Math.min(one, other), Math.max(one, other));
+        boolean secondDials = forward == null || (backward != null && secondDialsNext[pair]);
+        SimTransport dialer = secondDials ? second : first;
+        if (connect(dialer, dialer.dialForLink(Objects.requireNonNull(secondDials ? backward : forward))) == null) {
             redial(one, other);
-            return;
+        } else {
+            secondDialsNext[pair] = !secondDials;
         }
-        boolean firstAdmits = first.admits(second);
-        boolean secondAdmits = second.admits(first);
-        if (!firstAdmits || !secondAdmits) {
-            redial(one, other);
-            return;
+    }
+
+    void identify(SimTransport dialer, Dial.ForIdentification dial) {
+        if (!moved[dial.target().id()]) {
+            connect(dialer, dial);
         }
-        List<MemberConnection> old = connections.stream()
-                .filter(connection -> connection.joins(one, other))
-                .toList();
-        MemberConnection connection = new MemberConnection(this, first, second);
+    }
+
+    /** Opens a connection and starts its handshake. Returns null if either side is down, paused or cut off. */
+    @Nullable
+    MemberConnection connect(SimTransport dialer, Dial dial) {
+        int from = dialer.host().id();
+        int to = dial.target().id();
+        SimTransport acceptor = transports[to];
+        if (acceptor == null
+                || !acceptor.isStarted()
+                || !acceptor.isAccepting()
+                || !dialer.isAccepting()
+                || isBlocked(from, to)
+                || isBlocked(to, from)) {
+            return null;
+        }
+        MemberConnection connection = new MemberConnection(this, dialer, acceptor, dial, ++opened);
         connections.add(connection);
-        connection.open(old);
-        forgetClosed();
+        connection.one().start();
+        connection.other().start();
+        return connection;
     }
 
     private int index(int from, int to) {

@@ -2,55 +2,56 @@ package dev.quorate.sim.network;
 
 import dev.quorate.ensemble.member.port.Transport;
 import dev.quorate.ensemble.member.rollback.DiskRollbackDetector;
-import dev.quorate.ensemble.member.rollback.DiskWatermark;
 import dev.quorate.ensemble.member.rollback.WatermarkSender;
 import dev.quorate.ensemble.member.twin.TwinDetector;
+import dev.quorate.ensemble.net.peer.Dial;
+import dev.quorate.ensemble.net.peer.LinkReplacement;
+import dev.quorate.ensemble.net.peer.PeerAdmission;
 import dev.quorate.ensemble.zab.Message;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The simulated peer transport of one process. */
 public final class SimTransport implements Transport, WatermarkSender {
+    private static final byte[] KEY = "the key of all members".getBytes(StandardCharsets.UTF_8);
+    private static final int KEEPALIVE_MS = 100;
+
     private final SimNetwork network;
     private final NetworkHost host;
-    private final DiskRollbackDetector rollbackDetector;
-    private final TwinDetector twins;
+    private final PeerAdmission admission;
+    /** The links, at most one for each peer. */
     private final List<Endpoint> endpoints = new ArrayList<>();
+
     private final List<Endpoint> dirty = new ArrayList<>();
     private @Nullable Listener listener;
-    private @Nullable LocalInfo self;
     private Directory directory = Directory.EMPTY;
-    private Set<Integer> called = Set.of();
     private long links;
 
     SimTransport(SimNetwork network, NetworkHost host, DiskRollbackDetector rollbackDetector, TwinDetector twins) {
         this.network = network;
         this.host = host;
-        this.rollbackDetector = rollbackDetector;
-        this.twins = twins;
+        this.admission = new PeerAdmission(KEY, rollbackDetector, twins);
     }
 
     @Override
     public void start(Listener newListener, LocalInfo newSelf) {
         listener = newListener;
-        self = newSelf;
+        admission.setLocalInfo(newSelf);
         network.onListening(host.id());
     }
 
     @Override
     public void updateLocalInfo(LocalInfo newSelf) {
-        self = newSelf;
+        admission.setLocalInfo(newSelf);
     }
 
     @Override
     public void setPeers(Directory own, List<PeerAddress> peers) {
         directory = own;
-        twins.setAddresses(peers);
+        twins().setAddresses(peers);
         endpoints.forEach(Endpoint::sendDirectory);
-        called = peers.stream().map(PeerAddress::id).collect(Collectors.toUnmodifiableSet());
         for (PeerAddress peer : peers) {
             if (peer.id() != host.id()) {
                 network.call(host.id(), peer.id());
@@ -58,9 +59,18 @@ public final class SimTransport implements Transport, WatermarkSender {
         }
     }
 
-    /** Whether it dials this member while there is no connection. */
-    boolean dials(int member) {
-        return called.contains(member) && !network.hasMoved(member);
+    /** Returns null if it does not dial this member. */
+    @Nullable
+    PeerAddress addressOf(int member) {
+        return twins().addressesOf(member).stream().findFirst().orElse(null);
+    }
+
+    /** A link that it still holds is half open, or about to be reported as closed. */
+    Dial dialForLink(PeerAddress target) {
+        Endpoint old = linkTo(target.id());
+        return old == null
+                ? new Dial.ForLink(target)
+                : new Dial.ForReplacement(target, new LinkReplacement(() -> !old.isClosed(), KEEPALIVE_MS));
     }
 
     /** The member addresses that it sends to its peers. */
@@ -105,52 +115,24 @@ public final class SimTransport implements Transport, WatermarkSender {
         endpoints.forEach(Endpoint::sendWatermark);
     }
 
-    /** The peer has dialed this member's address. */
-    boolean admitsCaller(SimTransport peer) {
-        peer.twins.onFoundAtAddress(process());
-        return admitsCaller(peer.process(), peer.rollbackDetector.evidenceAgainst(process()) != null);
+    /** Keepalives are no packets here, so the twin detector learns of them just before it decides. */
+    void hearKeepalives(int peer) {
+        Endpoint link = linkTo(peer);
+        if (link != null && link.receivesKeepalives()) {
+            twins().onHeard(peer);
+        }
     }
 
-    /** Asks the twin detector, and dials the member's address if that does not admit the caller. */
-    public boolean admitsCaller(DiskWatermark caller, boolean reportsRollback) {
-        int id = caller.id();
-        if (endpoints.stream().anyMatch(end -> end.peer() == id && end.receivesKeepalives())) {
-            twins.onHeard(id);
-        }
-        if (twins.decide(caller, "caller", reportsRollback) == TwinDetector.Verdict.ADMIT) {
-            return true;
-        }
-        SimTransport found = network.listening(id);
-        if (found != null && dials(id) && !network.isBlocked(host.id(), id) && !network.isBlocked(id, host.id())) {
-            twins.onFoundAtAddress(found.process());
-        }
-        return twins.decide(caller, "caller", reportsRollback) == TwinDetector.Verdict.ADMIT;
+    PeerAdmission admission() {
+        return admission;
     }
 
-    public TwinDetector twins() {
-        return twins;
-    }
-
-    /** Identifies this process in a handshake. */
-    DiskWatermark process() {
-        return rollbackDetector.startWatermark();
-    }
-
-    /** Checks a peer's disk in the handshake. If it was rolled back, sends the evidence and returns false. */
-    boolean admits(SimTransport peer) {
-        String evidence = rollbackDetector.evidenceAgainst(peer.rollbackDetector.startWatermark());
-        if (evidence != null) {
-            peer.host.post(
-                    "rollback evidence",
-                    host.id(),
-                    evidence,
-                    () -> peer.rollbackDetector.onEvidence(host.id(), evidence));
-        }
-        return evidence == null;
+    TwinDetector twins() {
+        return admission.twins();
     }
 
     DiskRollbackDetector rollbackDetector() {
-        return rollbackDetector;
+        return admission.rollbackDetector();
     }
 
     NetworkHost host() {
@@ -172,13 +154,6 @@ public final class SimTransport implements Transport, WatermarkSender {
         return listener;
     }
 
-    LocalInfo self() {
-        if (self == null) {
-            throw new IllegalStateException("The transport was not started");
-        }
-        return self;
-    }
-
     long nextLink() {
         return ++links;
     }
@@ -189,16 +164,22 @@ public final class SimTransport implements Transport, WatermarkSender {
 
     void remove(Endpoint end) {
         endpoints.remove(end);
-        twins.onLinkDown(end.peer());
+        twins().onLinkDown(end.peer());
         dirty.remove(end);
     }
 
-    private @Nullable Endpoint find(int peer, long link) {
+    @Nullable
+    Endpoint linkTo(int peer) {
         for (Endpoint end : endpoints) {
-            if (end.peer() == peer && end.link() == link) {
+            if (end.peer() == peer) {
                 return end;
             }
         }
         return null;
+    }
+
+    private @Nullable Endpoint find(int peer, long link) {
+        Endpoint end = linkTo(peer);
+        return end != null && end.link() == link ? end : null;
     }
 }
