@@ -54,20 +54,35 @@ public final class ConnectionFlow {
     private Phase phase = Phase.NEW;
     private Pool.Group group = Pool.Group.UNLIMITED;
     private Pause pause = Pause.NONE;
+
+    /**
+     * Whether the socket is read although it is paused. Only {@link #setPause} writes it. Invariant: it is true only in
+     * a pause for unread output or for a limit on requests, with memory for the backlog and for any partial request.
+     */
     private boolean readsAhead;
 
     /** How long the connection has been paused. */
     private int pausedMs;
 
-    /** Whether a byte has arrived since the last check, or output that was backed up has reached the client. */
+    /**
+     * Whether the client has made progress since the last check: output that was backed up has reached it, or it has
+     * sent something. Whole requests do not count while it leaves its output unread. Invariant: it is never older than
+     * one check interval, because {@link #advance} clears it, and so does a {@link #poll} after which no check follows.
+     */
     private boolean progressed;
 
-    /** Whether a byte has arrived since the last check, or waits in the paused socket. Only that renews the session. */
+    /**
+     * Whether a byte has arrived since the last check, or waits in the paused socket. It is cleared with {@link
+     * #progressed}. Invariant: only input sets it, so output that the host of a dead client accepts renews no session.
+     */
     private boolean heard;
 
     private long deliveredBytes;
 
-    /** Whether the kernel's last report on the paused socket says that the client does not wait, but is gone. */
+    /**
+     * Whether the kernel's last report on the paused socket says that the client does not wait, but is gone. It may be
+     * left from an earlier pause. Invariant: a throttled client whose output is not backed up stalls only if it is set.
+     */
     private boolean absent;
 
     /** How long the member has waited for the client without any progress. */
@@ -75,13 +90,22 @@ public final class ConnectionFlow {
 
     private int stallTimeoutMs;
 
-    /** Whether the socket's thread has yet to run the poll that the last check asked for. */
+    /**
+     * Whether the socket's thread has yet to run the poll that a check asked for. Invariant: checks have at most one
+     * such poll outstanding, and {@link #stalledMs} does not grow meanwhile.
+     */
     private boolean pollIsDue;
 
-    /** Each check lets one ping overtake the backlog. */
+    /**
+     * Set by each check of a throttled connection, and cleared by the next admission. Invariant: at most one ping for
+     * each check overtakes the backlog and the limits.
+     */
     private boolean mayPassPing;
 
-    /** Whether the loop has a read that waits for the client to consume its output. */
+    /**
+     * Whether the loop has a read that waits for the client to consume its output. Invariant: it is cleared only together
+     * with {@link ClientSocket#retryReadsLater}, by the first {@link #poll} within the limit, so no read is forgotten.
+     */
     private boolean awaitsDrain;
 
     /** A busy client is delayed very often, so each cause is reported once. */

@@ -15,6 +15,18 @@ import java.util.List;
  * its share of what is left up to twice the limit. The shares shrink with that space, so busy connections leave some for
  * quiet ones. Requests that were already read count at once, so each connection can exceed the size by one socket read.
  * Beyond twice the limit on sizes, a connection may have one read in borrowed heap, which empties its socket.
+ *
+ * <p>Until {@link #close}, the accounts keep these invariants:
+ *
+ * <ul>
+ * <li>{@code unanswered + parkedRequests} is the number of requests that the loop has received and not answered.
+ * <li>{@code bytes + parkedBytes + uncountedBytes} estimates the size of those and of the backlog. A reply frees an
+ *     average, and the last one frees the rest, so an idle connection holds nothing.
+ * <li>{@code parked} is {@code parkedBytes} plus the objects of the requests, as of the last {@link #park}. It is 0 only if
+ *     nothing is parked. All is unparked before a request is admitted or a reply is counted.
+ * <li>The connection counts in {@code shared.busyConnections} exactly while {@code unanswered} is positive, and {@code
+ *     shared.parkedRequests} is the sum of all {@code parkedRequests}.
+ * </ul>
  */
 final class RequestIntake {
     /** A connection with any room may pass this many requests, so that a small burst stays in one batch. */
