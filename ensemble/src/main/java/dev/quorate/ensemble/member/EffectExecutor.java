@@ -5,6 +5,7 @@ import dev.quorate.ensemble.member.catchup.CatchUpSender;
 import dev.quorate.ensemble.member.history.LocalHistory;
 import dev.quorate.ensemble.member.membership.LocalMembership;
 import dev.quorate.ensemble.member.port.Transport;
+import dev.quorate.ensemble.member.session.SessionReporter;
 import dev.quorate.ensemble.zab.Effect;
 import dev.quorate.ensemble.zab.Message;
 
@@ -17,6 +18,7 @@ final class EffectExecutor {
     private final LocalHistory history;
     private final CommitProcessor commits;
     private final RoleManager roles;
+    private final SessionReporter sessions;
     private final CatchUpSender catchUp;
     private final CatchUpLog catchUpLog;
     private final LocalMembership membership;
@@ -26,6 +28,7 @@ final class EffectExecutor {
             LocalHistory history,
             CommitProcessor commits,
             RoleManager roles,
+            SessionReporter sessions,
             CatchUpSender catchUp,
             CatchUpLog catchUpLog,
             LocalMembership membership) {
@@ -33,6 +36,7 @@ final class EffectExecutor {
         this.history = history;
         this.commits = commits;
         this.roles = roles;
+        this.sessions = sessions;
         this.catchUp = catchUp;
         this.catchUpLog = catchUpLog;
         this.membership = membership;
@@ -70,7 +74,7 @@ final class EffectExecutor {
                 }
             }
             case Effect.ConfigurationChanged changed -> {
-                roles.forgetSilence();
+                sessions.forgetSilence();
                 membership.onConfigurationChanged(changed.inForce());
             }
             case Effect.RoleChanged changed -> roles.onRoleChanged(changed.view());

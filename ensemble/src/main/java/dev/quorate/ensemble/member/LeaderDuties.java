@@ -1,13 +1,13 @@
 package dev.quorate.ensemble.member;
 
 import dev.quorate.ensemble.member.catchup.CatchUpSender;
-import dev.quorate.ensemble.member.client.ClientTable;
 import dev.quorate.ensemble.member.health.MemberHealth;
 import dev.quorate.ensemble.member.leader.Leadership;
 import dev.quorate.ensemble.member.port.Clock;
 import dev.quorate.ensemble.member.port.MemberContext;
 import dev.quorate.ensemble.member.port.Transport;
 import dev.quorate.ensemble.member.replica.PeerDriver;
+import dev.quorate.ensemble.member.session.SessionReporter;
 import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.ensemble.zab.Effect;
 import dev.quorate.ensemble.zab.Entry;
@@ -34,7 +34,7 @@ final class LeaderDuties implements RoleDuties {
     private final Transport transport;
     private final Clock clock;
     private final PendingRequests requests;
-    private final ClientTable clients;
+    private final SessionReporter reporter;
     private final CatchUpSender catchUp;
     private final MemberHealth health;
     private final ProposalMetrics proposals;
@@ -44,14 +44,14 @@ final class LeaderDuties implements RoleDuties {
             Leadership leadership,
             PeerDriver driver,
             PendingRequests requests,
-            ClientTable clients,
+            SessionReporter reporter,
             CatchUpSender catchUp,
             MemberHealth health,
             ProposalMetrics proposals) {
         this.leadership = leadership;
         this.driver = driver;
         this.requests = requests;
-        this.clients = clients;
+        this.reporter = reporter;
         this.catchUp = catchUp;
         this.health = health;
         this.proposals = proposals;
@@ -84,7 +84,7 @@ final class LeaderDuties implements RoleDuties {
 
     @Override
     public void reportSessions(long nowMs) {
-        leadership.sessions().touch(clients.takeLocalReport(nowMs, leadership.sessions()::isExpiring), nowMs);
+        leadership.sessions().touch(reporter.takeLocalReport(nowMs, leadership.sessions()::isExpiring), nowMs);
     }
 
     @Override
@@ -92,7 +92,7 @@ final class LeaderDuties implements RoleDuties {
         Peer peer = driver.peer();
         leadership.tick(peer.hasFreshQuorum(), nowMs, clock.wallMs());
         if (peer.hasFreshQuorum()) {
-            clients.lease().renew(peer.quorumHeardMs());
+            reporter.lease().renew(peer.quorumHeardMs());
         }
         PeerView view = peer.view();
         catchUp.releaseSyncedLearners(view.learners());

@@ -68,12 +68,12 @@ final class LearnerDuties implements RoleDuties {
     @Override
     public void reportSessions(long nowMs) {
         if (synced) {
-            sendToLeader(clients.takeReport(nowMs));
+            sendToLeader(clients.reporter().takeReport(nowMs));
         } else if (isJoiningSlowly() && nowMs >= nextEarlyReportMs) {
             nextEarlyReportMs = nowMs + EARLY_REPORT_INTERVAL_MS;
             // A leader drops reports until it is activated, and acknowledgments are cumulative.
-            clients.reportAllUnconfirmed();
-            sendToLeader(clients.takeReport(nowMs));
+            clients.reporter().reportAllUnconfirmed();
+            sendToLeader(clients.reporter().takeReport(nowMs));
         }
     }
 

@@ -133,9 +133,10 @@ public final class Member implements Loop.Handler {
         history = new LocalHistory(context, driver, replica, clients, catchUp, health, membership, meter.metrics());
         roles = new RoleManager(context, driver, replica, requests, clients, catchUp, health, membership);
         commits = new CommitProcessor(context, replica, history, requests, roles);
-        effects = new EffectExecutor(transport, history, commits, roles, catchUp, catchUpLog, membership);
+        effects = new EffectExecutor(
+                transport, history, commits, roles, clients.reporter(), catchUp, catchUpLog, membership);
         peerMessages = new PeerMessageHandler(
-                driver, roles, membership, history, catchUp, catchUpLog, capacity, digests, health);
+                driver, roles, clients.reporter(), membership, history, catchUp, catchUpLog, capacity, digests, health);
     }
 
     /** Starts loading the data from disk. The member connects to its peers when that is done. */

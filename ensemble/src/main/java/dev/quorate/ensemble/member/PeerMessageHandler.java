@@ -11,6 +11,7 @@ import dev.quorate.ensemble.member.history.LocalHistory;
 import dev.quorate.ensemble.member.membership.LocalMembership;
 import dev.quorate.ensemble.member.port.Transport;
 import dev.quorate.ensemble.member.replica.PeerDriver;
+import dev.quorate.ensemble.member.session.SessionReporter;
 import dev.quorate.ensemble.zab.Event;
 import dev.quorate.ensemble.zab.MemberMessage;
 import dev.quorate.ensemble.zab.Message;
@@ -23,6 +24,7 @@ import dev.quorate.ensemble.zab.PeerInfo;
 final class PeerMessageHandler implements Transport.Listener {
     private final PeerDriver driver;
     private final RoleManager roles;
+    private final SessionReporter sessions;
     private final LocalMembership membership;
     private final LocalHistory history;
     private final CatchUpSender catchUp;
@@ -35,6 +37,7 @@ final class PeerMessageHandler implements Transport.Listener {
     PeerMessageHandler(
             PeerDriver driver,
             RoleManager roles,
+            SessionReporter sessions,
             LocalMembership membership,
             LocalHistory history,
             CatchUpSender catchUp,
@@ -44,6 +47,7 @@ final class PeerMessageHandler implements Transport.Listener {
             MemberHealth health) {
         this.driver = driver;
         this.roles = roles;
+        this.sessions = sessions;
         this.membership = membership;
         this.history = history;
         this.catchUp = catchUp;
@@ -109,7 +113,7 @@ final class PeerMessageHandler implements Transport.Listener {
         switch (message) {
             case Message.Protocol protocol -> {
                 if (protocol instanceof Message.Heartbeat) {
-                    roles.onHeartbeat(peer);
+                    sessions.onHeartbeat(peer, driver.peer());
                 } else if (protocol instanceof Message.HeartbeatAck ack) {
                     roles.onHeartbeatAck(peer, link, ack);
                 }
@@ -120,10 +124,10 @@ final class PeerMessageHandler implements Transport.Listener {
             case MemberMessage.Touch touch -> roles.onTouch(peer, link, touch);
             case MemberMessage.TouchAck ack -> {
                 if (isLeaderLink(link)) {
-                    roles.onTouchAck(ack);
+                    sessions.onTouchAck(ack, roles.view(), driver.peer());
                 }
             }
-            case MemberMessage.ActiveSessions active -> roles.onActiveSessions(active);
+            case MemberMessage.ActiveSessions active -> sessions.onActiveSessions(active);
             case MemberMessage.SilentSessions report -> roles.onSilentSessions(peer, link, report);
             case MemberMessage.Probe probe -> links.onProbe(peer, link, probe);
             case MemberMessage.FitnessReport report -> fitness.onReport(peer, report);

@@ -6,6 +6,7 @@ import dev.quorate.ensemble.member.client.order.ClientOutput;
 import dev.quorate.ensemble.member.client.order.RequestPipeline;
 import dev.quorate.ensemble.member.port.ClientConnection;
 import dev.quorate.ensemble.member.session.SessionLease;
+import dev.quorate.ensemble.member.session.SessionReporter;
 import dev.quorate.ensemble.tree.model.Caller;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * The member's state for one connected client: its connection, session id and authenticated identities. Its output,
  * pending requests and session lease are separate objects that it holds.
  */
-final class Client implements Requester {
+final class Client implements Requester, SessionReporter.LocalSession {
     private static final int MAX_LISTED_IDENTITIES = 4;
 
     private final ClientConnection connection;
@@ -57,7 +58,8 @@ final class Client implements Requester {
         return output;
     }
 
-    SessionLease lease() {
+    @Override
+    public SessionLease lease() {
         return lease;
     }
 
@@ -101,7 +103,8 @@ final class Client implements Requester {
     }
 
     /** Whether the client has a session of {@link ReadOnlyMode}, which only this member knows. */
-    boolean isReadOnly() {
+    @Override
+    public boolean isReadOnly() {
         return readOnly;
     }
 

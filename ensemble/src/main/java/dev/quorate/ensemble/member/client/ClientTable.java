@@ -25,9 +25,8 @@ import dev.quorate.ensemble.member.refusal.LimitReport;
 import dev.quorate.ensemble.member.replica.Forwarder;
 import dev.quorate.ensemble.member.replica.LogTail;
 import dev.quorate.ensemble.member.replica.Replica;
-import dev.quorate.ensemble.member.session.Lease;
 import dev.quorate.ensemble.member.session.QuorumContact;
-import dev.quorate.ensemble.member.session.SessionSilence;
+import dev.quorate.ensemble.member.session.SessionReporter;
 import dev.quorate.ensemble.metrics.SessionMetrics;
 import dev.quorate.ensemble.tree.model.Migration;
 import dev.quorate.ensemble.tree.model.QuotaViolation;
@@ -37,12 +36,10 @@ import dev.quorate.ensemble.tree.model.Txn;
 import dev.quorate.ensemble.tree.model.WatchEvent;
 import dev.quorate.ensemble.zab.Deadline;
 import dev.quorate.ensemble.zab.Entry;
-import dev.quorate.ensemble.zab.MemberMessage;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,7 +47,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The clients connected to this member. It admits and closes connections, and routes each event to the part that
  * handles it: {@link SessionHandshake} for a connect request, {@link AuthGate} for authentication,
- * {@link RequestExecutor} for reads and writes, and {@link SessionLiveness} for pings and reports to the leader.
+ * {@link RequestExecutor} for reads and writes, {@link SessionLiveness} for pings, and {@link SessionReporter} for activity.
  */
 public final class ClientTable implements ClientListener {
     /** Spreads the reconnects that an export needs. */
@@ -65,7 +62,6 @@ public final class ClientTable implements ClientListener {
     private final Clock clock;
     private final Forwarder forwarder;
     private final Replica replica;
-    private final DiskPressure diskPressure;
     private final Logger log;
     /** All open clients, including those in the handshake. */
     private final Map<ClientConnection, Client> byConnection = new LinkedHashMap<>();
@@ -86,6 +82,7 @@ public final class ClientTable implements ClientListener {
     private final ReadOnlyMode readOnly;
     private final BatchTime time = new BatchTime();
     private final RequestPipeline.Stages stages;
+    private final SessionReporter reporter;
     private final SessionLiveness liveness;
     private final SessionHandshake handshake;
     private final RequestExecutor executor;
@@ -130,7 +127,6 @@ public final class ClientTable implements ClientListener {
         this.clock = clock;
         this.forwarder = forwarder;
         this.replica = replica;
-        this.diskPressure = diskPressure;
         this.log = log;
         this.lastExportRoundMs = clock.monotonicMs();
         this.authentication = new Authentication(settings);
@@ -145,7 +141,8 @@ public final class ClientTable implements ClientListener {
                 new FreshReads(settings, replica, tail),
                 new ReadScheduler(settings.turns()),
                 new PromisedReplies());
-        this.liveness = new SessionLiveness(settings, clock, replica);
+        this.reporter = new SessionReporter(settings, clock, replica, diskPressure, contact, bySession.values());
+        this.liveness = new SessionLiveness(clock, replica, reporter);
         this.handshake = new SessionHandshake(settings, forwarder, syncs, replica, new EstablishedSessions(), refusals);
         var audit = new WriteAudit(settings.security().audit(), replica);
         var context = new ClientContext(settings, clock, replica, forwarder, refusals, audit, this::close);
@@ -188,7 +185,7 @@ public final class ClientTable implements ClientListener {
             close(client);
             return;
         }
-        liveness.touch(client);
+        reporter.touch(client);
         sampler.onRequests(client, requests);
         long arrivalNs = clock.monotonicNs() - waitedMs * 1_000_000;
         client.pipeline().onArrival(time.set(clock.monotonicMs()) - waitedMs, arrivalNs);
@@ -222,7 +219,7 @@ public final class ClientTable implements ClientListener {
     public void onStillActive(ClientConnection connection) {
         Client client = byConnection.get(connection);
         if (client != null && client.sessionId() != 0) {
-            liveness.touch(client);
+            reporter.touch(client);
         }
     }
 
@@ -342,48 +339,8 @@ public final class ClientTable implements ClientListener {
         slow.endBatch();
     }
 
-    public Lease lease() {
-        return liveness.lease();
-    }
-
-    public SessionSilence silence() {
-        return liveness.silence();
-    }
-
-    /** The reports in flight are lost, so the next one repeats them. */
-    public void onLeaderLinkChanged() {
-        lease().discardReports();
-        reportAllUnconfirmed();
-    }
-
-    /** Includes all unconfirmed session activity in the next report. */
-    public void reportAllUnconfirmed() {
-        liveness.reportAllUnconfirmed(bySession.values());
-    }
-
-    /** The leader that this member is joining has acknowledged a report, so it has a quorum. */
-    public void onQuorumHeardWhileJoining() {
-        contact.onQuorumHeard(clock.monotonicMs());
-    }
-
-    /** Whether the next report should not wait for the heartbeat. */
-    public boolean isReportUrgent() {
-        return liveness.isReportUrgent();
-    }
-
-    /** Whether the next report will name a session. */
-    public boolean hasActivityToReport() {
-        return liveness.hasActivityToReport();
-    }
-
-    /** Returns the message that reports to a remote leader the sessions active since the last report. */
-    public MemberMessage.Touch takeReport(long nowMs) {
-        return liveness.takeReport(diskPressure.isLow(), nowMs);
-    }
-
-    /** Returns the sessions active since the last report. Used when this member is the leader. */
-    public long[] takeLocalReport(long nowMs, LongPredicate isExpiring) {
-        return liveness.takeLocalReport(nowMs, isExpiring);
+    public SessionReporter reporter() {
+        return reporter;
     }
 
     /** See {@link QuorumContact#update}. */
@@ -480,13 +437,13 @@ public final class ClientTable implements ClientListener {
         if (inProgress) {
             return Deadline.NOW;
         }
-        return bySession.isEmpty() ? Deadline.NEVER : lease().lateFromMs(settings.minSessionTimeoutMs());
+        return bySession.isEmpty() ? Deadline.NEVER : reporter.lease().lateFromMs(settings.minSessionTimeoutMs());
     }
 
     private void closeOverdueHandshakes(long nowMs) {
         for (Client client : byConnection.values().stream()
-                .filter(each ->
-                        each.sessionId() == 0 && lease().isHandshakeOverdue(each.lease(), each.isResuming(), nowMs))
+                .filter(each -> each.sessionId() == 0
+                        && reporter.lease().isHandshakeOverdue(each.lease(), each.isResuming(), nowMs))
                 .toList()) {
             refusals.onHandshakeWithoutQuorum(client);
             close(client);
@@ -519,7 +476,7 @@ public final class ClientTable implements ClientListener {
                     targetConnections);
         }
         for (Client client : selected) {
-            liveness.touch(client); // gives the client its whole session timeout to reconnect
+            reporter.touch(client); // gives the client its whole session timeout to reconnect
             close(client);
         }
         return selected.size();
@@ -595,7 +552,7 @@ public final class ClientTable implements ClientListener {
             }
             return false;
         }
-        if (sessionId != 0 && !contact.isInSync() && lease().isCutOff(clock.monotonicMs())) {
+        if (sessionId != 0 && !contact.isInSync() && reporter.lease().isCutOff(clock.monotonicMs())) {
             refusals.onHandshakeWithoutQuorum(connection, sessionId);
             return false;
         }
@@ -656,7 +613,7 @@ public final class ClientTable implements ClientListener {
         tenants.remove(client);
         byConnection.remove(client.connection());
         if (bySession.remove(client.sessionId(), client)) {
-            liveness.onClosed(client);
+            reporter.onClosed(client);
             replica.tree().removeWatches(client.sessionId());
         }
     }
@@ -670,7 +627,7 @@ public final class ClientTable implements ClientListener {
         @Override
         public void add(Client client) {
             bySession.put(client.sessionId(), client);
-            liveness.touch(client);
+            reporter.touch(client);
             if (!tenants.admit(client)) {
                 ClientTable.this.close(client);
             }

@@ -20,9 +20,9 @@ class ClientLeaseTest extends ClientRig {
     @Test
     void latePingIsAnsweredAfterTheLeaderAcknowledgesTheTouch() {
         RecordedConnection connection = connect();
-        clients.lease().onAcknowledged(clients.takeReport(clock.nowMs).round());
+        reporter.lease().onAcknowledged(reporter.takeReport(clock.nowMs).round());
         clock.nowMs += TIMEOUT_MS * 2 / 3;
-        clients.lease().renew(clock.nowMs);
+        reporter.lease().renew(clock.nowMs);
         send(connection, new Request.Ping());
         assertThat(connection.replies()).as("ping within the lease").hasSize(1);
         clock.nowMs += 1;
@@ -30,7 +30,7 @@ class ClientLeaseTest extends ClientRig {
         send(connection, new Request.Ping());
         clients.tick();
         assertThat(connection.replies()).hasSize(1);
-        clients.lease().onAcknowledged(clients.takeReport(clock.nowMs).round());
+        reporter.lease().onAcknowledged(reporter.takeReport(clock.nowMs).round());
         clients.tick();
         clients.tick();
         assertThat(connection.replies())
@@ -57,9 +57,9 @@ class ClientLeaseTest extends ClientRig {
         var connection = new RecordedConnection();
         clients.onConnect(connection, 0, timeoutMs, 0, new byte[16]);
         commitNext();
-        clients.lease().onAcknowledged(clients.takeReport(clock.nowMs).round());
+        reporter.lease().onAcknowledged(reporter.takeReport(clock.nowMs).round());
         clock.nowMs += timeoutMs / 3;
-        clients.lease().onAcknowledged(clients.takeReport(clock.nowMs).round());
+        reporter.lease().onAcknowledged(reporter.takeReport(clock.nowMs).round());
         clients.onContactChanged(QuorumContact.State.CUT_OFF);
         return connection;
     }
@@ -83,7 +83,7 @@ class ClientLeaseTest extends ClientRig {
     @Test
     void clientIsKeptLongerWhileTheMemberSynchronizesWithANewLeader() {
         RecordedConnection connection = idleClientThatLosesTheLeader(TIMEOUT_MS);
-        clients.lease().setHasNewLeader(true);
+        reporter.lease().setHasNewLeader(true);
 
         assertClosedAfter(connection, TIMEOUT_MS * 2 / 3);
     }
@@ -92,7 +92,7 @@ class ClientLeaseTest extends ClientRig {
     void silentClientOfAHealthyMemberStaysConnected() {
         RecordedConnection connection = connect();
         clock.nowMs += TIMEOUT_MS - 1;
-        clients.lease().renew(clock.nowMs - 200);
+        reporter.lease().renew(clock.nowMs - 200);
 
         clients.tick();
 
@@ -103,13 +103,13 @@ class ClientLeaseTest extends ClientRig {
     void pingOfAnIdleClientIsReportedWithoutWaitingForTheHeartbeat() {
         RecordedConnection connection = connect();
         send(connection, new Request.Ping());
-        assertThat(clients.isReportUrgent()).isFalse();
+        assertThat(reporter.isReportUrgent()).isFalse();
 
         clock.nowMs += TIMEOUT_MS / 3;
         send(connection, new Request.Ping());
-        assertThat(clients.isReportUrgent()).isTrue();
-        clients.takeReport(clock.nowMs);
-        assertThat(clients.isReportUrgent()).isFalse();
+        assertThat(reporter.isReportUrgent()).isTrue();
+        reporter.takeReport(clock.nowMs);
+        assertThat(reporter.isReportUrgent()).isFalse();
     }
 
     private RecordedConnection beginHandshake(long sessionId, byte[] password) {
@@ -138,7 +138,7 @@ class ClientLeaseTest extends ClientRig {
     void noHandshakeWaitsForAsLongAsItsSessionLasts() {
         RecordedConnection first = connect();
         clients.onContactChanged(QuorumContact.State.CUT_OFF);
-        clients.lease().setHasNewLeader(true);
+        reporter.lease().setHasNewLeader(true);
         RecordedConnection resuming = beginHandshake(first.sessionId, first.password);
         RecordedConnection fresh = beginHandshake(0, new byte[16]);
 
@@ -151,7 +151,7 @@ class ClientLeaseTest extends ClientRig {
         RecordedConnection connection = connect();
         clock.nowMs += TIMEOUT_MS / 2;
         send(connection, new Request.Ping());
-        clients.lease().onAcknowledged(clients.takeReport(clock.nowMs).round());
+        reporter.lease().onAcknowledged(reporter.takeReport(clock.nowMs).round());
         clock.nowMs += TIMEOUT_MS * 2 / 3;
         clients.tick();
         send(connection, new Request.Ping());
@@ -165,13 +165,13 @@ class ClientLeaseTest extends ClientRig {
     @Test
     void touchRecordedByADeposedLeaderIsReportedToTheNext() {
         RecordedConnection connection = connect();
-        clients.lease().renew(clock.nowMs);
+        reporter.lease().renew(clock.nowMs);
         clock.nowMs += 100;
         send(connection, new Request.Ping());
         clock.nowMs += 100;
-        assertThat(clients.takeLocalReport(clock.nowMs, session -> false)).containsExactly(connection.sessionId);
-        clients.onLeaderLinkChanged();
-        assertThat(clients.takeReport(clock.nowMs).sessions()).containsExactly(connection.sessionId);
+        assertThat(reporter.takeLocalReport(clock.nowMs, session -> false)).containsExactly(connection.sessionId);
+        reporter.onLeaderLinkChanged();
+        assertThat(reporter.takeReport(clock.nowMs).sessions()).containsExactly(connection.sessionId);
     }
 
     /** Returns whether a reply, and then an event, are written at once. */
@@ -190,7 +190,7 @@ class ClientLeaseTest extends ClientRig {
     void cutOffMemberSendsNothingFromTheEndOfTheLeaseUntilAnAcknowledgment() {
         RecordedConnection connection = connect();
         clients.onContactChanged(QuorumContact.State.SUSPECTING);
-        clients.lease().setHasNewLeader(true);
+        reporter.lease().setHasNewLeader(true);
         clock.nowMs += TIMEOUT_MS * 2 / 3;
         assertThat(isOutputWritten(connection)).containsOnly(true);
 
@@ -199,7 +199,7 @@ class ClientLeaseTest extends ClientRig {
         assertThat(isOutputWritten(connection)).containsOnly(false);
 
         connection.flushes = 0;
-        clients.lease().onAcknowledged(clients.takeReport(clock.nowMs).round());
+        reporter.lease().onAcknowledged(reporter.takeReport(clock.nowMs).round());
         clients.flush();
         assertThat(connection.flushes).isOne();
         assertThat(connection.closed).isFalse();
@@ -224,7 +224,7 @@ class ClientLeaseTest extends ClientRig {
     void healthyMemberHoldsNothingForAClientThatWasSilent() {
         RecordedConnection connection = connect();
         clock.nowMs += TIMEOUT_MS - 1;
-        clients.lease().renew(clock.nowMs - 200);
+        reporter.lease().renew(clock.nowMs - 200);
         assertThat(isOutputWritten(connection)).containsOnly(true);
     }
 
@@ -246,15 +246,15 @@ class ClientLeaseTest extends ClientRig {
     void memberReportsNoSilenceOfAClosedConnectionWithUnconfirmedActivity() {
         RecordedConnection silent = connect();
         RecordedConnection active = connect();
-        clients.silence().setInSync(true, clock.nowMs);
+        reporter.silence().setInSync(true, clock.nowMs);
         for (int i = 0; i < 6; i++) {
             clock.nowMs += 500;
-            clients.silence().tick(clock.nowMs);
-            clients.lease().onAcknowledged(clients.takeReport(clock.nowMs).round());
+            reporter.silence().tick(clock.nowMs);
+            reporter.lease().onAcknowledged(reporter.takeReport(clock.nowMs).round());
         }
         send(active, new Request.Ping());
         clients.closeAll("test");
-        assertThat(clients.silence().report())
+        assertThat(reporter.silence().report())
                 .map(MemberMessage.Silence::sessionId)
                 .containsExactly(silent.sessionId);
     }

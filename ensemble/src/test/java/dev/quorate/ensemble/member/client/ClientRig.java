@@ -11,6 +11,7 @@ import dev.quorate.ensemble.member.port.MemberSettings;
 import dev.quorate.ensemble.member.replica.Forwarder;
 import dev.quorate.ensemble.member.replica.Replica;
 import dev.quorate.ensemble.member.session.QuorumContact;
+import dev.quorate.ensemble.member.session.SessionReporter;
 import dev.quorate.ensemble.settings.SettingValues;
 import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.tree.FeatureLevels;
@@ -54,6 +55,7 @@ abstract class ClientRig {
     final ManualLogTail tail = new ManualLogTail();
     final ClientTable clients =
             new ClientTable(settings(false), clock, forwarder, syncs, replica, tail, diskPressure, appends, log);
+    final SessionReporter reporter = clients.reporter();
     final ArrayDeque<Payload> submitted = new ArrayDeque<>();
     long lastZxid = Zxid.of(1, 0);
     long leaderClockOffsetMs;

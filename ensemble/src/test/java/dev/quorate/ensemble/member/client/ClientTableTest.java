@@ -473,20 +473,20 @@ class ClientTableTest extends ClientRig {
     @Test
     void readProgressTouchesTheSession() {
         RecordedConnection connection = connect();
-        assertThat(clients.takeLocalReport(clock.nowMs, session -> false)).containsExactly(connection.sessionId);
+        assertThat(reporter.takeLocalReport(clock.nowMs, session -> false)).containsExactly(connection.sessionId);
         clients.onStillActive(connection);
-        assertThat(clients.takeLocalReport(clock.nowMs, session -> false)).containsExactly(connection.sessionId);
+        assertThat(reporter.takeLocalReport(clock.nowMs, session -> false)).containsExactly(connection.sessionId);
         clients.onStillActive(new RecordedConnection());
-        assertThat(clients.takeLocalReport(clock.nowMs, session -> false)).isEmpty();
+        assertThat(reporter.takeLocalReport(clock.nowMs, session -> false)).isEmpty();
     }
 
     @Test
     void touchIsReportedOnceAndAgainAfterALeaderChange() {
         RecordedConnection connection = connect();
-        assertThat(clients.takeLocalReport(clock.nowMs, session -> false)).containsExactly(connection.sessionId);
-        assertThat(clients.takeLocalReport(clock.nowMs, session -> false)).isEmpty();
-        clients.onLeaderLinkChanged();
-        assertThat(clients.takeLocalReport(clock.nowMs, session -> false)).containsExactly(connection.sessionId);
+        assertThat(reporter.takeLocalReport(clock.nowMs, session -> false)).containsExactly(connection.sessionId);
+        assertThat(reporter.takeLocalReport(clock.nowMs, session -> false)).isEmpty();
+        reporter.onLeaderLinkChanged();
+        assertThat(reporter.takeLocalReport(clock.nowMs, session -> false)).containsExactly(connection.sessionId);
     }
 
     @Test

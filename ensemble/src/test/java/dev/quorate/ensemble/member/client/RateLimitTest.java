@@ -137,7 +137,7 @@ class RateLimitTest extends TenantRig {
     private void pass(int durationMs) {
         for (int ms = 0; ms < durationMs; ms += 10) {
             clock.nowMs += 10;
-            clients.lease().renew(clock.nowMs);
+            reporter.lease().renew(clock.nowMs);
             clients.tick();
             endBatch();
             commitAll();

@@ -93,7 +93,7 @@ class ReadOnlyModeTest extends ClientRig {
         assertThat(replica.tree().watchCount()).isZero();
         assertThat(forwarder.size()).isZero();
         assertThat(syncs.takeUnsent()).isEmpty();
-        assertThat(clients.takeLocalReport(clock.nowMs, session -> false)).isEmpty();
+        assertThat(reporter.takeLocalReport(clock.nowMs, session -> false)).isEmpty();
     }
 
     @Test

@@ -31,7 +31,7 @@ class RebalanceTest extends ClientRig {
     @Test
     void closesATenthEachRoundDownToTheTargetAndKeepsTheSessions() {
         List<RecordedConnection> all = connectMany(30);
-        clients.takeLocalReport(clock.nowMs, session -> false);
+        reporter.takeLocalReport(clock.nowMs, session -> false);
 
         assertThat(clients.rebalance(25)).isEqualTo(3);
         assertThat(clients.rebalance(0)).as("within the same round").isZero();
@@ -41,7 +41,7 @@ class RebalanceTest extends ClientRig {
 
         assertThat(all).filteredOn(connection -> connection.closed).isEqualTo(all.subList(0, 5));
         assertThat(forwarder.size()).as("writes that close a session").isZero();
-        assertThat(clients.takeLocalReport(clock.nowMs, session -> false))
+        assertThat(reporter.takeLocalReport(clock.nowMs, session -> false))
                 .as("sessions whose timeout starts again")
                 .containsExactly(
                         all.stream().limit(5).mapToLong(each -> each.sessionId).toArray());

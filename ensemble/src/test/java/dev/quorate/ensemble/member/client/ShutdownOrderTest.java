@@ -50,12 +50,12 @@ class ShutdownOrderTest extends ClientRig {
         send(all.get(1), create("/a"));
         send(all.get(2), new Request.Ping());
         send(all.get(3), new Request.Ping());
-        clients.takeLocalReport(clock.nowMs, session -> false);
+        reporter.takeLocalReport(clock.nowMs, session -> false);
 
         order.disconnectDue(20);
 
         assertThat(all).extracting(connection -> connection.closed).containsExactly(false, false, true, true);
-        assertThat(clients.takeLocalReport(clock.nowMs, session -> false)).isEmpty();
+        assertThat(reporter.takeLocalReport(clock.nowMs, session -> false)).isEmpty();
     }
 
     @Test

@@ -202,7 +202,7 @@ class WriteSchedulerTest extends ClientRig {
         for (int ms = 0; ms < durationMs; ms++) {
             clock.nowMs++;
             if (ms % 10 == 0) {
-                clients.lease().renew(clock.nowMs);
+                reporter.lease().renew(clock.nowMs);
                 clients.tick();
             }
             for (int i = 0;
