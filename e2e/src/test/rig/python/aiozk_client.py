@@ -4,8 +4,22 @@ import asyncio
 import sys
 
 from aiozk import RetryPolicy, ZKClient
+from aiozk.connection import Connection
 from aiozk.exc import FailedRetry
 from aiozk.states import States
+
+read_loop = Connection.read_loop
+
+
+async def read_until_closed(self: Connection) -> None:
+    """The workaround of docs/get-started/clients.md. Without it, aiozk ignores a closed connection."""
+    await read_loop(self)
+    self.closing = True
+    self.abort()
+    self.writer.close()
+
+
+Connection.read_loop = read_until_closed
 
 
 class NoRepeatedWrites(RetryPolicy):

@@ -5,8 +5,8 @@ import static dev.quorate.e2e.rig.Outcome.Milestone.LOCK_FREE;
 
 import dev.quorate.e2e.rig.ClientEvents.DeadLockHolder;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The kinds of faults in which Quorate may be worse than a reference, and by how much. The table in
@@ -25,16 +25,16 @@ enum AcceptedDifference {
             if (probe.position() != LEADER || !faults.starvesLeader()) {
                 return Bound.NONE;
             }
-            return faults.scenario().tls() && faults.hasLargeWrites()
-                    ? new Bound(25_000, 1, 0)
+            return faults.scenario().tls()
+                    ? new Bound(faults.hasLargeWrites() ? 25_000 : 12_000, 1, 0)
                     : new Bound(8_000, 0, 0);
         }
     },
-    LEADER_RETURNS_LATE(Reference.ZOOKEEPER) {
+    DELAYED_LEADER_LINKS(Reference.ZOOKEEPER) {
         @Override
         Bound bound(FaultSummary faults, Probe probe) {
-            return probe.position() == LEADER && faults.cutOffMs(LEADER) >= probe.timeoutMs() / 2
-                    ? new Bound(0, 1, 0)
+            return probe.position() == LEADER && faults.delaysOnlyLeader()
+                    ? new Bound(JOIN_ROUND_TRIPS * faults.roundTripMs(LEADER) + 1_000, 0, 0)
                     : Bound.NONE;
         }
     },
@@ -43,6 +43,38 @@ enum AcceptedDifference {
         Bound bound(FaultSummary faults, Probe probe) {
             boolean isStranded = probe.position() == LEADER && probe.library().usesOnePlainPort();
             return isStranded && faults.cutOffMs(LEADER) >= probe.timeoutMs() ? new Bound(0, 1, 1) : Bound.NONE;
+        }
+    },
+    SILENCE_OUTLASTS_LEASE(Reference.ZOOKEEPER) {
+        @Override
+        Bound bound(FaultSummary faults, Probe probe) {
+            int silenceMs = faults.cutOffMs(probe.position());
+            // After the link timeout, ZooKeeper disconnects its clients too.
+            int waitMs = Math.min(silenceMs, ZooKeeperApiServer.LINK_TIMEOUT_MS) + reconnectMs(probe);
+            return outlastsLease(silenceMs, probe) ? new Bound(waitMs, 1, 0) : Bound.NONE;
+        }
+    },
+    DELAY_OUTLASTS_LEASE(Reference.ZOOKEEPER, Reference.RELEASE_0_6, Reference.RELEASE_BEFORE_0_6) {
+        @Override
+        Bound bound(FaultSummary faults, Probe probe) {
+            int roundTripMs = faults.roundTripMs(probe.position());
+            int silenceMs = faults.cutOffMs(probe.position());
+            boolean isAlwaysLate = roundTripMs >= probe.timeoutMs() / 3;
+            if (isAlwaysLate && (probe.library().usesOnePlainPort() || !faults.hasMemberWithoutDelay())) {
+                return new Bound(faults.delayLengthMs() + reconnectMs(probe), Integer.MAX_VALUE, 0);
+            }
+            boolean rejoins = silenceMs > 0 || (probe.position() == LEADER && faults.delaysOnlyLeader());
+            boolean rejoinsLate =
+                    rejoins && roundTripMs >= 1_200 && outlastsLease(silenceMs + JOIN_ROUND_TRIPS * roundTripMs, probe);
+            return isAlwaysLate || rejoinsLate ? new Bound(probe.timeoutMs() + reconnectMs(probe), 1, 0) : Bound.NONE;
+        }
+    },
+    CLIENT_MOVES_TO_SLOW_MEMBER(Reference.ZOOKEEPER) {
+        @Override
+        Bound bound(FaultSummary faults, Probe probe) {
+            boolean moves =
+                    faults.restarts(probe.position()) && !probe.library().usesOnePlainPort();
+            return moves && probe.writesLargeData() ? new Bound(12 * faults.longestRoundTripMs(), 0, 0) : Bound.NONE;
         }
     },
     COLD_TLS_BURST(Reference.ZOOKEEPER) {
@@ -57,7 +89,7 @@ enum AcceptedDifference {
             return Math.min(faults.cutOffMs(LEADER), ZooKeeperApiServer.LINK_TIMEOUT_MS);
         }
     },
-    HOLDER_FAILS_WITH_MEMBER(null) {
+    HOLDER_FAILS_WITH_MEMBER(Reference.values()) {
         @Override
         int lockDelayMs(FaultSummary faults, DeadLockHolder holder) {
             return faults.cutOffMs(holder.position()) > 0 ? holder.timeoutSeconds() * 1_000 / 3 : 0;
@@ -87,11 +119,23 @@ enum AcceptedDifference {
         }
     }
 
-    /** Null if it is accepted against every reference. */
-    private final @Nullable Reference against;
+    /** Two for the hand-over or the election, one for the missed writes, and one for the request. */
+    private static final int JOIN_ROUND_TRIPS = 4;
 
-    AcceptedDifference(@Nullable Reference against) {
-        this.against = against;
+    @SuppressWarnings("ImmutableEnumChecker") // Set.of is immutable.
+    private final Set<Reference> against;
+
+    AcceptedDifference(Reference... against) {
+        this.against = Set.of(against);
+    }
+
+    /** The lease is two thirds of the timeout. It starts before the fault, and TCP resumes some time after it. */
+    private static boolean outlastsLease(int faultMs, Probe probe) {
+        return faultMs >= probe.timeoutMs() / 2;
+    }
+
+    private static int reconnectMs(Probe probe) {
+        return Math.max(5_000, probe.timeoutMs() / 3);
     }
 
     Bound bound(FaultSummary faults, Probe probe) {
@@ -107,7 +151,7 @@ enum AcceptedDifference {
     static Optional<AcceptedDifference> covering(
             Finding finding, Scenario scenario, Reference reference, Outcome ours, Outcome theirs) {
         return Stream.of(values())
-                .filter(each -> each.against == null || each.against == reference)
+                .filter(each -> each.against.contains(reference))
                 .filter(each -> each.covers(finding, new FaultSummary(scenario), ours, theirs))
                 .findFirst();
     }

@@ -7,6 +7,7 @@ import dev.quorate.e2e.rig.MemberEvents.Down;
 import dev.quorate.e2e.rig.MemberEvents.LinkFault;
 import dev.quorate.e2e.rig.MemberEvents.Links;
 import dev.quorate.e2e.rig.MemberEvents.Pause;
+import dev.quorate.e2e.rig.MemberEvents.Restart;
 import dev.quorate.e2e.rig.net.Link;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
@@ -38,13 +39,46 @@ record FaultSummary(Scenario scenario) {
                 || (hasLargeWrites() && slow.anyMatch(links -> isolate(links, LEADER)));
     }
 
+    /** Returns the time that a fault adds to a round trip between the member and the first leader or a quorum. */
+    int roundTripMs(int position) {
+        return delays().filter(delay -> isolate(delay.links(), position))
+                .mapToInt(Delay::roundTripMs)
+                .max()
+                .orElse(0);
+    }
+
+    int longestRoundTripMs() {
+        return delays().mapToInt(Delay::roundTripMs).max().orElse(0);
+    }
+
+    /** Returns for how long a fault delays links while the probes send. */
+    int delayLengthMs() {
+        return delays().map(Delay::window)
+                .mapToInt(window -> Math.min(window.lengthMs(), scenario.seconds() * 1_000 - window.startMs()))
+                .max()
+                .orElse(0);
+    }
+
+    /** Whether the other voters are close to each other, so that the leader hands over. */
+    boolean delaysOnlyLeader() {
+        return roundTripMs(LEADER) > 0 && hasMemberWithoutDelay();
+    }
+
+    boolean hasMemberWithoutDelay() {
+        return IntStream.range(0, scenario.voters())
+                .anyMatch(voter -> !scenario.events().contains(new Down(voter)) && roundTripMs(voter) == 0);
+    }
+
+    boolean restarts(int position) {
+        return events(Restart.class).anyMatch(restart -> restart.position() == position);
+    }
+
     boolean starvesLeader() {
         return events(CpuLimit.class).anyMatch(limit -> limit.position() == LEADER && limit.percent() <= 3);
     }
 
     boolean hasLargeWrites() {
-        return scenario.probes().stream()
-                .anyMatch(probe -> probe.operation() == Operation.WRITE && probe.bytes() >= Probe.LARGE_BYTES);
+        return scenario.probes().stream().anyMatch(Probe::writesLargeData);
     }
 
     boolean hasTlsCrowd() {
@@ -53,6 +87,21 @@ record FaultSummary(Scenario scenario) {
 
     <T extends Event> Stream<T> events(Class<T> kind) {
         return scenario.events().stream().filter(kind::isInstance).map(kind::cast);
+    }
+
+    private record Delay(Links links, int oneWayMs, Window window) {
+        int roundTripMs() {
+            return links.bothWays() || links.from().equals(links.to()) ? 2 * oneWayMs : oneWayMs;
+        }
+    }
+
+    private Stream<Delay> delays() {
+        return Stream.concat(
+                events(LinkFault.class)
+                        .filter(fault -> fault.link().delayMs() > 0)
+                        .map(fault -> new Delay(fault.links(), fault.link().delayMs(), fault.window())),
+                events(CreepingDelay.class)
+                        .map(fault -> new Delay(fault.links(), fault.finalDelayMs(), fault.window())));
     }
 
     private static boolean stopsTraffic(Link link) {

@@ -4,6 +4,7 @@ import static dev.quorate.e2e.rig.Reference.RELEASE;
 import static dev.quorate.e2e.rig.Reference.RELEASE_BEFORE_0_6;
 import static dev.quorate.e2e.rig.Reference.ZOOKEEPER;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.quorate.e2e.rig.ClientEvents.DeadLockHolder;
 import dev.quorate.e2e.rig.ClientEvents.Fate;
@@ -12,6 +13,8 @@ import dev.quorate.e2e.rig.MemberEvents.CpuLimit;
 import dev.quorate.e2e.rig.MemberEvents.LinkFault;
 import dev.quorate.e2e.rig.MemberEvents.Links;
 import dev.quorate.e2e.rig.MemberEvents.LostConnection;
+import dev.quorate.e2e.rig.MemberEvents.Pause;
+import dev.quorate.e2e.rig.MemberEvents.Restart;
 import dev.quorate.e2e.rig.Outcome.Milestone;
 import dev.quorate.e2e.rig.Outcome.Writes;
 import dev.quorate.e2e.rig.net.Link;
@@ -155,12 +158,62 @@ class JudgeTest {
     void waitsAreAcceptedUpToTheirBounds() throws Exception {
         given(new CpuLimit(0, 3, 0));
         assertWaitBound(ZOOKEEPER, 8_000);
+        scenario = new Scenario(3, 0, true, 35, PROBES, scenario.events());
+        assertWaitBound(ZOOKEEPER, 12_000);
+        given(delayed(Links.outOf(0, ALL), 1_000));
+        assertWaitBound(ZOOKEEPER, 5_000);
+        assertThat(passes(ZOOKEEPER, outcome(DISCONNECTED, FINE), CLEAN)).isFalse();
+        given(delayed(Links.among(ALL), 1_000));
+        assertWaitBound(ZOOKEEPER, 1_200);
+        given(cutOff(0, 6_000));
+        assertWaitBound(ZOOKEEPER, 11_000);
         given(cutOff(0, 16_000));
+        assertWaitBound(ZOOKEEPER, 15_000);
         assertWaitBound(RELEASE_BEFORE_0_6, 13_000);
         assertWaitBound(RELEASE, 1_200);
         scenario = new Scenario(
                 3, 0, true, 35, List.of(PROBES.getFirst(), PROBES.getLast().asCrowd(80, 8_000)), List.of());
         assertWaitBound(ZOOKEEPER, 3_000);
+    }
+
+    @Test
+    void heldRepliesAreAcceptedOnlyAgainstProductsWithoutALease() throws Exception {
+        Outcome twice = outcome(DISCONNECTED.plus(DISCONNECTED), FINE);
+        given(delayed(Links.among(ALL), 1_200), new Pause(0, Window.once(3_000, 1_000)));
+        assertWaitBound(ZOOKEEPER, 15_000);
+        assertWaitBound(Reference.RELEASE_0_6, 15_000);
+        assertWaitBound(RELEASE, 1_200);
+        assertThat(passes(ZOOKEEPER, twice, CLEAN)).isFalse();
+
+        given(delayed(Links.among(ALL), 2_000));
+        assertWaitBound(ZOOKEEPER, 37_000);
+        assertThat(passes(ZOOKEEPER, twice, CLEAN)).isTrue();
+        assertThat(passes(ZOOKEEPER, outcome(EXPIRED, FINE), CLEAN)).isFalse();
+        assertThat(passes(ZOOKEEPER, outcome(FINE, DISCONNECTED), CLEAN))
+                .as("a session of 30 s")
+                .isFalse();
+    }
+
+    @Test
+    void onlyALargeWriteMayWaitOnTheSlowMemberToWhichItMoves() throws Exception {
+        Event[] faults = {delayed(Links.between(1, ALL), 400), new Restart(0, 10_000)};
+        scenario = Scenario.of(
+                3, 35, List.of(Probe.of(Library.JAVA, Operation.WRITE, 1_000_000), PROBES.getLast()), faults);
+        assertWaitBound(ZOOKEEPER, 9_600);
+        assertThat(passes(ZOOKEEPER, outcome(DISCONNECTED, FINE), CLEAN)).isFalse();
+        given(faults);
+        assertWaitBound(ZOOKEEPER, 1_200);
+    }
+
+    @Test
+    void eachScenarioIsATestOfItsOwn() {
+        String printed = "members-1, run 1:\n  ours\nWORSE members-1 against other\nPASSED members-10 against other";
+        List<Throwable> failures = RigTestBase.verdicts(List.of("members-1", "members-10", "members-2"), printed)
+                .map(test -> catchThrowable(test.getExecutable()::execute))
+                .toList();
+        assertThat(failures.get(0)).hasMessageContaining("ours").hasMessageNotContaining("members-10");
+        assertThat(failures.get(1)).isNull();
+        assertThat(failures.get(2)).hasMessageContaining("members-2 has not passed");
     }
 
     @ParameterizedTest
@@ -211,6 +264,10 @@ class JudgeTest {
             runs = run;
             return player.play(run);
         });
+    }
+
+    private static Event delayed(Links links, int delayMs) {
+        return new LinkFault(links, Link.ofDelayMs(delayMs), Window.from(3_000));
     }
 
     private static Event cutOff(int position, int lengthMs) {

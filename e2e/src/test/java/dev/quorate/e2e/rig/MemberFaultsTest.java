@@ -1,7 +1,9 @@
 package dev.quorate.e2e.rig;
 
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -20,12 +22,14 @@ class MemberFaultsTest extends RigTestBase {
                 "cut-off-follower",
                 "large-packets-dropped"
             })
-    void fixedScenarioPasses(String name) throws Exception {
-        assertPasses(name);
+    void fixedScenarioPasses(String name) throws Throwable {
+        for (DynamicTest verdict : play(name).toList()) {
+            verdict.getExecutable().execute();
+        }
     }
 
-    @Test
-    void drawnScenariosAreNoWorse() throws Exception {
-        assertPasses("members-101..140");
+    @TestFactory
+    Stream<DynamicTest> drawnScenariosAreNoWorse() throws Exception {
+        return play("members-101..140");
     }
 }

@@ -29,6 +29,10 @@ record Probe(
         return timeoutSeconds * 1_000;
     }
 
+    boolean writesLargeData() {
+        return operation == Operation.WRITE && bytes >= LARGE_BYTES;
+    }
+
     Probe on(int member) {
         return new Probe(library, operation, bytes, member, site, timeoutSeconds, sessions, intervalMs, maxInFlight);
     }

@@ -133,7 +133,11 @@ final class RigOptions {
         if (against == null) {
             return Reference.ZOOKEEPER;
         }
-        return referenceServer().name().matches("0[.][1-5][.].*") ? Reference.RELEASE_BEFORE_0_6 : Reference.RELEASE;
+        String name = referenceServer().name();
+        if (name.matches("0[.][1-5][.].*")) {
+            return Reference.RELEASE_BEFORE_0_6;
+        }
+        return name.startsWith("0.6.") ? Reference.RELEASE_0_6 : Reference.RELEASE;
     }
 
     private static String classPath(Path build) {

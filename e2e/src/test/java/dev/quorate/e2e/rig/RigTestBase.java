@@ -1,14 +1,19 @@
 package dev.quorate.e2e.rig;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.fail;
+import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import dev.quorate.e2e.rig.net.Sandbox;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,14 +23,30 @@ abstract class RigTestBase {
     @TempDir
     Path folder;
 
-    void assertPasses(String... arguments) throws IOException, InterruptedException {
+    /** Returns a test for each scenario. All run in one command, which builds the programs and the start cache once. */
+    Stream<DynamicTest> play(String... arguments) throws IOException, InterruptedException {
         Sandbox.assumeAvailable();
         List<String> all = new ArrayList<>(List.of(arguments));
         all.add("--folder=" + folder);
         Optional.ofNullable(System.getProperty("quorate.test.build")).ifPresent(build -> all.add("--quorate=" + build));
         List<String> lines = new ArrayList<>();
         Consumer<String> print = System.out::println;
-        int exitCode = Rig.run(Path.of(".."), print.andThen(lines::add), all.toArray(String[]::new));
-        assertThat(exitCode).as(() -> String.join("\n", lines)).isZero();
+        Rig.run(Path.of(".."), print.andThen(lines::add), all.toArray(String[]::new));
+        return verdicts(RigOptions.parse(arguments).scenarios().keySet(), String.join("\n", lines));
+    }
+
+    /** A scenario without a verdict fails, so the command's exit code adds nothing. */
+    static Stream<DynamicTest> verdicts(Collection<String> scenarios, String output) {
+        List<String> paragraphs = List.of(output.split("\n(?=\\S)", -1));
+        return scenarios.stream()
+                .map(name -> dynamicTest(name, () -> {
+                    var start = Pattern.compile("([A-Z]+ )?" + Pattern.quote(name) + "(?![\\w-])");
+                    List<String> own = paragraphs.stream()
+                            .filter(paragraph -> start.matcher(paragraph).lookingAt())
+                            .toList();
+                    if (own.stream().noneMatch(paragraph -> paragraph.startsWith("PASSED "))) {
+                        fail(name + " has not passed:\n" + (own.isEmpty() ? output : String.join("\n", own)));
+                    }
+                }));
     }
 }
