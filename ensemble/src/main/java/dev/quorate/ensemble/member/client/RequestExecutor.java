@@ -205,11 +205,8 @@ final class RequestExecutor {
         }
 
         @Override
-        public boolean prepare(Request.MultiRead read, Caller caller, Turns.Ticket ticket) {
-            long startNs = clock.monotonicNs();
-            boolean isReady = replica.tree().prepareRead(inDialect(read), caller, multiReadLimits());
-            stages.reads().onSlice(ticket, clock.monotonicNs() - startNs);
-            return isReady;
+        public boolean prepare(Request.MultiRead read, Caller caller) {
+            return replica.tree().prepareRead(inDialect(read), caller, multiReadLimits());
         }
 
         private Request.MultiRead inDialect(Request.MultiRead read) {

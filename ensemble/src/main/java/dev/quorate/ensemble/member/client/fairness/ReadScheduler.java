@@ -8,6 +8,9 @@ import java.util.SequencedSet;
 /**
  * Limits the time that reads take in one batch. Every other request passes through the loop several times, and waits for
  * a batch each time. Clients over the budget take turns in the following batches.
+ *
+ * <p>One large multiRead is prepared at a time. It gets one slice in each batch, beside the budget and the turns, so the
+ * number of its batches does not depend on the other clients.
  */
 public final class ReadScheduler {
     /** The estimated time for decoding a read and sending its reply. */
@@ -15,15 +18,16 @@ public final class ReadScheduler {
 
     private static final long NS_PER_REPLY_BYTE = 1;
 
-    /** The least time that a slice of a large multiRead counts. */
-    private static final long NS_PER_SLICE = 100_000;
-
     private final TurnLimits limits;
     private final Turns turns;
 
     /** Only the first of these prepares its large multiRead, because no limit counts a reply before it is complete. */
     private final SequencedSet<Turns.Ticket> largeReaders = new LinkedHashSet<>();
 
+    /** Whether the first of {@link #largeReaders} waits for nothing but a slice. */
+    private boolean awaitsSlice;
+
+    private boolean batchHasSlice;
     private long spentNs;
 
     public ReadScheduler(TurnLimits limits) {
@@ -50,13 +54,18 @@ public final class ReadScheduler {
 
     /** Gives up the client's place among the large multiReads, if it has one. */
     public void endLargeRead(Turns.Ticket client) {
-        if (largeReaders.remove(client) && !largeReaders.isEmpty()) {
-            turns.enqueue(largeReaders.getFirst());
+        if (!largeReaders.isEmpty() && largeReaders.getFirst() == client) {
+            awaitsSlice = largeReaders.size() > 1;
         }
+        largeReaders.remove(client);
     }
 
-    public void onSlice(Turns.Ticket client, long treeNs) {
-        onRead(client, Math.max(treeNs, NS_PER_SLICE), 0);
+    /** Whether the large multiRead that has begun may have a slice now. Until it ends, each batch resumes its client. */
+    public boolean tryTakeSlice() {
+        boolean isFree = !batchHasSlice;
+        batchHasSlice = true;
+        awaitsSlice = true;
+        return isFree;
     }
 
     /** Counts a read, also one that could not wait for a turn. */
@@ -71,14 +80,19 @@ public final class ReadScheduler {
         while (turns.serveNext() && spentNs < limits.readBatchNs()) {
             // Each turn answers reads, or removes a client that waits for something else.
         }
+        if (awaitsSlice && !batchHasSlice) {
+            awaitsSlice = false;
+            largeReaders.getFirst().resume();
+        }
     }
 
     public boolean hasWaiters() {
-        return turns.hasWaiters();
+        return awaitsSlice || turns.hasWaiters();
     }
 
     public void endBatch() {
         spentNs = 0;
+        batchHasSlice = false;
     }
 
     public void leave(Turns.Ticket client) {

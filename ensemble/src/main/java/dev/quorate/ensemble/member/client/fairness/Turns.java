@@ -12,6 +12,10 @@ public final class Turns {
         public Ticket(Runnable resume) {
             this.resume = resume;
         }
+
+        void resume() {
+            resume.run();
+        }
     }
 
     private final FairQueue<Ticket> queue = new FairQueue<>();
@@ -40,10 +44,6 @@ public final class Turns {
         return false;
     }
 
-    void enqueue(Ticket ticket) {
-        queue.add(ticket);
-    }
-
     /** Counts the cost if it arises in the client's turn. Use without a wait harms no other client, and is free. */
     void charge(Ticket ticket, long cost) {
         if (ticket == current) {
@@ -60,7 +60,7 @@ public final class Turns {
         Ticket next = queue.takeNext();
         current = next;
         spentInTurn = 0;
-        next.resume.run();
+        next.resume();
         current = null;
         return true;
     }

@@ -51,8 +51,8 @@ public final class RequestPipeline {
         /** Runs a read against the tree, and charges its time to the ticket. */
         Response read(Request.Read read, Caller caller, Turns.Ticket ticket);
 
-        /** Likewise for a slice of a large multiRead. Returns true if {@link #read} is next. */
-        boolean prepare(Request.MultiRead read, Caller caller, Turns.Ticket ticket);
+        /** Prepares one slice of a large multiRead. Returns true if {@link #read} is next. */
+        boolean prepare(Request.MultiRead read, Caller caller);
 
         Forwarder.Unapplied submit(Caller caller, Command command, OutcomeCallback callback);
 
@@ -515,18 +515,13 @@ public final class RequestPipeline {
                 : Wait.NONE;
     }
 
-    /** Each slice takes a turn. The read takes effect when it is answered, like any other. */
+    /** The read takes effect when it is answered, like any other. */
     private Wait prepare(Request.MultiRead read, Caller caller) {
         if (!stages.reads().tryBeginLargeRead(readTicket)) {
             return Wait.LARGE_READ;
         }
         preparesRead = true;
-        while (stages.reads().tryAdmit(readTicket, read, queue.size())) {
-            if (executor.prepare(read, caller, readTicket)) {
-                return Wait.NONE;
-            }
-        }
-        return Wait.READ_TURN;
+        return stages.reads().tryTakeSlice() && executor.prepare(read, caller) ? Wait.NONE : Wait.SLICE;
     }
 
     private void endLargeRead() {

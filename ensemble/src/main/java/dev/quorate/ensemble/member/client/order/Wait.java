@@ -52,8 +52,11 @@ public enum Wait {
     /** Another member may already have answered a write that affects it. See {@link FreshReads}. */
     FRESH_STATE,
 
-    /** It is a large multiRead, and so is an earlier one of another client. Ends in a turn after that is answered. */
+    /** It is a large multiRead, and so is an earlier one of another client. Ends after that is answered. */
     LARGE_READ,
+
+    /** It is the large multiRead that is being prepared, and this batch has had its slice. */
+    SLICE,
 
     /** Reads have used up the time of this batch, or other clients wait for it. Ends in a turn of {@link ReadScheduler}. */
     READ_TURN
