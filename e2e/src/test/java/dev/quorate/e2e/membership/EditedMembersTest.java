@@ -92,15 +92,17 @@ class EditedMembersTest {
                 .filter(id -> !before.contains(id))
                 .mapToInt(id -> id)
                 .toArray());
-        assertThat(hosts.quorate(host, "status").assertExit(ExitCode.OK))
-                .contains("ServerLinesNotApplied", "quorate members --config");
-        if (retired.length > 0) {
-            hosts.apply(host).assertExit(ExitCode.NOT_CONFIRMED);
+        boolean growsByItself = before.size() == 1;
+        if (!growsByItself) {
+            assertThat(hosts.quorate(host, "status").assertExit(ExitCode.OK))
+                    .contains("ServerLinesNotApplied", "quorate members --config");
+            if (retired.length > 0) {
+                hosts.apply(host).assertExit(ExitCode.NOT_CONFIRMED);
+            }
+            assertThat(hosts.status(host).voters()).isEqualTo(before);
+            assertThat(hosts.apply(host, "--yes", "-o", "json").assertExit(ExitCode.OK))
+                    .contains("\"changed\":true");
         }
-        assertThat(hosts.status(host).voters()).isEqualTo(before);
-
-        assertThat(hosts.apply(host, "--yes", "-o", "json").assertExit(ExitCode.OK))
-                .contains("\"changed\":true");
         after.forEach(id -> hosts.awaitStatus(id, status -> status.voters().equals(after)));
         long version = hosts.status(host).configVersion();
         assertThat(hosts.apply(host).assertExit(ExitCode.OK)).contains("already match");
@@ -121,6 +123,7 @@ class EditedMembersTest {
         awaitNoProblem(2);
     }
 
+    /** Member 2 still runs with its own line alone, so only the command can add the others. */
     @Test
     void allHostsMayRunTheCommandAtOnce() throws Exception {
         hosts.list(2);
@@ -134,6 +137,19 @@ class EditedMembersTest {
                             hosts.apply(id).assertExit(ExitCode.OK).contains("Added") ? 1 : 0)));
         }
         assertThat(changes).hasValue(1);
+        awaitNoProblem(2);
+    }
+
+    @Test
+    void commandMayRunWhileALoneMemberGrowsByItself() throws Exception {
+        hosts.start(2);
+        hosts.list(1, 2, 3);
+        hosts.start(1, 2);
+        try (var roles = new BackgroundLoad("roles")) {
+            IntStream.of(1, 2).forEach(id -> roles.start(() -> hosts.apply(id).assertExit(ExitCode.OK)));
+            hosts.start(3);
+        }
+        assertThat(hosts.status(2).voters()).containsExactly(1, 2, 3);
         awaitNoProblem(2);
     }
 

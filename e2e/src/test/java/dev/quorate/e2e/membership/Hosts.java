@@ -51,6 +51,7 @@ public final class Hosts implements AutoCloseable {
     private List<Integer> listed = List.of();
     private String classPath = EnsembleProcesses.ownClassPath();
     private boolean dropIn;
+    private boolean ownHostIsWildcard;
 
     public Hosts(Path folder) throws IOException {
         this.folder = folder;
@@ -71,6 +72,11 @@ public final class Hosts implements AutoCloseable {
         dropIn = true;
     }
 
+    /** In later files each host lists itself as 0.0.0.0, as is common in containers. */
+    void useWildcards() {
+        ownHostIsWildcard = true;
+    }
+
     /** Gives a member the address of another host. */
     void move(int id, int host) {
         moved.put(id, host);
@@ -84,11 +90,15 @@ public final class Hosts implements AutoCloseable {
         return "server." + id + "=" + address(id) + ":" + peerPort + ":3888";
     }
 
+    String endpoint(int id) {
+        return address(id) + ":" + adminPort;
+    }
+
     Path data(int id) {
         return folder.resolve("host" + id + "/data");
     }
 
-    private Path writeConfig(int id) throws IOException {
+    Path writeConfig(int id) throws IOException {
         Files.writeString(Files.createDirectories(data(id)).resolve("myid"), id + "\n");
         var lines = new ArrayList<>(List.of(
                 "dataDir=" + data(id),
@@ -99,7 +109,8 @@ public final class Hosts implements AutoCloseable {
         if (!dropIn) {
             lines.addAll(List.of("quorate.peerKeyFile=" + secret, "quorate.adminTokenFile=" + secret));
         }
-        listed.forEach(member -> lines.add(line(member)));
+        listed.forEach(member ->
+                lines.add(ownHostIsWildcard && member == id ? line(id).replace(address(id), "0.0.0.0") : line(member)));
         return Files.write(data(id).resolveSibling("zoo.cfg"), lines);
     }
 
@@ -155,7 +166,7 @@ public final class Hosts implements AutoCloseable {
     }
 
     public String get(int id, String path) throws IOException, InterruptedException {
-        return new HttpEndpoint("http://" + address(id) + ":" + adminPort, LIMIT)
+        return new HttpEndpoint("http://" + endpoint(id), LIMIT)
                 .send("GET", path, "")
                 .body();
     }
@@ -177,7 +188,7 @@ public final class Hosts implements AutoCloseable {
         return CliRun.of(
                 Map.of(
                         "QUORATE_ENDPOINTS",
-                        address(id) + ":" + adminPort,
+                        endpoint(id),
                         "QUORATE_TOKEN_FILE",
                         secret.toString(),
                         "QUORATE_TIMEOUT",

@@ -23,6 +23,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests hosts that have started without server lines, and then get the right ones. */
 @NeedsLinux
@@ -80,7 +82,88 @@ class LoneMembersTest {
         hosts.start(1, 2, 3);
         awaitOneTree(used);
         assertThat(hosts.create(1, "/of-2")).isFalse();
+        assertGrows();
+    }
+
+    @Test
+    void dropInContainerThatBecomesOneOfThreeMayFail() throws Exception {
+        hosts.useDropIn();
+        hosts.useWildcards();
+        hosts.list(1);
+        hosts.start(1);
+        hosts.create(1, "/of-1");
+        hosts.list(1, 2, 3);
+        hosts.start(1, 2);
         assertThat(hosts.quorate(1, "status").assertExit(ExitCode.OK)).contains("ServerLinesNotApplied");
+        hosts.start(3);
+        assertGrows();
+        assertThat(hosts.status(2).members().getFirst().address()).startsWith("127.0.0.11:");
+        hosts.stop(1);
+        assertThat(hosts.create(2, "/of-1")).isFalse();
+    }
+
+    /** The learners have long replaced the members in their files by the configuration, which has no address. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Tag("full")
+    @EnabledIfSystemProperty(named = Release.PROPERTY, matches = ".+", disabledReason = "see .ci/build-releases")
+    void upgradeCompletesTheGrowthAndCanBeRolledBack(boolean wildcards) throws Exception {
+        String older = new Release("0.7.0").serverClassPath();
+        hosts.runFrom(older);
+        hosts.useDropIn();
+        if (wildcards) {
+            hosts.useWildcards();
+        }
+        hosts.start(2);
+        hosts.create(2, "/of-2");
+        hosts.list(1, 2, 3);
+        hosts.start(1, 2, 3);
+        assertThat(hosts.status(2).voters()).containsExactly(2);
+
+        hosts.runFrom(EnsembleProcesses.ownClassPath());
+        hosts.restartInTurn(wildcards ? new int[] {2, 3} : new int[] {2});
+        assertGrows();
+        hosts.runFrom(older);
+        hosts.restartInTurn(3, 2);
+        hosts.stop(2);
+        assertThat(hosts.create(1, "/of-2")).isFalse();
+    }
+
+    @Test
+    @Tag("full")
+    void recoveryOnALearnerNamesTheWayOut(@TempDir Path folder) throws Exception {
+        hosts.start(1);
+        hosts.create(1, "/of-1");
+        hosts.list(1, 2);
+        hosts.start(1, 2);
+        hosts.stop(1);
+        hosts.awaitStatus(2, status -> !status.isServing());
+        assertThat(hosts.quorate(2, "recover", "--lost=1", "--yes").assertExit(ExitCode.CONFLICT))
+                .contains("quorate backup --data-dir");
+
+        hosts.stop(2);
+        Path backup = folder.resolve("tree.qbk");
+        hosts.quorate(2, "backup", backup, "--data-dir", hosts.data(2)).assertExit(ExitCode.OK);
+        hosts.wipe(2);
+        hosts.list(2);
+        hosts.quorate(2, "restore", backup, "--config", hosts.writeConfig(2), "--cluster-id=restored")
+                .assertExit(ExitCode.OK);
+        hosts.start(2);
+        assertThat(hosts.create(2, "/of-1")).isFalse();
+    }
+
+    @Test
+    @Tag("full")
+    void recoveryPrefersAMemberToALearnerWithAHigherId() throws Exception {
+        hosts.list(1, 2, 3);
+        hosts.start(1, 2, 3);
+        hosts.list(1, 2, 3, 4);
+        hosts.start(4);
+        hosts.stop(1, 2);
+        IntStream.of(3, 4).forEach(id -> hosts.awaitStatus(id, status -> !status.isServing()));
+        String endpoints = "--endpoints=" + hosts.endpoint(3) + "," + hosts.endpoint(4);
+        assertThat(hosts.quorate(3, "recover", "--lost=1,2", "--yes", endpoints).assertExit(ExitCode.OK))
+                .contains("Member 3 is now the only voter");
     }
 
     @Test
@@ -144,13 +227,16 @@ class LoneMembersTest {
         try (var client = hosts.connect(1)) {
             assertThat(client.exists("/of-3", false)).isNull();
         }
-        hosts.start(2, 3);
-        awaitOneTree(used);
+        hosts.start(3);
+        hosts.awaitStatus(1, status -> status.isServing() && status.clusterId().equals(used));
 
         hosts.runFrom(older);
         hosts.launch(1);
         hosts.awaitStatus(1, status -> "Removed".equals(status.stayOutCode())); // its view of a lower id
-        hosts.apply(3).assertExit(ExitCode.OK);
+        hosts.runFrom(EnsembleProcesses.ownClassPath());
+        hosts.start(2);
+        assertGrows();
+        hosts.runFrom(older);
         hosts.restartInTurn(2, 3);
         hosts.stop(3);
         assertThat(hosts.create(1, "/of-3")).isFalse();
@@ -166,9 +252,10 @@ class LoneMembersTest {
         hosts.create(2, "/of-2");
         hosts.runFrom(EnsembleProcesses.ownClassPath());
         hosts.list(1, 2, 3);
-        hosts.start(1, 2, 3);
+        hosts.start(1, 2);
         assertThat(hosts.quorate(2, "level", "--raise", 3, "--yes").assertExit(ExitCode.USAGE))
                 .contains("[1] could never join");
+        hosts.start(3);
         assertGrows();
         hosts.quorate(2, "level", "--raise", 3, "--yes").assertExit(ExitCode.OK);
     }
@@ -211,8 +298,6 @@ class LoneMembersTest {
     }
 
     private void assertGrows() throws IOException {
-        assertThat(hosts.quorate(2, "status").output()).contains("ServerLinesNotApplied");
-        hosts.apply(2).assertExit(ExitCode.OK);
         IntStream.of(1, 2, 3)
                 .forEach(id -> hosts.awaitStatus(
                         id, status -> status.voters().equals(List.of(1, 2, 3)) && status.highestId() == 3));

@@ -14,6 +14,7 @@ import dev.quorate.ensemble.member.health.Fitness;
 import dev.quorate.ensemble.member.health.MemberHealth;
 import dev.quorate.ensemble.member.health.TreeCapacity;
 import dev.quorate.ensemble.member.history.LocalHistory;
+import dev.quorate.ensemble.member.membership.FirstGrowth;
 import dev.quorate.ensemble.member.membership.LocalMembership;
 import dev.quorate.ensemble.member.membership.ServerLineMonitor;
 import dev.quorate.ensemble.member.port.ClientListener;
@@ -76,6 +77,7 @@ public final class Member implements Loop.Handler {
     private final ReplicationMeter meter;
     private final TwinDetector twins;
     private final @Nullable ServerLineMonitor serverLines;
+    private final @Nullable FirstGrowth growth;
 
     /** Creates a member whose config file no administrator edits. */
     public Member(MemberContext context, PeerSettings peerSettings, TwinDetector twins) {
@@ -107,6 +109,9 @@ public final class Member implements Loop.Handler {
         forcedRecovery = new ForcedRecoveryRequests(storage);
 
         forwarder = new Forwarder(new Origin(settings.id(), disk.incarnation(), disk.boot()));
+        growth = lines == null
+                ? null
+                : new FirstGrowth(lines.lines(), context, driver, replica, membership, this::submit);
         capacity = new TreeCapacity(settings, replica, forwarder, transport);
         digests = new DigestMonitor(context, driver, replica);
         var syncs = new SyncRequests();
@@ -205,6 +210,9 @@ public final class Member implements Loop.Handler {
             return;
         }
         clients.serveWaiting();
+        if (growth != null) {
+            growth.endBatch();
+        }
         if (serverLines == null || !serverLines.holdsProposals()) {
             roles.duties().submitPending();
         }

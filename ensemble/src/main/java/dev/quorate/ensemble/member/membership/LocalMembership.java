@@ -88,8 +88,9 @@ public final class LocalMembership {
     }
 
     public void onConfigurationChanged(Configuration configuration) {
-        addressBook.inForce(PeerAddressBook.directory(configuration));
         ConfigMember self = configuration.member(context.settings().id());
+        addressBook.inForce(
+                PeerAddressBook.directory(configuration), self == null && configuration.hasAlwaysBeenAlone());
         if (self == null || self.address().isEmpty()) {
             return;
         }
@@ -98,6 +99,10 @@ public final class LocalMembership {
             clientAddress = line.clientAddress();
             context.settings().clientPort().accept(line.clientPort());
         }
+    }
+
+    PeerAddressBook addressBook() {
+        return addressBook;
     }
 
     /** Returns the client address that the configuration advertises for this member. */

@@ -27,11 +27,12 @@ final class PeerAddressBook {
     private final int id;
     private final Transport transport;
     private final List<PeerAddress> seeds;
-    /** This member's host as reported by its peers; empty until one reports it. */
+    /** This member's host in the config file of a peer; empty until one reports it. */
     private String ownHost = "";
 
     private Directory inForce = Directory.EMPTY;
     private Directory newestFromPeers = Directory.EMPTY;
+    private boolean followsLoneVoter;
     private boolean inSync;
     private boolean compared;
 
@@ -66,8 +67,10 @@ final class PeerAddressBook {
                 .toList();
     }
 
-    void inForce(Directory members) {
+    /** @param followsLoneVoter whether the only member is another one, which has always been alone */
+    void inForce(Directory members, boolean followsLoneVoter) {
         inForce = members;
+        this.followsLoneVoter = followsLoneVoter;
         compareWithFile();
         updateTransport();
     }
@@ -130,10 +133,17 @@ final class PeerAddressBook {
                         InitialConfiguration.parseLine(id, member.address()).host());
     }
 
-    /** A peer has reported the members of its configuration. */
+    /** Replaces a wildcard host in this member's own line, once a peer has reported the real one. */
+    ServerLine withOwnHost(ServerLine line) {
+        return line.id() == id && !ownHost.isEmpty() && ServerLine.isWildcard(line.host())
+                ? line.withHost(ownHost)
+                : line;
+    }
+
+    /** A peer has reported the members of its configuration, or with version 0 those of its config file. */
     void onDirectory(Directory members) {
         for (PeerAddress member : members.members()) {
-            if (member.id() == id && !ServerLine.isWildcard(member.host())) {
+            if (members.version() == 0 && member.id() == id && !ServerLine.isWildcard(member.host())) {
                 ownHost = member.host();
             }
         }
@@ -153,6 +163,11 @@ final class PeerAddressBook {
             }
             dialTargets.addAll(seeds);
         }
-        transport.setPeers(inForce, List.copyOf(dialTargets));
+        transport.setPeers(followsLoneVoter ? othersInFile() : inForce, List.copyOf(dialTargets));
+    }
+
+    /** A lone voter may have no usable address, and needs the one by which its learners have found it in order to grow. */
+    private Directory othersInFile() {
+        return new Directory(0, seeds.stream().filter(seed -> seed.id() != id).toList());
     }
 }

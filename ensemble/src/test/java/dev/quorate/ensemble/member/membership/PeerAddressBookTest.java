@@ -23,7 +23,7 @@ class PeerAddressBookTest {
 
     @Test
     void seedsAreDialedOnlyOutsideAQuorum() {
-        book.inForce(new Directory(5, List.of(MEMBER)));
+        book.inForce(new Directory(5, List.of(MEMBER)), false);
         assertThat(dialed).containsExactly(MEMBER, SEED);
         assertThat(advertised).isEqualTo(new Directory(5, List.of(MEMBER)));
         book.setInSync(true);
@@ -34,7 +34,7 @@ class PeerAddressBookTest {
 
     @Test
     void outdatedMemberDialsBothOldAndReportedAddresses() {
-        book.inForce(new Directory(5, List.of(MEMBER)));
+        book.inForce(new Directory(5, List.of(MEMBER)), false);
         book.onDirectory(new Directory(7, List.of(MOVED, NEW)));
         assertThat(dialed).containsExactly(MEMBER, MOVED, NEW, SEED);
         assertThat(advertised.version())
@@ -42,13 +42,13 @@ class PeerAddressBookTest {
                 .isEqualTo(5);
         book.onDirectory(new Directory(6, List.of(NEW)));
         assertThat(dialed).as("an older directory is ignored").containsExactly(MEMBER, MOVED, NEW, SEED);
-        book.inForce(new Directory(7, List.of(NEW)));
+        book.inForce(new Directory(7, List.of(NEW)), false);
         assertThat(dialed).containsExactly(NEW, SEED);
     }
 
     @Test
     void memberInAQuorumDoesNotDialReportedAddresses() {
-        book.inForce(new Directory(5, List.of(MEMBER)));
+        book.inForce(new Directory(5, List.of(MEMBER)), false);
         book.setInSync(true);
         book.onDirectory(new Directory(7, List.of(NEW)));
         assertThat(dialed).containsExactly(MEMBER);

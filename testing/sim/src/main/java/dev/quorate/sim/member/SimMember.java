@@ -1,9 +1,11 @@
 package dev.quorate.sim.member;
 
 import dev.quorate.ensemble.member.Status;
+import dev.quorate.ensemble.member.membership.ServerLineMonitor;
 import dev.quorate.ensemble.member.port.MemberSettings;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.Outcome;
+import dev.quorate.ensemble.tree.model.ServerLine;
 import dev.quorate.ensemble.tree.model.UnknownFeatureLevelException;
 import dev.quorate.ensemble.zab.ConfigMember;
 import dev.quorate.ensemble.zab.Configuration;
@@ -46,6 +48,9 @@ public final class SimMember {
     private boolean allowsTtl;
     /** The server lines of its config file; empty before the first start. */
     private List<MemberSettings.ServerLine> serverLines = List.of();
+
+    /** Null unless an administrator maintains the file. */
+    private @Nullable EditedFile editedFile;
 
     public SimMember(SimContext context, int id, SimRandom random, DiskOptions diskOptions) {
         this.context = context;
@@ -123,7 +128,7 @@ public final class SimMember {
 
     /**
      * Returns the members in its config file: the initial members or, for a member that joins later, the configuration
-     * at its first start. The file never changes.
+     * at its first start. Only {@link #editServerLines} changes the file.
      */
     List<MemberSettings.ServerLine> serverLines() {
         if (serverLines.isEmpty()) {
@@ -133,6 +138,16 @@ public final class SimMember {
                     : current.members().stream().map(SimMember::serverLine).toList();
         }
         return serverLines;
+    }
+
+    /** Replaces the lines of its config file, which it compares with the ensemble from its next start on. */
+    public void editServerLines(List<ServerLine> lines) {
+        editedFile = new EditedFile(lines);
+        serverLines = editedFile.settings();
+    }
+
+    ServerLineMonitor.@Nullable Setup serverLineSetup() {
+        return editedFile == null ? null : editedFile.setup();
     }
 
     private static MemberSettings.ServerLine serverLine(ConfigMember member) {

@@ -165,7 +165,7 @@ public final class SimProcess implements NetworkHost {
                 (what, cause) -> owner.onStorageFailure(this, what, cause),
                 new Latencies(),
                 LoggerFactory.getLogger(Member.class));
-        Member started = new Member(outside, peerSettings(identity.incarnation()), twins);
+        Member started = new Member(outside, peerSettings(identity.incarnation()), twins, owner.serverLineSetup());
         files.setListener(storage.listener(started.disk()));
         member = started;
         context.scheduler()
