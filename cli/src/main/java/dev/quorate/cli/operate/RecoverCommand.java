@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -84,7 +85,7 @@ public final class RecoverCommand extends CliCommand {
                 "Member " + id + " is now the only voter. Add voters with 'quorate members --add'");
     }
 
-    /** Uses the order that the members check: the newest data, and among equals the highest id. */
+    /** Uses the order that the members check: the newest data, and among equals the highest id. A non-member cannot recover. */
     private Admin.Member chooseSurvivor(List<Admin.Member> responding) {
         for (var member : responding) {
             if (lost.contains(member.status().id())) {
@@ -98,7 +99,20 @@ public final class RecoverCommand extends CliCommand {
                 responding,
                 Comparator.comparing(
                         Admin.Member::status,
-                        OWN_DATA.thenComparing(QUARANTINED_DATA).thenComparingInt(MemberStatus::id)));
+                        Comparator.comparing(RecoverCommand::mayBeMember)
+                                .thenComparing(OWN_DATA)
+                                .thenComparing(QUARANTINED_DATA)
+                                .thenComparingInt(MemberStatus::id)));
+    }
+
+    /** A server without data does not know the configuration. */
+    private static boolean mayBeMember(MemberStatus status) {
+        return status.epoch() == 0
+                || status.members().isEmpty()
+                || Stream.concat(
+                                status.members().stream(),
+                                Stream.ofNullable(status.change()).flatMap(List::stream))
+                        .anyMatch(member -> member.id() == status.id());
     }
 
     private static MemberStatus.@Nullable Quarantine usableQuarantine(MemberStatus status) {

@@ -47,7 +47,9 @@ final class ForcedRecovery {
                     "This server is not a member. Send the request to one of "
                             + context.configuration().all().stream()
                                     .map(ConfigMember::id)
-                                    .toList());
+                                    .toList()
+                            + ". If all of them are lost, stop this server, save its tree with 'quorate backup"
+                            + " --data-dir', and restore that");
         }
         // Log entries without a current epoch come from an interrupted resynchronization.
         if (context.history().lastZxid() == Zxid.NONE || context.epochs().current() == 0) {
