@@ -342,10 +342,10 @@ spec:
                     \ quorate.slowClientTimeoutMs, quorate.slowRequestMs, quorate.treeBytesLimit,\
                     \ quorate.unappliedLimit, quorate.unreadBytesLimit, quorate.watchBytesLimit,\
                     \ readonlymode.enabled, security.auth_to_local, skipACL, snapCount,\
-                    \ ssl.ciphersuites, ssl.enabledProtocols, ssl.protocol, ssl.quorum.ciphersuites,\
-                    \ ssl.quorum.enabledProtocols, ssl.quorum.protocol, superUser,\
-                    \ syncLimit, tickTime, znode.container.checkIntervalMs, znode.container.maxNeverUsedIntervalMs,\
-                    \ znode.container.maxPerMinute"
+                    \ snapSizeLimitInKb, ssl.ciphersuites, ssl.enabledProtocols, ssl.protocol,\
+                    \ ssl.quorum.ciphersuites, ssl.quorum.enabledProtocols, ssl.quorum.protocol,\
+                    \ superUser, syncLimit, tickTime, znode.container.checkIntervalMs,\
+                    \ znode.container.maxNeverUsedIntervalMs, znode.container.maxPerMinute"
                   rule: "self.all(key, key in ['4lw.commands.whitelist', 'DigestAuthenticationProvider.digestAlg',\
                     \ 'DigestAuthenticationProvider.enabled', 'X509AuthenticationProvider.superUser',\
                     \ 'allowSaslFailedClients', 'audit.enable', 'autopurge.purgeInterval',\
@@ -363,10 +363,11 @@ spec:
                     \ 'quorate.slowClientTimeoutMs', 'quorate.slowRequestMs', 'quorate.treeBytesLimit',\
                     \ 'quorate.unappliedLimit', 'quorate.unreadBytesLimit', 'quorate.watchBytesLimit',\
                     \ 'readonlymode.enabled', 'security.auth_to_local', 'skipACL',\
-                    \ 'snapCount', 'ssl.ciphersuites', 'ssl.enabledProtocols', 'ssl.protocol',\
-                    \ 'ssl.quorum.ciphersuites', 'ssl.quorum.enabledProtocols', 'ssl.quorum.protocol',\
-                    \ 'superUser', 'syncLimit', 'tickTime', 'znode.container.checkIntervalMs',\
-                    \ 'znode.container.maxNeverUsedIntervalMs', 'znode.container.maxPerMinute'])"
+                    \ 'snapCount', 'snapSizeLimitInKb', 'ssl.ciphersuites', 'ssl.enabledProtocols',\
+                    \ 'ssl.protocol', 'ssl.quorum.ciphersuites', 'ssl.quorum.enabledProtocols',\
+                    \ 'ssl.quorum.protocol', 'superUser', 'syncLimit', 'tickTime',\
+                    \ 'znode.container.checkIntervalMs', 'znode.container.maxNeverUsedIntervalMs',\
+                    \ 'znode.container.maxPerMinute'])"
                 - message: "config values must be quoted numbers, except for 4lw.commands.whitelist,\
                     \ DigestAuthenticationProvider.digestAlg, DigestAuthenticationProvider.enabled,\
                     \ X509AuthenticationProvider.superUser, allowSaslFailedClients,\

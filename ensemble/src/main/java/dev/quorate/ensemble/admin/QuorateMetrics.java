@@ -90,6 +90,11 @@ public record QuorateMetrics(
                 work.applyNs() / NS_PER_MS);
         out.counter("snapshots_taken", "Number of snapshots taken.", work.snapshots());
         out.gauge(
+                "container_backlog",
+                "Empty containers and expired TTL znodes that znode.container.maxPerMinute holds back. The leader"
+                        + " counts them once a minute.",
+                work.reapBacklog());
+        out.gauge(
                 "migration_phase",
                 "Phase of a live migration: 0 none, 1 importing, 2 imported, 3 exporting, 4 fenced.",
                 tree.migration().migration().phase().code());

@@ -49,7 +49,7 @@ public final class ZooKeeperKeys {
             commitProcessor.shutdownTimeout
             """;
     private static final String STORAGE = """
-            preAllocSize snapSizeLimitInKb txnLogSizeLimitInKb commitLogCount snapshotSizeFactor forceSync
+            preAllocSize txnLogSizeLimitInKb commitLogCount snapshotSizeFactor forceSync
             fsync.warningthresholdms flushDelay maxWriteQueuePollTime maxBatchSize snapshot.compression.method
             snapshot.trust.empty db.autocreate digest.enabled serializeLastProcessedZxid.enabled syncEnabled
             observer.syncEnabled

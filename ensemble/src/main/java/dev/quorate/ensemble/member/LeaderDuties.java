@@ -193,4 +193,9 @@ final class LeaderDuties implements RoleDuties {
     public OptionalLong sessionDeadlineMs(long sessionId) {
         return leadership.sessions().deadlineMs(sessionId);
     }
+
+    @Override
+    public long reapBacklog() {
+        return leadership.reapBacklog();
+    }
 }

@@ -311,7 +311,8 @@ public final class Member implements Loop.Handler {
                 history.snapshots().taken(),
                 commits.sessionsExpired(),
                 commits.applyNs(),
-                history.snapshots().lastDurationMs());
+                history.snapshots().lastDurationMs(),
+                roles.duties().reapBacklog());
         Transport.LocalInfo self = membership.localInfo();
         var identity = new Status.MemberInfo(
                 self.id(),

@@ -53,4 +53,9 @@ sealed interface RoleDuties permits LeaderDuties, LearnerDuties {
     default OptionalLong sessionDeadlineMs(long sessionId) {
         return OptionalLong.empty();
     }
+
+    /** Returns the number of containers and TTL znodes that wait for deletion. Only a leader knows. */
+    default long reapBacklog() {
+        return 0;
+    }
 }

@@ -151,6 +151,7 @@ final class RoleManager {
                 replica,
                 sessions.silence(),
                 expiryLog,
+                context.log(),
                 context.clock().monotonicMs());
         if (activated.historyIsEmpty()) {
             membership.bootstrap(leadership, view.configuration());

@@ -208,7 +208,14 @@ public record Status(
      * @param sessionsExpired sessions that were closed because they timed out
      * @param applyNs total time spent applying transactions
      * @param snapshotMs the duration of the last snapshot
+     * @param reapBacklog containers and TTL znodes that wait for this leader to delete them
      */
     public record Work(
-            long proposals, long commits, long snapshots, long sessionsExpired, long applyNs, long snapshotMs) {}
+            long proposals,
+            long commits,
+            long snapshots,
+            long sessionsExpired,
+            long applyNs,
+            long snapshotMs,
+            long reapBacklog) {}
 }

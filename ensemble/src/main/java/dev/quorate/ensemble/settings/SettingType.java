@@ -91,6 +91,14 @@ record SettingType<T>(
         });
     }
 
+    /** Starts with any text, as ZooKeeper does: a number out of range gives the nearest bound, other text the fallback. */
+    static SettingType<Long> lenientNumber(long min, long max, String unit, long fallback) {
+        return number(min, max, unit).substituting(text -> {
+            Long number = parseNumber(text, Long.MIN_VALUE, Long.MAX_VALUE);
+            return number == null ? fallback : Math.clamp(number, min, max);
+        });
+    }
+
     /** A number of hours, or a number with one of ZooKeeper's time units, which is rounded down to hours. */
     static SettingType<Integer> hours(int max) {
         var plain = clamped(0, max, "hours");

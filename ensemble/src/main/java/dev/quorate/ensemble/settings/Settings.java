@@ -12,6 +12,7 @@ import static dev.quorate.ensemble.settings.SettingType.PATH;
 import static dev.quorate.ensemble.settings.SettingType.PORT;
 import static dev.quorate.ensemble.settings.SettingType.clamped;
 import static dev.quorate.ensemble.settings.SettingType.integer;
+import static dev.quorate.ensemble.settings.SettingType.lenientNumber;
 import static dev.quorate.ensemble.settings.SettingType.lenientSwitch;
 import static dev.quorate.ensemble.settings.SettingType.number;
 import static dev.quorate.ensemble.settings.SettingType.oneOf;
@@ -34,6 +35,7 @@ import java.util.Set;
  */
 public final class Settings {
     private static final String FROM_BUDGET = "If unset, it follows the member's memory budget.";
+    private static final long DEFAULT_SNAP_SIZE_LIMIT_KB = 4 << 20;
 
     /** Must be initialized before the declarations, which add themselves to it. */
     private static final List<Setting<?>> ALL = new ArrayList<>();
@@ -187,6 +189,12 @@ public final class Settings {
             "",
             "This member's [availability zone](../operate/zones.md). The operator sets it.",
             LIVE);
+    public static final Setting<Long> SNAP_SIZE_LIMIT_KB = define(
+            "snapSizeLimitInKb",
+            lenientNumber(-1, 1_000_000_000_000L, "KiB", DEFAULT_SNAP_SIZE_LIMIT_KB),
+            Long.toString(DEFAULT_SNAP_SIZE_LIMIT_KB),
+            "Size of the transactions after which a snapshot is taken before `snapCount`. It is raised to the tree's"
+                    + " size, and to 4 MiB. 0 or -1 turns it off.");
     public static final Setting<Integer> CONTAINER_CHECK_INTERVAL_MS = define(
             "znode.container.checkIntervalMs",
             integer(1, Integer.MAX_VALUE, "ms"),
@@ -201,7 +209,8 @@ public final class Settings {
             "znode.container.maxPerMinute",
             integer(1, Integer.MAX_VALUE, "znodes"),
             "10000",
-            "Maximum rate at which the leader deletes empty containers and expired TTL znodes.");
+            "Maximum rate at which the leader deletes empty containers and expired TTL znodes, which"
+                    + " [share it](ttl-and-quotas.md#the-rate-of-deletes).");
     public static final Setting<Long> CONTAINER_MAX_NEVER_USED_MS = define(
             "znode.container.maxNeverUsedIntervalMs",
             number(0, Long.MAX_VALUE, "ms"),

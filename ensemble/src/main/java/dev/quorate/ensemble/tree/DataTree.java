@@ -21,7 +21,6 @@ import dev.quorate.ensemble.tree.model.Tenants;
 import dev.quorate.ensemble.tree.model.Txn;
 import dev.quorate.ensemble.tree.model.WatchSink;
 import dev.quorate.ensemble.zab.Configuration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
@@ -331,29 +330,22 @@ public final class DataTree {
         return state.origins.get(memberId);
     }
 
-    /**
-     * Returns the paths of up to {@code limit} empty containers.
-     *
-     * @param neverUsedBeforeMs a container that never had a child counts only if it was last modified before this time
-     */
-    public List<String> emptyContainers(int limit, long neverUsedBeforeMs) {
-        List<String> paths = new ArrayList<>();
-        for (int id : state.containers) {
-            if (paths.size() == limit) {
-                break;
-            }
-            byte[] node = state.znodes.node(id);
-            if (Znode.children(node) == 0
-                    && (Znode.createdChildren(node) > 0 || Znode.mtimeMs(node) < neverUsedBeforeMs)) {
-                paths.add(state.znodes.path(id));
-            }
-        }
-        return paths;
+    /** Returns the paths of up to {@code limit} znodes of this kind, those that have waited longest first. */
+    public List<String> reapable(Reapable kind, long timeMs, int limit) {
+        return reapableIds(kind, timeMs).limit(limit).map(state.znodes::path).toList();
     }
 
-    /** Returns the paths of up to {@code limit} TTL znodes that have no children and have expired at this time. */
-    public List<String> expiredTtlZnodes(long wallMs, int limit) {
-        return state.ttls.expired(state.znodes, wallMs, limit);
+    /** Counts what {@link #reapable} selects. Except for emptied containers, it visits each znode. */
+    public long countReapable(Reapable kind, long timeMs) {
+        return reapableIds(kind, timeMs).count();
+    }
+
+    private Stream<Integer> reapableIds(Reapable kind, long timeMs) {
+        return switch (kind) {
+            case EMPTIED_CONTAINER -> state.containers.emptied();
+            case UNUSED_CONTAINER -> state.containers.neverUsed(state.znodes, timeMs);
+            case EXPIRED_TTL -> state.ttls.expired(state.znodes, timeMs);
+        };
     }
 
     /**

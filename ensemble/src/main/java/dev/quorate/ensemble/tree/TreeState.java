@@ -11,7 +11,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +32,7 @@ final class TreeState {
     final OriginTable origins = new OriginTable();
     final SizeLimit sizeLimit = new SizeLimit(this);
     final TenantTable tenants = new TenantTable(this);
-    final TreeSet<Integer> containers = new TreeSet<>();
+    final ContainerIndex containers = new ContainerIndex();
     final TtlIndex ttls = new TtlIndex();
 
     String clusterId = "";
@@ -198,9 +197,7 @@ final class TreeState {
         if (Znode.owner(node) != 0) {
             sessions.addEphemeral(Znode.owner(node), znodes.path(id));
         }
-        if (Znode.isContainer(node)) {
-            containers.add(id);
-        }
+        containers.add(id, node);
         ttls.add(id, node);
         tenants.count(id, node, 1);
     }
@@ -214,9 +211,7 @@ final class TreeState {
         if (Znode.owner(node) != 0) {
             sessions.removeEphemeral(Znode.owner(node), znodes.path(id));
         }
-        if (Znode.isContainer(node)) {
-            containers.remove(id);
-        }
+        containers.remove(id, node);
         ttls.remove(id, node);
         tenants.count(id, node, -1);
     }
@@ -292,12 +287,14 @@ final class TreeState {
         journal.add(new Undo.ChildrenCounted(
                 id, Znode.createdChildren(node), Znode.children(node), Znode.pzxid(node), pathHash));
         znodeDigest -= Znode.childrenHash(node, pathHash);
+        containers.remove(id, node);
         if (!Znode.hasChildrenBlock(node)) {
             node = Znode.withChildren(node);
             znodes.set(id, node);
         }
         Znode.setChildren(node, created, count, pzxid);
         znodeDigest += Znode.childrenHash(node, pathHash);
+        containers.add(id, node);
     }
 
     private void outdateReads(long pathHash) {

@@ -1,9 +1,8 @@
 package dev.quorate.ensemble.tree;
 
-import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.List;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** The TTL znodes in the order of their deadlines, so that the leader finds the expired ones without a full scan. */
 final class TtlIndex {
@@ -34,19 +33,12 @@ final class TtlIndex {
         deadlines.clear();
     }
 
-    /** Returns the paths of up to {@code limit} expired znodes that have no children. */
-    List<String> expired(ZnodeTable znodes, long nowMs, int limit) {
-        List<String> paths = new ArrayList<>();
-        for (Deadline deadline : deadlines) {
-            byte[] node = znodes.node(deadline.id());
-            if (paths.size() == limit || !isExpired(node, nowMs)) {
-                break;
-            }
-            if (Znode.children(node) == 0) {
-                paths.add(znodes.path(deadline.id()));
-            }
-        }
-        return paths;
+    /** Returns the ids of the expired znodes that have no children, earliest deadline first. */
+    Stream<Integer> expired(ZnodeTable znodes, long nowMs) {
+        return deadlines.stream()
+                .map(Deadline::id)
+                .takeWhile(id -> isExpired(znodes.node(id), nowMs))
+                .filter(id -> Znode.children(znodes.node(id)) == 0);
     }
 
     private static long deadlineMs(byte[] node) {

@@ -53,7 +53,7 @@ class AdminCommandsTest {
                 peer,
                 new Status.MembershipInfo(peer.configuration(), null),
                 new Status.Tree(1, 1, 1, 1, 1, 1, 1),
-                new Status.Work(1, 1, 1, 1, 1, 1),
+                new Status.Work(1, 1, 1, 1, 1, 1, 0),
                 new Status.Disk(1, false, false, false, 1));
         return new MemberView(status, new MemberView.Traffic(0, 0, 0, 0, new Histogram()), false, 0);
     }

@@ -345,7 +345,7 @@ class AdminPagesTest {
                                 ? configuration(List.of(1), List.of()).members()
                                 : null),
                 new Status.Tree(0x200000007L, 0xabc, 40, 2, 7, 1000, 6),
-                new Status.Work(101, 102, 1, 0, 5000, 20),
+                new Status.Work(101, 102, 1, 0, 5000, 20, 0),
                 disk);
     }
 

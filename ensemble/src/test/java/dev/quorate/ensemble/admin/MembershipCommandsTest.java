@@ -151,7 +151,7 @@ class MembershipCommandsTest {
                 view,
                 new Status.MembershipInfo(configuration, null),
                 new Status.Tree(1, 1, 1, 1, 1, 1, 1, new Status.TreeSize(treeBytes, 1000, 0), MigrationReport.NONE),
-                new Status.Work(1, 1, 1, 1, 1, 1),
+                new Status.Work(1, 1, 1, 1, 1, 1, 0),
                 new Status.Disk(1, false, false, false, 1));
         var memberView = new MemberView(status, new MemberView.Traffic(0, 0, 0, 0, new Histogram()), false, 0);
         var membership = new MembershipCommands((command, outcome) -> {

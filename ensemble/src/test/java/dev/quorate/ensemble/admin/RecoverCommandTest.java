@@ -104,7 +104,7 @@ class RecoverCommandTest {
                 view,
                 new Status.MembershipInfo(CURRENT, null),
                 new Status.Tree(1, 1, 1, 1, 1, 1, 1),
-                new Status.Work(1, 1, 1, 1, 1, 1),
+                new Status.Work(1, 1, 1, 1, 1, 1, 0),
                 new Status.Disk(1, false, false, false, 1));
         var memberView = new MemberView(status, new MemberView.Traffic(0, 0, 0, 0, new Histogram()), false, 0);
         var command = new RecoverCommand((lost, response) -> {

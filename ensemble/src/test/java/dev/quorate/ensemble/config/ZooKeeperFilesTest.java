@@ -103,6 +103,24 @@ class ZooKeeperFilesTest {
 
     @ParameterizedTest
     @CsvSource({
+        "'', 4194304",
+        "1, 1",
+        "0x400, 1024",
+        "0, 0",
+        "-1, -1",
+        "-9223372036854775808, -1",
+        "9223372036854775807, 1000000000000",
+        "99999999999999999999, 4194304",
+        "4g, 4194304",
+        "1.5, 4194304"
+    })
+    void anySnapshotSizeLimitStarts(String given, long usedKb) throws Exception {
+        assertThat(load("clientPort=1\nsnapSizeLimitInKb=" + given).get(Settings.SNAP_SIZE_LIMIT_KB))
+                .isEqualTo(usedKb);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
         "snapCount, 10, 10",
         "snapCount, 0, 2",
         "jute.maxbuffer, 100, 100",

@@ -139,10 +139,11 @@ class MigrationRulesTest {
 
         assertThat(test.children("/a")).containsExactly("e");
         assertThat(test.tree.ephemeralCount()).isZero();
-        assertThat(test.tree.expiredTtlZnodes(10, 9)).containsExactly("/a/e");
+        assertThat(test.tree.reapable(Reapable.EXPIRED_TTL, 10, 9)).containsExactly("/a/e");
         assertThat(test.stat("/zookeeper/config").dataLength()).isPositive();
         accept(batch(3, new RemoveZnode("/a/e"), new RemoveZnode("/a/e"), new RemoveZnode("/no/parent")));
-        assertThat(test.tree.emptyContainers(9, Long.MAX_VALUE)).containsExactly("/a");
+        assertThat(test.tree.reapable(Reapable.UNUSED_CONTAINER, Long.MAX_VALUE, 9))
+                .containsExactly("/a");
         long bytes = test.tree.sizeBytes();
         test.reloadFromSnapshot();
         assertThat(test.tree.sizeBytes()).isEqualTo(bytes);

@@ -21,7 +21,7 @@ class TtlRulesTest {
     }
 
     private List<String> expiredAt(long wallMs) {
-        return tree.tree.expiredTtlZnodes(wallMs, 10);
+        return tree.tree.reapable(Reapable.EXPIRED_TTL, wallMs, 10);
     }
 
     @Test

@@ -110,11 +110,11 @@ class WriteRulesTest {
     void containerShowsNoOwnerAndIsDeletedOnlyOnceItIsEmpty() {
         tree.create("/c", "", CreateMode.CONTAINER);
         assertThat(tree.stat("/c").ephemeralOwner()).isZero();
-        assertThat(tree.tree.emptyContainers(10, 0)).isEmpty();
+        assertThat(tree.tree.reapable(Reapable.EMPTIED_CONTAINER, 0, 10)).isEmpty();
         tree.create("/c/a");
         assertFailed(tree.apply(new Command.DeleteContainer("/c")), ErrorCode.NOT_EMPTY);
         tree.delete("/c/a");
-        assertThat(tree.tree.emptyContainers(10, 0)).containsExactly("/c");
+        assertThat(tree.tree.reapable(Reapable.EMPTIED_CONTAINER, 0, 10)).containsExactly("/c");
         assertThat(tree.apply(new Command.DeleteContainer("/c"))).isEqualTo(new Outcome.Deleted());
         tree.create("/p");
         assertFailed(tree.apply(new Command.DeleteContainer("/p")), ErrorCode.BAD_VERSION);

@@ -20,7 +20,18 @@ final class SnapshotSchedule {
     /** The most that a batch adds to the log besides its transactions: sector padding and a durability mark. */
     private static final int BATCH_OVERHEAD_BYTES = 8 << 10;
 
+    /** A snapshot costs several fsyncs and a purge, however small the tree is. */
+    private static final long MIN_SIZE_LIMIT_BYTES = 4 << 20;
+
     private final IntSupplier snapCount;
+    private final long sizeLimitBytes;
+
+    /** The share of the size limit by which the next snapshot comes early. It is below a half, and 0 after the first. */
+    private double headStart;
+
+    /** Unlike {@code bytes}, it excludes the estimated overhead of batches, so small writes do not reach the size limit. */
+    private long payloadBytes;
+
     private long entries;
     private long bytes;
     private long usableBytes = Long.MAX_VALUE;
@@ -28,13 +39,16 @@ final class SnapshotSchedule {
     private boolean diskLow;
 
     /**
-     * Starts the count at a random offset, so that members take their snapshots at different times. While a snapshot
+     * Starts the counts at a random offset, so that members take their snapshots at different times. While a snapshot
      * slows one member down, a quorum of the others is unaffected.
      *
      * @param random a random number
      * @param snapCount supplies the current minimum number of transactions between snapshots, given enough free space
+     * @param sizeLimitKb {@code snapSizeLimitInKb}; not positive for no limit
      */
-    SnapshotSchedule(long random, IntSupplier snapCount) {
+    SnapshotSchedule(long random, IntSupplier snapCount, long sizeLimitKb) {
+        this.sizeLimitBytes = sizeLimitKb > 0 ? Math.max(sizeLimitKb << 10, MIN_SIZE_LIMIT_BYTES) : Long.MAX_VALUE;
+        this.headStart = Math.floorMod(random, 1024) / 2048.0;
         this.snapCount = snapCount;
         this.entries = Math.floorMod(random, snapCount.getAsInt());
     }
@@ -43,7 +57,9 @@ final class SnapshotSchedule {
         entries += batch.size();
         bytes += BATCH_OVERHEAD_BYTES;
         for (int i = 0; i < batch.size(); i++) {
-            bytes += batch.get(i).payload().size();
+            int size = batch.get(i).payload().size();
+            bytes += size;
+            payloadBytes += size;
         }
     }
 
@@ -60,7 +76,11 @@ final class SnapshotSchedule {
         return becameLow;
     }
 
-    boolean isDue(int znodes) {
+    boolean isDue(int znodes, long treeBytes) {
+        // Waiting for a log as large as the tree bounds the bytes that snapshots write by those of the log.
+        if (payloadBytes >= Math.max(sizeLimitBytes, treeBytes) * (1 - headStart)) {
+            return true;
+        }
         if (requested || (!diskLow && bytes > usableBytes / URGENT_DIVISOR)) {
             return true;
         }
@@ -74,6 +94,8 @@ final class SnapshotSchedule {
     void onSnapshotStarted() {
         entries = 0;
         bytes = 0;
+        payloadBytes = 0;
+        headStart = 0;
         requested = false;
     }
 }

@@ -6,6 +6,7 @@ import dev.quorate.ensemble.member.port.RandomSource;
 import dev.quorate.ensemble.member.port.Storage;
 import dev.quorate.ensemble.member.replica.Replica;
 import dev.quorate.ensemble.metrics.Histogram;
+import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.tree.DataTree;
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.Payload;
@@ -66,7 +67,8 @@ public final class SnapshotTaker {
         this.latency = latency;
         this.log = log;
         this.maxBufferedBytes = settings.snapshotBufferBytes();
-        this.schedule = new SnapshotSchedule(random.nextLong(), settings.snapCount());
+        this.schedule = new SnapshotSchedule(
+                random.nextLong(), settings.snapCount(), settings.get(Settings.SNAP_SIZE_LIMIT_KB));
     }
 
     public long taken() {
@@ -118,7 +120,10 @@ public final class SnapshotTaker {
         DataTree tree = walked;
         SnapshotBuffer records = buffer;
         if (tree == null || records == null) {
-            if (committed && !finishing && schedule.isDue(replica.tree().znodeCount())) {
+            if (committed
+                    && !finishing
+                    && schedule.isDue(
+                            replica.tree().znodeCount(), replica.tree().sizeBytes())) {
                 begin();
             }
         } else if (records.hasOverflowed()) {

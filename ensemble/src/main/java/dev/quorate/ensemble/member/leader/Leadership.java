@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.slf4j.Logger;
 
 /**
  * The state of an activated leader for one epoch. It orders writes for proposal, expires sessions, deletes empty
@@ -56,6 +57,7 @@ public final class Leadership {
             Replica replica,
             SessionSilence silence,
             SessionExpiryLog expiryLog,
+            Logger log,
             long nowMs) {
         this.reconfig =
                 new ReconfigDriver(settings.id(), incarnation, settings.levels().highest(), settings.peerTimeoutMs());
@@ -63,11 +65,16 @@ public final class Leadership {
         this.replica = replica;
         this.sessions = new SessionExpiry(settings, replica, silence, expiryLog, nowMs);
         this.orderer = new OriginSequencer(this::lastApplied);
-        this.containers = new ContainerReaper(settings, nowMs);
+        this.containers = new ContainerReaper(settings, log, nowMs);
     }
 
     public SessionExpiry sessions() {
         return sessions;
+    }
+
+    /** Returns the number of empty containers and expired TTL znodes that the rate of deletes holds back. */
+    public long reapBacklog() {
+        return containers.backlog();
     }
 
     private OriginSequencer.Last lastApplied(int originId) {

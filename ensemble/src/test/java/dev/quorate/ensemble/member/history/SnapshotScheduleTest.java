@@ -6,17 +6,21 @@ import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.Payload;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests after how many transactions a snapshot is due. */
 class SnapshotScheduleTest {
     private static final List<Entry> SMALL = List.of(new Entry(1, 1, new Payload(new byte[100])));
 
-    private final SnapshotSchedule schedule = new SnapshotSchedule(0, () -> 1000);
+    private static final List<Entry> MEBIBYTE = List.of(new Entry(1, 1, new Payload(new byte[1 << 20])));
+
+    private final SnapshotSchedule schedule = new SnapshotSchedule(0, () -> 1000, 0);
 
     /** Returns the number of single-transaction batches until a snapshot is due. */
     private static int until(SnapshotSchedule schedule, int znodes) {
         int applied = 0;
-        while (!schedule.isDue(znodes)) {
+        while (!schedule.isDue(znodes, 0)) {
             schedule.onApplied(SMALL);
             applied++;
         }
@@ -65,7 +69,35 @@ class SnapshotScheduleTest {
 
     @Test
     void membersTakeSnapshotsAtDifferentTransactions() {
-        assertThat(until(new SnapshotSchedule(12_300, () -> 1000), 10)).isEqualTo(700);
-        assertThat(until(new SnapshotSchedule(-1, () -> 1000), 10)).isEqualTo(1);
+        assertThat(until(new SnapshotSchedule(12_300, () -> 1000, 0), 10)).isEqualTo(700);
+        assertThat(until(new SnapshotSchedule(-1, () -> 1000, 0), 10)).isEqualTo(1);
+    }
+
+    private static int mebibytesUntil(SnapshotSchedule schedule, long treeMebibytes) {
+        int applied = 0;
+        for (; !schedule.isDue(10, treeMebibytes << 20); applied++) {
+            schedule.onApplied(MEBIBYTE);
+        }
+        schedule.onSnapshotStarted();
+        return applied;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4194304, 1, 4096", "16384, 1, 16", "16384, 500, 500", "1, 0, 4", "0, 1, 100000", "-1, 1, 100000"})
+    void sizeLimitIsRaisedToTheSizeOfTheTree(long limitKb, long treeMebibytes, int expectedMebibytes) {
+        assertThat(mebibytesUntil(new SnapshotSchedule(0, () -> 100_000, limitKb), treeMebibytes))
+                .isEqualTo(expectedMebibytes);
+    }
+
+    @Test
+    void smallWritesDoNotReachTheSizeLimitByTheirOverhead() {
+        assertThat(until(new SnapshotSchedule(0, () -> 100_000, 16_384), 10)).isEqualTo(100_000);
+    }
+
+    @Test
+    void membersReachTheSizeLimitAtDifferentTransactions() {
+        var early = new SnapshotSchedule(512, () -> 100_000, 16_384);
+        assertThat(mebibytesUntil(early, 1)).isEqualTo(12);
+        assertThat(mebibytesUntil(early, 1)).isEqualTo(16);
     }
 }

@@ -9,6 +9,7 @@ import dev.quorate.ensemble.member.port.Storage;
 import dev.quorate.ensemble.member.replica.Replica;
 import dev.quorate.ensemble.metrics.Histogram;
 import dev.quorate.ensemble.settings.SettingValues;
+import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.tree.FeatureLevels;
 import dev.quorate.ensemble.tree.model.Acl;
 import dev.quorate.ensemble.tree.model.Bytes;
@@ -21,6 +22,7 @@ import dev.quorate.ensemble.tree.model.Origin;
 import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.ensemble.tree.model.Txn;
 import dev.quorate.ensemble.zab.ConfigMember;
+import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.Payload;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
@@ -28,10 +30,11 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.slf4j.helpers.NOPLogger;
 
-/** Tests the limit on the znodes that are buffered during a snapshot. */
+/** Tests the start of a snapshot, and the limit on the znodes that are buffered during it. */
 class SnapshotTakerTest {
     private final List<String> storageCalls = new ArrayList<>();
     private final Replica replica = new Replica(event -> {}, FeatureLevels.SUPPORTED);
+    private SettingValues values = SettingValues.DEFAULTS;
     private long seq;
 
     @Test
@@ -94,6 +97,22 @@ class SnapshotTakerTest {
                 .containsExactly("beginSnapshot", "abandonSnapshot", "beginSnapshot", "writeSnapshot", "endSnapshot");
     }
 
+    @Test
+    void sizeLimitStartsASnapshotOnceTheLogIsAsLargeAsTheTree() {
+        values = values.with(Settings.SNAP_SIZE_LIMIT_KB, 1L);
+        fill(100, 100_000);
+        var taker = taker(stub(Storage.class, storageCalls), 500_000);
+        var mostOfTheTree = List.of(new Entry(1, 1, new Payload(new byte[6 << 20])));
+
+        taker.onApplied(mostOfTheTree);
+        taker.step(true);
+        assertThat(storageCalls).isEmpty();
+
+        taker.onApplied(mostOfTheTree);
+        taker.step(true);
+        assertThat(storageCalls).containsExactly("beginSnapshot");
+    }
+
     private void bootstrap(int level) {
         var member = new ConfigMember(1, 11, true, "a:2888:3888:participant");
         apply(Caller.ENSEMBLE, new Command.Bootstrap(level, "cluster", Bytes.utf8("key"), List.of(member)));
@@ -116,7 +135,7 @@ class SnapshotTakerTest {
                 storage,
                 replica,
                 stub(Clock.class, new ArrayList<>()),
-                MemberSettings.builder(1, "a:2181", () -> SettingValues.DEFAULTS)
+                MemberSettings.builder(1, "a:2181", () -> values)
                         .snapshotBufferBytes(bufferBytes)
                         .build(),
                 stub(RandomSource.class, new ArrayList<>()),

@@ -2,11 +2,13 @@ package dev.quorate.ensemble.member.leader;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.ensemble.logging.RecordingLogger;
 import dev.quorate.ensemble.member.port.MemberSettings;
 import dev.quorate.ensemble.settings.SettingValues;
 import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.tree.DataTree;
 import dev.quorate.ensemble.tree.FeatureLevels;
+import dev.quorate.ensemble.tree.Reapable;
 import dev.quorate.ensemble.tree.model.Acl;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Caller;
@@ -15,8 +17,11 @@ import dev.quorate.ensemble.tree.model.CreateMode;
 import dev.quorate.ensemble.tree.model.Txn;
 import dev.quorate.ensemble.zab.ConfigMember;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests when the leader deletes empty container znodes, and at what rate. */
 class ContainerReaperTest {
@@ -24,18 +29,22 @@ class ContainerReaperTest {
 
     private final DataTree tree = new DataTree(event -> {}, FeatureLevels.SUPPORTED);
 
+    private final RecordingLogger log = new RecordingLogger();
+    private long nowMs;
+    private int locks;
+
     private void apply(Command command) {
-        tree.apply(tree.lastZxid() + 1, CREATED_MS, new Txn(Leadership.LEADER, 0, Caller.ENSEMBLE, command));
+        tree.apply(tree.lastZxid() + 1, CREATED_MS + nowMs, new Txn(Leadership.LEADER, 0, Caller.ENSEMBLE, command));
     }
 
-    private static ContainerReaper reaper(SettingValues values) {
+    private ContainerReaper reaper(SettingValues values) {
         return new ContainerReaper(
-                MemberSettings.builder(1, "a:2181", () -> values).build(), 0);
+                MemberSettings.builder(1, "a:2181", () -> values).build(), log, 0);
     }
 
     @BeforeEach
     void createContainers() {
-        apply(new Command.Bootstrap(1, "c", Bytes.utf8("key"), List.of(new ConfigMember(1, 1, true, "a:1:2"))));
+        apply(new Command.Bootstrap(2, "c", Bytes.utf8("key"), List.of(new ConfigMember(1, 1, true, "a:1:2"))));
         for (String path : List.of("/a", "/b", "/c", "/unused")) {
             apply(new Command.Create(path, Bytes.EMPTY, Acl.OPEN, CreateMode.CONTAINER));
         }
@@ -71,5 +80,87 @@ class ContainerReaperTest {
         apply(new Command.DeleteContainer("/b"));
         assertThat(reaper.poll(tree, 1099, CREATED_MS)).isEmpty();
         assertThat(reaper.poll(tree, 1100, CREATED_MS)).containsExactly("/c");
+    }
+
+    /** Empties this many new containers in each second, and applies the reaper's deletes. */
+    private void run(ContainerReaper reaper, int seconds, int locksPerSecond) {
+        for (int second = 0; second < seconds; second++) {
+            for (int i = 0; i < locksPerSecond; i++) {
+                String path = "/lock-" + locks++;
+                apply(new Command.Create(path, Bytes.EMPTY, Acl.OPEN, CreateMode.CONTAINER));
+                apply(new Command.Create(path + "/x", Bytes.EMPTY, Acl.OPEN, CreateMode.PERSISTENT));
+                apply(new Command.Delete(path + "/x", Command.ANY_VERSION));
+            }
+            nowMs += 1000;
+            reaper.poll(tree, nowMs, CREATED_MS + nowMs).forEach(path -> apply(new Command.DeleteContainer(path)));
+        }
+    }
+
+    private ContainerReaper reaperWithRate(int maxPerMinute) {
+        return reaper(SettingValues.DEFAULTS
+                .with(Settings.CONTAINER_CHECK_MS, 1000)
+                .with(Settings.CONTAINER_MAX_NEVER_USED_MS, 1L)
+                .with(Settings.CONTAINER_MAX_PER_MINUTE, maxPerMinute));
+    }
+
+    private List<String> waiting(Reapable kind) {
+        return tree.reapable(kind, Long.MAX_VALUE, Integer.MAX_VALUE);
+    }
+
+    private void createLease(String path) {
+        apply(new Command.Create(path, Bytes.EMPTY, Acl.OPEN, CreateMode.PERSISTENT_WITH_TTL, 1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {60, 120, 600})
+    void everyKindIsDeletedWhileContainersExceedTheRate(int maxPerMinute) {
+        createLease("/lease");
+        assertThat(waiting(Reapable.EXPIRED_TTL)).hasSize(1);
+        run(reaperWithRate(maxPerMinute), 3, 12);
+        assertThat(waiting(Reapable.EXPIRED_TTL)).isEmpty();
+        assertThat(waiting(Reapable.UNUSED_CONTAINER)).isEmpty();
+    }
+
+    @Test
+    void kindsShareTheRateEqually() {
+        for (int i = 0; i < 100; i++) {
+            createLease("/lease-" + i);
+        }
+        apply(new Command.DeleteContainer("/unused"));
+        run(reaperWithRate(600), 10, 12);
+        assertThat(waiting(Reapable.EXPIRED_TTL)).hasSize(50);
+        assertThat(waiting(Reapable.EMPTIED_CONTAINER)).hasSize(3 + 120 - 50);
+    }
+
+    @Test
+    void newContainersDoNotOvertakeOldOnes() {
+        run(reaperWithRate(600), 100, 12);
+        List<String> left = waiting(Reapable.EMPTIED_CONTAINER);
+        assertThat(left).hasSize(4 + 200);
+        assertThat(left)
+                .containsExactlyInAnyOrderElementsOf(IntStream.range(locks - left.size(), locks)
+                        .mapToObj(i -> "/lock-" + i)
+                        .toList());
+    }
+
+    @Test
+    void growingBacklogIsCountedAndLoggedWithTheSetting() {
+        ContainerReaper reaper = reaperWithRate(600);
+        run(reaper, 301, 12);
+        assertThat(reaper.backlog())
+                .isEqualTo(waiting(Reapable.EMPTIED_CONTAINER).size());
+        assertThat(log.lines()).singleElement().asString().contains("WARN", "120 more", "znode.container.maxPerMinute");
+
+        run(reaper, 62, 0);
+        assertThat(reaper.backlog()).isZero();
+    }
+
+    @Test
+    void burstAndLoadWithinTheRateAreNotLogged() {
+        ContainerReaper reaper = reaperWithRate(600);
+        run(reaper, 90, 20);
+        run(reaper, 1200, 9);
+        assertThat(waiting(Reapable.EMPTIED_CONTAINER)).isEmpty();
+        assertThat(log.lines()).isEmpty();
     }
 }

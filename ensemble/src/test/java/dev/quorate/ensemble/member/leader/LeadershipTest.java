@@ -62,7 +62,7 @@ class LeadershipTest {
     }
 
     private Leadership newLeadership(long nowMs) {
-        return new Leadership(settings(), 1, replica, silence, new SessionExpiryLog(log), nowMs);
+        return new Leadership(settings(), 1, replica, silence, new SessionExpiryLog(log), log, nowMs);
     }
 
     private void commit(Payload payload) {
