@@ -4,6 +4,8 @@ import dev.quorate.ensemble.storage.io.Disk;
 import dev.quorate.ensemble.storage.io.StorageSettings;
 import dev.quorate.ensemble.storage.log.Segment;
 import java.io.IOException;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.FileSystemException;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -111,14 +113,42 @@ public record DataDirLayout(Disk disk, String dataDir, String dataLogDir) {
         }
     }
 
+    /**
+     * NFS and FUSE keep a deleted file under a hidden name while it is open. Its directory then stays without data, until
+     * {@link #deleteOthers} runs again.
+     */
     void delete(long history) throws IOException {
         for (String root : roots()) {
             String dir = root + "/" + PREFIX + history;
             for (String name : disk.list(dir)) {
-                disk.delete(dir + "/" + name);
+                try {
+                    disk.delete(dir + "/" + name);
+                } catch (FileSystemException busyOrGone) {
+                    if (!isHidden(name)) {
+                        throw busyOrGone;
+                    }
+                }
             }
-            disk.delete(dir);
+            try {
+                disk.delete(dir);
+            } catch (DirectoryNotEmptyException holdsOpenFiles) {
+                disk.syncDir(dir);
+            }
             disk.syncDir(root);
         }
+    }
+
+    /** Returns false for what {@link #delete} has left of a history. */
+    boolean hasFiles(long history) throws IOException {
+        for (String root : roots()) {
+            if (!disk.list(root + "/" + PREFIX + history).stream().allMatch(DataDirLayout::isHidden)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean isHidden(String name) {
+        return name.startsWith(".");
     }
 }

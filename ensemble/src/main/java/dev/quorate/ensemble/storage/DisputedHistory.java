@@ -43,11 +43,15 @@ final class DisputedHistory {
     /** Announces the history that a member had before its data loss, if any of it is left. */
     void announceLost(DiskState afterLoss) throws IOException {
         DiskState saved = new QuarantinedHistory(disk, live).saved();
-        long oldest = live.histories().first();
         if (saved != null) {
             announce(saved);
-        } else if (oldest < afterLoss.history()) {
-            announce(afterLoss.withLog(oldest, null, LogPoint.START));
+            return;
+        }
+        for (long older : live.histories().headSet(afterLoss.history())) {
+            if (live.hasFiles(older)) {
+                announce(afterLoss.withLog(older, null, LogPoint.START));
+                return;
+            }
         }
     }
 

@@ -136,4 +136,27 @@ class DisputedHistoryTest {
         }
         assertThat(rig.storage.standing()).isEqualTo(Standing.COPY);
     }
+
+    @Test
+    void openFileOnNfsPostponesTheRemovalOfAnOldHistory() {
+        StorageRig rig = withOldHistory(DigestVerdict.NONE);
+        rig.disk.keepOpenFile("data/history-1");
+        assertThat(install(rig, 3).failures).isEmpty();
+        assertThat(restart(rig).load().snapshot()).isEqualTo("new");
+        assertThat(rig.disk.list("data/history-1")).singleElement().asString().startsWith(".nfs");
+
+        rig.disk.closeOpenFiles();
+        assertThat(restart(rig).disk.files()).noneMatch(file -> file.contains("history-1"));
+    }
+
+    @Test
+    void folderThatNfsHasKeptIsNotMistakenForTheLostHistory() throws IOException {
+        StorageRig rig = withOldHistory(DigestVerdict.NONE);
+        rig.disk.keepOpenFile("data/history-1");
+        install(rig, 3).disk.delete("data/epoch.0");
+        rig.disk.delete("data/epoch.1");
+        rig = restart(rig);
+        rig.storage.saveVerdict(naming(1));
+        assertThat(install(rig, 4).disk.files()).anyMatch(file -> file.startsWith("data/disputed/history-2/snapshot"));
+    }
 }

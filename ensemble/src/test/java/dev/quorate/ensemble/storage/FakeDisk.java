@@ -5,6 +5,8 @@ import dev.quorate.ensemble.storage.io.DiskFile;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.FileSystemException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -31,6 +33,7 @@ final class FakeDisk implements Disk {
     private TreeMap<String, Content> names = new TreeMap<>();
     private TreeMap<String, Content> durableNames = new TreeMap<>();
     private final Set<String> locks = new HashSet<>();
+    private final Set<String> busy = new HashSet<>();
     private long stepsLeft = Long.MAX_VALUE;
     private boolean failing;
     private long steps;
@@ -266,7 +269,24 @@ final class FakeDisk implements Disk {
     @Override
     public void delete(String path) throws IOException {
         step();
+        if (!busy.isEmpty() && !list(path).isEmpty()) {
+            throw new DirectoryNotEmptyException(path);
+        } else if (busy.contains(path)) {
+            throw new FileSystemException(path, null, "Device or resource busy");
+        }
         names.remove(path);
+    }
+
+    /** Adds the hidden name under which NFS keeps a file of this directory that was deleted while it was open. */
+    void keepOpenFile(String dir) {
+        String path = dir + "/.nfs0000000000000001";
+        names.put(path, new Content());
+        busy.add(path);
+    }
+
+    /** Lets the hidden names be deleted. */
+    void closeOpenFiles() {
+        busy.clear();
     }
 
     @Override
