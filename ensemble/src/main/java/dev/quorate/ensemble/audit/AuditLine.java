@@ -113,12 +113,9 @@ final class AuditLine {
         };
     }
 
-    /** Omits what follows the user of a digest id: its hash, or the password of a client that forgot to hash it. */
     private static String name(AuthIdentity identity) {
-        int colon = identity.scheme().equals("digest") ? identity.id().indexOf(':') : -1;
-        String id = colon < 0 ? identity.id() : identity.id().substring(0, colon);
         // The id of an auth entry means nothing, and clients often put user:password there.
-        return identity.scheme() + ":" + (identity.scheme().equals("auth") ? "" : id);
+        return identity.scheme() + ":" + (identity.scheme().equals("auth") ? "" : identity.idWithoutSecret());
     }
 
     /** Returns the permissions as zkCli prints them. */

@@ -5,18 +5,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.ensemble.member.port.AuditEvent;
+import dev.quorate.ensemble.tree.model.Acl;
+import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.ErrorCode;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.MessageDigest;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the audit log when its output stalls, fails or is renamed. */
 class AuditLogTest {
@@ -70,5 +78,28 @@ class AuditLogTest {
 
     private static AuditEvent deletion(String path) {
         return new AuditEvent(Caller.ENSEMBLE, "", "delete", path, null, List.of(), 1, ErrorCode.OK);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"SHA1", "SHA-256", "SHA3-256", "MD5"})
+    void digestCredentialWithoutAColonIsHidden(String algorithm) throws Exception {
+        var word = digest(algorithm, "s3cret", "s3cret".getBytes(UTF_8));
+        var latin1 = digest(algorithm, "s3cret\uFFFD", "s3creté".getBytes(StandardCharsets.ISO_8859_1));
+        var alice = digest(algorithm, "alice", "alice:s3cret".getBytes(UTF_8));
+        var caller = new Caller(1, List.of(word, latin1, alice));
+        List<Acl> acl = Stream.of(word, new AuthIdentity("digest", "s3cret"), alice)
+                .map(identity -> new Acl(Acl.READ, identity))
+                .toList();
+        var event = new AuditEvent(caller, "", "setAcl", "/a", null, acl, 1, ErrorCode.OK);
+
+        assertThat(AuditLine.format(0, 1, AuditLine.ofClient(event)))
+                .contains("\"user\":[\"digest:***\",\"digest:***\",\"digest:alice\"]")
+                .contains("\"acl\":[\"digest:***:r\",\"digest:***:r\",\"digest:alice:r\"]");
+        assertThat(caller.userLabels()).containsExactly("digest:***", "digest:alice");
+    }
+
+    private static AuthIdentity digest(String algorithm, String user, byte[] credential) throws Exception {
+        byte[] hash = MessageDigest.getInstance(algorithm).digest(credential);
+        return new AuthIdentity("digest", user + ":" + Base64.getEncoder().encodeToString(hash));
     }
 }

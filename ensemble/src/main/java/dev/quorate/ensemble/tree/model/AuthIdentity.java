@@ -30,10 +30,14 @@ public record AuthIdentity(String scheme, String id) {
     /** The name of the user whose password is in {@code quorate.superPasswordFile}. */
     public static final String SUPER_USER = "super";
 
-    /** Returns {@code scheme:id} for people. It leaves out a digest's hash, from which the password can be guessed. */
+    /** Returns {@code scheme:id} for people, without a secret. */
     public String label() {
-        int hashAt = scheme.equals("digest") ? id.indexOf(':') : -1;
-        return id.isEmpty() ? scheme : scheme + ":" + (hashAt < 0 ? id : id.substring(0, hashAt));
+        return id.isEmpty() ? scheme : scheme + ":" + idWithoutSecret();
+    }
+
+    /** Omits a digest's hash, from which the password can be guessed, and a user that is the whole credential. */
+    public String idWithoutSecret() {
+        return scheme.equals("digest") && !id.isEmpty() ? DigestIds.user(id) : id;
     }
 
     /** Whether the identity only carries a decision of its member, so that no listing shows it. */
