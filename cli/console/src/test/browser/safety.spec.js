@@ -30,6 +30,16 @@ test('markup in a name, a value and a user name stays text', async ({ page, writ
   }
 });
 
+test('a name cannot reorder its text, and data stays exact', async ({ page, writable }) => {
+  await open(page, writable, `/tree/reordered/${encodeURIComponent('a\u202etxt.exe')}`);
+  await expect(page.getByRole('treeitem', { selected: true })).toContainText('a\\u202etxt.exe');
+  await expect(card(page, 'Data').locator('pre')).toHaveJSProperty('textContent', 'one\u202etwo\nthree');
+  await expect(page).toHaveTitle(/a\\u202etxt/);
+  await press(page, 'Delete');
+  await expect(page.getByRole('dialog')).toContainText('/reordered/a\\u202etxt.exe');
+  await expect(page.getByRole('dialog')).not.toContainText('\u202e');
+});
+
 test('an address works once, and a browser without it gets no data', async ({ page, browser, writable }) => {
   const address = await writable.nextAddress();
   await visit(page, address);

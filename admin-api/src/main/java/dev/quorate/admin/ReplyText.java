@@ -12,6 +12,15 @@ public final class ReplyText {
 
     private ReplyText() {}
 
+    /** Returns whether the character reorders the text around it, or is a line or paragraph separator. */
+    public static boolean isBidiOrSeparator(char c) {
+        return c == 0x061c
+                || c == 0x200e
+                || c == 0x200f
+                || (c >= 0x2028 && c <= 0x202e)
+                || (c >= 0x2066 && c <= 0x2069);
+    }
+
     /** Returns one line of at most {@code maxChars} characters, followed by "..." if the text is longer. */
     public static String shorten(String text, int maxChars) {
         String start = text.substring(0, Math.min(text.length(), maxChars));

@@ -7,6 +7,7 @@ import { address, go, route } from './core/router.js';
 import { about, dark, overview, refreshOverview, toast, toggleTheme } from './core/store.js';
 import { usePoll } from './core/task.js';
 import { historyPage } from './history/page.js';
+import { visible } from './logic/format.js';
 import { normalize } from './logic/paths.js';
 import { health } from './overview/health.js';
 import { overviewPage } from './overview/page.js';
@@ -135,7 +136,7 @@ const app = component([], () => {
   usePoll(1000, refreshOverview);
   watchEffect(() => {
     const place = route.value.path === '/' ? '' : route.value.path;
-    document.title = [place, currentPage().title, ensembleName(), 'Quorate'].filter(Boolean).join(' · ');
+    document.title = visible([place, currentPage().title, ensembleName(), 'Quorate'].filter(Boolean).join(' · '));
   });
   return () =>
     serverFailure.value?.code === 'SIGNED_OUT'

@@ -1,5 +1,6 @@
 package dev.quorate.cli.terminal;
 
+import dev.quorate.admin.ReplyText;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -55,12 +56,7 @@ public final class SafeText {
     }
 
     static boolean isUnsafe(char c) {
-        boolean bidiOrSeparator = c == 0x061c
-                || c == 0x200e
-                || c == 0x200f
-                || (c >= 0x2028 && c <= 0x202e)
-                || (c >= 0x2066 && c <= 0x2069);
-        return Character.isISOControl(c) || bidiOrSeparator;
+        return Character.isISOControl(c) || ReplyText.isBidiOrSeparator(c);
     }
 
     private static void append(StringBuilder safe, char c) {

@@ -118,6 +118,7 @@ final class ExampleApplication implements AutoCloseable {
     void writeMarkup() throws KeeperException, InterruptedException {
         ZooKeeper client = connect(MARKUP);
         createZnode(client, "/markup/" + MARKUP, (MARKUP + "<script>alert(2)</script>").getBytes(UTF_8));
+        createZnode(client, "/reordered/a\u202etxt.exe", "one\u202etwo\nthree".getBytes(UTF_8));
         client.create("/markup/" + MARKUP + "-lock", new byte[0], OPEN_ACL_UNSAFE, EPHEMERAL);
     }
 

@@ -1,10 +1,12 @@
 package dev.quorate.ensemble.admin;
 
+import dev.quorate.admin.ReplyText;
 import dev.quorate.ensemble.member.MemberInspector.SessionExpiry;
 import dev.quorate.ensemble.metrics.ConnectionStats;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -131,10 +133,17 @@ final class ListingText {
         return text;
     }
 
-    /** Replaces control characters, so that a watched path cannot forge lines or terminal commands. */
+    /** Replaces control characters and escapes those that reorder text, so that a path cannot forge a line or a name. */
     static String oneLine(String path) {
         var text = new StringBuilder(path.length());
-        path.chars().forEach(c -> text.append(Character.isISOControl(c) ? '?' : (char) c));
+        for (int i = 0; i < path.length(); i++) {
+            char c = path.charAt(i);
+            if (ReplyText.isBidiOrSeparator(c)) {
+                text.append("\\u").append(HexFormat.of().toHexDigits(c));
+            } else {
+                text.append(Character.isISOControl(c) ? '?' : c);
+            }
+        }
         return text.toString();
     }
 

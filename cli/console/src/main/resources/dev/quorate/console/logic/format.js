@@ -49,3 +49,14 @@ export const time = (timeMs) =>
 
 /** Ends a message of the server with a full stop. @param {string} message */
 export const sentence = (message) => (/[.?!]$/.test(message) ? message : `${message}.`);
+
+/**
+ * Escapes control characters and those that reorder text, as the command-line tool does. Messages keep their lines.
+ * @param {string} text
+ */
+export const visible = (text) =>
+  text.replace(/[\p{Cc}\p{Bidi_Control}\u2028\u2029]/gu, (char) => {
+    if (char === '\n' || char === '\t') return char;
+    const hex = char.charCodeAt(0).toString(16);
+    return char < '\x80' ? `\\x${hex.padStart(2, '0')}` : `\\u${hex.padStart(4, '0')}`;
+  });

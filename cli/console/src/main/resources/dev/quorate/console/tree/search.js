@@ -1,20 +1,25 @@
 // Searches a subtree by name and data.
 import { ref } from '/lib/vue.js';
 import { call } from '../core/api.js';
-import { component, el } from '../core/dom.js';
+import { component, el, exact } from '../core/dom.js';
 import { address, route, setQuery } from '../core/router.js';
 import { useTask } from '../core/task.js';
 import { count } from '../logic/format.js';
 import { card, checkbox, form, input } from '../widgets/controls.js';
 import { awaited, blank, deniedNotice } from '../widgets/states.js';
+/** @import { VNodeChild } from '/lib/vue.js' */
 /** @import { Matches } from '../core/types.js' */
 
-/** @param {string} text @param {string} wanted */
-function marked(text, wanted) {
+/** @param {string} text @param {string} wanted @param {(part: string) => VNodeChild} [show] */
+function marked(text, wanted, show = (part) => part) {
   const at = text.toLowerCase().lastIndexOf(wanted.toLowerCase());
   return at < 0
-    ? text
-    : [text.slice(0, at), el('mark', text.slice(at, at + wanted.length)), text.slice(at + wanted.length)];
+    ? show(text)
+    : [
+        show(text.slice(0, at)),
+        el('mark', show(text.slice(at, at + wanted.length))),
+        show(text.slice(at + wanted.length)),
+      ];
 }
 
 /** @param {Matches} result @param {string} wanted */
@@ -32,7 +37,7 @@ const results = ({ matches, searched, complete, denied }, wanted) =>
         el(
           'li',
           el('a.mono', { href: address('tree', path) }, excerpt === null ? marked(path, wanted) : path),
-          excerpt !== null && el('p.mono.muted', marked(excerpt, wanted)),
+          excerpt !== null && el('p.mono.muted', marked(excerpt, wanted, exact)),
         ),
       ),
     ),

@@ -1,6 +1,6 @@
 // Shows a znode's data, and the difference between two values.
 import { computed, ref } from '/lib/vue.js';
-import { component, el } from '../core/dom.js';
+import { component, el, exact } from '../core/dom.js';
 import { asText, comparableLines, fromBase64, hexDump, indented, isJson, jsonTokens } from '../logic/data.js';
 import { diff, withContext } from '../logic/diff.js';
 import { bytes, count } from '../logic/format.js';
@@ -20,8 +20,8 @@ export const bytesOf = (value) => fromBase64(value?.content ?? '');
 function jsonView(json) {
   const tokens = jsonTokens(json);
   return tokens.length > MAX_COLOURED_TOKENS
-    ? indented(json)
-    : tokens.map((token) => el('span', { class: token.kind }, token.text));
+    ? exact(indented(json))
+    : tokens.map((token) => el('span', { class: token.kind }, exact(token.text)));
 }
 
 export const valueCard = component(
@@ -38,7 +38,7 @@ export const valueCard = component(
     const offset = computed(() => (hexOffset.value < data.value.length ? hexOffset.value : 0));
     const content = computed(() => {
       if (format.value === 'JSON') return jsonView(text.value ?? '');
-      if (format.value === 'Text') return text.value ?? new TextDecoder().decode(data.value);
+      if (format.value === 'Text') return exact(text.value ?? new TextDecoder().decode(data.value));
       return hexDump(data.value.subarray(offset.value, offset.value + HEX_PAGE_BYTES), offset.value).map((row) =>
         el('div', el('span.faint', row.offset), `  ${row.hex}  `, el('span.muted', row.text)),
       );
@@ -80,8 +80,8 @@ export const valueCard = component(
   },
 );
 
-/** @param {string[]} before @param {string[]} after */
-export function linesDiff(before, after) {
+/** @param {string[]} before @param {string[]} after @param {(line: string) => VNodeChild} [show] */
+export function linesDiff(before, after, show = (line) => line) {
   const lines = withContext(diff(before, after));
   if (lines.every((line) => line.kind === 'gap')) {
     return el('.diff', el('.gap', before.length ? 'No difference' : 'No data'));
@@ -91,7 +91,7 @@ export function linesDiff(before, after) {
     { tabindex: 0 },
     lines
       .slice(0, MAX_DIFF_LINES)
-      .map((line) => el('div', { class: line.kind }, line.kind === 'gap' ? '⋯' : line.text)),
+      .map((line) => el('div', { class: line.kind }, line.kind === 'gap' ? '⋯' : show(line.text))),
     lines.length > MAX_DIFF_LINES && el('.gap', `${count(lines.length - MAX_DIFF_LINES, 'more line')} not shown`),
   );
 }
@@ -101,6 +101,9 @@ export const valueDiff = component(
   (/** @type {{ before: Value | null, after: Value | null }} */ props) => () => {
     const cut = Boolean(props.before?.cut || props.after?.cut);
     const [before = [], after = []] = comparableLines([bytesOf(props.before), bytesOf(props.after)], cut);
-    return [linesDiff(before, after), cut && el('p.muted', 'The value is large, so only its start is compared.')];
+    return [
+      linesDiff(before, after, exact),
+      cut && el('p.muted', 'The value is large, so only its start is compared.'),
+    ];
   },
 );
