@@ -25,6 +25,8 @@ import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.Watcher.Event.KeeperState;
 import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.client.ConnectStringParser;
+import org.apache.zookeeper.client.StaticHostProvider;
 import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.common.ClientX509Util;
 import org.apache.zookeeper.common.ZKConfig;
@@ -109,10 +111,15 @@ public final class Session implements AutoCloseable {
         Session session;
         try {
             if (tls != null) {
-                configureTls(config, tls, temporaryFiles);
+                configureTls(config, tls, sasl, temporaryFiles);
             }
             Watcher watcher = event -> states.add(event.getState());
-            session = new Session(new ZooKeeper(connectString, SESSION_TIMEOUT_MS, watcher, config), temporaryFiles);
+            var servers = new ConnectStringParser(connectString).getServerAddresses();
+            var hosts = sasl && tls != null
+                    ? new StaticHostProvider(servers, SaslTls::resolve)
+                    : new StaticHostProvider(servers);
+            session = new Session(
+                    new ZooKeeper(connectString, SESSION_TIMEOUT_MS, watcher, false, hosts, config), temporaryFiles);
         } catch (IllegalArgumentException e) {
             throw new CliException(
                     ExitCode.USAGE, "'" + connectString + "' is not a connect string: " + e.getMessage(), e);
@@ -122,11 +129,21 @@ public final class Session implements AutoCloseable {
         try {
             session.addDigest(login);
             awaitState(states, sasl, connectString, tls, timeout);
+            if (isLong(login) && !session.isAccepted()) {
+                throw new CliException(ExitCode.DENIED, "The server rejected the credentials");
+            }
             return session;
         } catch (RuntimeException | InterruptedException e) {
             session.close();
+            if (isLong(login) && e instanceof CliException denied && denied.exitCode() == ExitCode.DENIED) {
+                throw new CliException(ExitCode.DENIED, denied.getMessage() + ". " + FixedLimits.IDENTITIES, e);
+            }
             throw e;
         }
+    }
+
+    private static boolean isLong(Login login) {
+        return login instanceof Login.Password given && FixedLimits.mayExceedIdentities(given);
     }
 
     private static void awaitState(
@@ -214,7 +231,7 @@ public final class Session implements AutoCloseable {
     }
 
     /** ZooKeeper's client reads key stores only from files, again at each reconnect. */
-    private static void configureTls(ZKClientConfig config, Tls tls, List<Path> temporaryFiles)
+    private static void configureTls(ZKClientConfig config, Tls tls, boolean sasl, List<Path> temporaryFiles)
             throws IOException, GeneralSecurityException {
         // ZooKeeper's client checks the host name itself. Netty 4.2 adds a check that ignores the setting below.
         System.setProperty("io.netty.handler.ssl.defaultEndpointVerificationAlgorithm", "NONE");
@@ -224,6 +241,10 @@ public final class Session implements AutoCloseable {
             // The client cannot check another name than the host. The API server has chosen the Pod of a forward.
             config.setProperty(
                     keys.getSslHostnameVerificationEnabledProperty(), Boolean.toString(tls.serverName() == null));
+            if (sasl) {
+                SaslTls.configure(config, keys, tls);
+                return;
+            }
             if (!tls.authorities().isEmpty()) {
                 KeyStore trusted = emptyStore();
                 for (X509Certificate authority : tls.authorities()) {

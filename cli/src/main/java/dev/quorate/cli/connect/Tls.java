@@ -1,6 +1,7 @@
 package dev.quorate.cli.connect;
 
 import dev.quorate.admin.tls.AdminTls;
+import dev.quorate.admin.tls.KeyStores;
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
 import java.security.GeneralSecurityException;
@@ -8,6 +9,7 @@ import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +32,16 @@ public record Tls(
         } catch (GeneralSecurityException e) {
             throw new CliException(ExitCode.USAGE, "Cannot set up TLS: " + CliException.describe(e), e);
         }
+    }
+
+    /** Returns a context that checks only the chain, unless its user asks the JDK to check the host. */
+    SSLContext clientContext() throws GeneralSecurityException {
+        var context = SSLContext.getInstance("TLS");
+        context.init(
+                identity == null ? null : KeyStores.keyManagers(List.of(identity)),
+                authorities.isEmpty() ? null : new TrustManager[] {KeyStores.trustManager(authorities)},
+                null);
+        return context;
     }
 
     private static List<X509Certificate> jdkAuthorities() throws GeneralSecurityException {

@@ -1,5 +1,6 @@
 package dev.quorate.cli.connect;
 
+import dev.quorate.admin.ReplyText;
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
 import java.util.Objects;
@@ -7,6 +8,8 @@ import org.apache.zookeeper.KeeperException;
 
 /** Turns the errors of ZooKeeper's client into sentences and exit codes. */
 public final class ZooKeeperErrors {
+    private static final int SHOWN_CHARS = 100;
+
     private ZooKeeperErrors() {}
 
     public static CliException explain(KeeperException e) {
@@ -33,10 +36,16 @@ public final class ZooKeeperErrors {
             case AUTHFAILED -> new CliException(ExitCode.DENIED, "The server rejected the credentials", e);
             case SESSIONCLOSEDREQUIRESASLAUTH ->
                 new CliException(ExitCode.DENIED, "The server requires authentication: see --sasl-user", e);
-            case INVALIDACL ->
+            case INVALIDACL -> invalidAcl(e, ": check its schemes and ids. " + FixedLimits.ACL);
+            case BADARGUMENTS ->
                 new CliException(
-                        ExitCode.USAGE, "The server rejected the ACL for " + path + ": check its schemes and ids", e);
-            case BADARGUMENTS -> new CliException(ExitCode.USAGE, "The server does not allow this on " + path, e);
+                        ExitCode.USAGE,
+                        FixedLimits.mayExceedPath(path)
+                                ? "The server rejected " + ReplyText.shorten(path, SHOWN_CHARS) + " as too long. "
+                                        + FixedLimits.PATH
+                                : "The server does not allow this on " + path
+                                        + ". If it exceeds a fixed limit, the member's log names it",
+                        e);
             case UNIMPLEMENTED ->
                 conflict("The server has this operation disabled, or its feature level is too low: " + path, e);
             case CONNECTIONLOSS, SESSIONEXPIRED, SESSIONMOVED, OPERATIONTIMEOUT, REQUESTTIMEOUT ->
@@ -48,6 +57,13 @@ public final class ZooKeeperErrors {
     /** Explains the failure of a write. After a lost connection, the write may have been applied. */
     public static CliException explainWrite(KeeperException e) {
         CliException failure = explain(e);
+        if (e.code() == KeeperException.Code.MARSHALLINGERROR) {
+            return new CliException(
+                    ExitCode.FAILED,
+                    failure.getMessage()
+                            + ". A member does so if a write exceeds the size of a transaction (fixed limit)",
+                    e);
+        }
         return failure.exitCode() == ExitCode.UNREACHABLE
                 ? new CliException(
                         ExitCode.OUTCOME_UNKNOWN,
@@ -55,6 +71,18 @@ public final class ZooKeeperErrors {
                                 + " A server also disconnects if a request exceeds its jute.maxbuffer",
                         e)
                 : failure;
+    }
+
+    /** Explains the failure of a write with an ACL of this many entries. */
+    public static CliException explainWrite(KeeperException e, int aclEntries) {
+        return e.code() == KeeperException.Code.INVALIDACL && aclEntries > FixedLimits.MAX_ACL_ENTRIES
+                ? invalidAcl(e, ", which has " + aclEntries + " entries. " + FixedLimits.ACL)
+                : explainWrite(e);
+    }
+
+    private static CliException invalidAcl(KeeperException e, String reason) {
+        String path = Objects.requireNonNullElse(e.getPath(), "the znode");
+        return new CliException(ExitCode.USAGE, "The server rejected the ACL for " + path + reason, e);
     }
 
     /** Explains the {@code MarshallingError} of a request for children. For a write, that code has other causes. */

@@ -90,7 +90,7 @@ public final class CreateCommand extends CliCommand {
                     "The parent " + ZnodePath.parent(path) + " does not exist: use --parents to create it",
                     e);
         } catch (KeeperException e) {
-            throw ZooKeeperErrors.explainWrite(e);
+            throw ZooKeeperErrors.explainWrite(e, entries.size());
         }
     }
 

@@ -6,6 +6,8 @@ import dev.quorate.cli.Cli;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.ensemble.InProcessEnsemble;
 import dev.quorate.testkit.FreePorts;
+import dev.quorate.testkit.TestCa;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.apache.kerby.kerberos.kerb.server.SimpleKdcServer;
@@ -44,7 +46,16 @@ class KerberosLoginTest {
             kdc.createPrincipals(SERVICE, ALICE);
             kdc.exportPrincipal(SERVICE, serverKeytab.toFile());
             kdc.exportPrincipal(ALICE, clientKeytab.toFile());
-            try (var ensemble = new InProcessEnsemble(folder, 1, "quorate.kerberosKeytab=" + serverKeytab)) {
+            Path tls = new TestCa("ca").issue("CN=member", "127.0.0.1").writePem(folder.resolve("tls"));
+            int securePort = FreePorts.next();
+            try (var ensemble = new InProcessEnsemble(
+                    folder,
+                    1,
+                    "quorate.kerberosKeytab=" + serverKeytab,
+                    "secureClientPort=" + securePort,
+                    "secureClientPortAddress=127.0.0.1",
+                    "ssl.clientAuth=none",
+                    "quorate.ssl.certFile=%1$s/tls.crt\nquorate.ssl.keyFile=%1$s/tls.key".formatted(tls))) {
                 Cli alice = ensemble.cli()
                         .env("QUORATE_JAAS_CONFIG", jaas.toString())
                         .env("QUORATE_SERVER_PRINCIPAL", SERVICE);
@@ -53,6 +64,18 @@ class KerberosLoginTest {
 
                 assertThat(alice.ok("get", "/own").out()).isEqualTo("data");
                 ensemble.cli().fails(ExitCode.DENIED, "get", "/own");
+
+                // Without a principal, the client derives it from the canonical name of the address.
+                String derived =
+                        "zookeeper/" + InetAddress.getByName("127.0.0.1").getCanonicalHostName();
+                Cli overTls = ensemble.cli()
+                        .env("QUORATE_JAAS_CONFIG", jaas.toString())
+                        .env("QUORATE_SERVER", "127.0.0.1:" + securePort)
+                        .env("QUORATE_CACERT", tls.resolve("ca.crt").toString());
+                if (!SERVICE.startsWith(derived + "@")) {
+                    overTls = overTls.env("QUORATE_SERVER_PRINCIPAL", SERVICE);
+                }
+                assertThat(overTls.ok("get", "/own").out()).isEqualTo("data");
             }
         } finally {
             kdc.stop();
