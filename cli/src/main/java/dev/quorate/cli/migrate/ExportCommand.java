@@ -19,7 +19,9 @@ import dev.quorate.ensemble.tree.model.Tenant;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -82,6 +84,8 @@ public final class ExportCommand extends CliCommand {
     @Mixin
     private OutputOption output = new OutputOption();
 
+    private final Set<String> warned = new HashSet<>();
+
     record Result(String file, String zxid, int znodes, int sessions, long containers, long ttlZnodes) {}
 
     @Override
@@ -123,6 +127,7 @@ public final class ExportCommand extends CliCommand {
 
     private Result exportLive(Path directory) throws IOException, InterruptedException {
         warnOfTenants(liveExport().tenantPaths());
+        liveExport().preview(tree -> warn(new SnapshotExport(tree)));
         confirm.require(terminal(), "Fence the ensemble? It then refuses all clients.");
         Result result = liveExport().run(wait, allowSessionLoss, tree -> export(tree, directory));
         terminal().note("The ensemble is fenced. Start ZooKeeper now: clients give up after their session timeout");
@@ -146,17 +151,18 @@ public final class ExportCommand extends CliCommand {
         }
     }
 
+    private void warn(SnapshotExport export) {
+        for (String warning : export.warnings()) {
+            if (warned.add(warning)) {
+                terminal().note(warning);
+            }
+        }
+    }
+
     private Result export(OfflineTree tree, Path directory) throws IOException {
         var export = new SnapshotExport(tree);
         Path file = export.writeTo(directory);
-        if (export.ttlZnodes() > 0) {
-            terminal()
-                    .note("Start ZooKeeper 3.5.4 or later with -Dzookeeper.extendedTypesEnabled=true. Otherwise it"
-                            + " deletes " + Units.count(export.ttlZnodes(), "TTL znode"));
-        }
-        if (export.containers() > 0) {
-            terminal().note("Use ZooKeeper 3.5 or later. 3.4 deletes " + Units.count(export.containers(), "container"));
-        }
+        warn(export);
         return new Result(
                 file.toString(),
                 Units.hex(tree.lastZxid()),

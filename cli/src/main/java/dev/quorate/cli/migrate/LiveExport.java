@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Exports a running ensemble for a move back to ZooKeeper. It gives all sessions passwords that ZooKeeper accepts,
@@ -66,6 +67,14 @@ final class LiveExport {
         } catch (IOException | InterruptedException | RuntimeException | OutOfMemoryError failure) {
             reopenAfterFailure();
             throw failure;
+        }
+    }
+
+    /** Reads the tree while clients are still served. On a fenced ensemble, that would only prolong their pause. */
+    void preview(Consumer<OfflineTree> check) {
+        MigrationStatus migration = admin.serving().getFirst().status().migration();
+        if (migration != null && migration.phase() != MigrationStatus.Phase.FENCED) {
+            check.accept(EnsembleHistory.copy(admin, source, PointInTime.NOW.request(), terminal));
         }
     }
 

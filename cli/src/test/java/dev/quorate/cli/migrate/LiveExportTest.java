@@ -132,6 +132,33 @@ class LiveExportTest {
     }
 
     @Test
+    void whatZooKeeperCannotLoadIsNamedBeforeTheFence() throws Exception {
+        try (var quorate = new InProcessEnsemble(folder.resolve("quorate"), 1, "jute.maxbuffer=4000000");
+                var client = Trees.connect(quorate.clientAddress(1))) {
+            Cli cli = quorate.cli();
+            String[] export = line("export", "--live", "--to", folder.resolve("target"));
+            cli.ok("create", "/good");
+            cli.ok("quota", "/good", "--znodes=5", "--hard-bytes=100");
+            assertThat(cli.fails(ExitCode.NOT_CONFIRMED, export)).doesNotContain("Warning");
+
+            cli.ok("create", "/zookeeper/quota/zookeeper_limits", "count=5,bytes=-1");
+            cli.ok("create", "--parents", "/zookeeper/quota/bad/zookeeper_limits", "count=10k,bytes=-1");
+            client.create("/large", new byte[3_000_000], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+            create(client, "/container", CreateMode.CONTAINER);
+            for (int i = 0; i < 20; i++) {
+                create(client, "/" + "e".repeat(60_000) + i, CreateMode.EPHEMERAL);
+            }
+
+            assertThat(cli.fails(ExitCode.NOT_CONFIRMED, export))
+                    .contains("/zookeeper/quota/zookeeper_limits", "/zookeeper/quota/bad/zookeeper_limits")
+                    .contains("-Djute.maxbuffer=3001024", "/large", "deletes 1 container")
+                    .contains("after session 0x" + Long.toHexString(client.getSessionId()))
+                    .doesNotContain("/good");
+            assertThat(phase(quorate)).isEqualTo(Phase.NONE);
+        }
+    }
+
+    @Test
     void failedExportLeavesTheEnsembleServing() throws Exception {
         Path used = Files.createDirectories(folder.resolve("used/version-2/log.1"))
                 .resolve("../..")

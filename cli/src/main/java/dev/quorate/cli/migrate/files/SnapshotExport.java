@@ -3,6 +3,7 @@ package dev.quorate.cli.migrate.files;
 import dev.quorate.cli.backup.store.Directories;
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.Units;
 import dev.quorate.ensemble.offline.OfflineTree;
 import dev.quorate.ensemble.tree.model.Acl;
 import dev.quorate.ensemble.tree.model.Bytes;
@@ -19,6 +20,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -48,6 +50,7 @@ public final class SnapshotExport {
 
     private final OfflineTree tree;
     private final Map<List<Acl>, Long> aclKeys = new LinkedHashMap<>();
+    private final ExportWarnings warnings = new ExportWarnings();
     private long containers;
     private long ttlZnodes;
 
@@ -60,9 +63,23 @@ public final class SnapshotExport {
         for (Visit visit = walk.next(); visit != null; visit = walk.next()) {
             ZnodeState znode = visit.znode().state();
             aclKeys.putIfAbsent(znode.acl(), aclKeys.size() + 1L);
+            warnings.visit(visit.path(), znode);
             containers += znode.container() ? 1 : 0;
             ttlZnodes += znode.ttlMs() == 0 ? 0 : 1;
         }
+    }
+
+    /** Returns what the user must do so that ZooKeeper starts with this tree, and keeps all of it. */
+    public List<String> warnings() {
+        var lines = new ArrayList<>(warnings.lines());
+        if (ttlZnodes > 0) {
+            lines.add("Start ZooKeeper 3.5.4 or later with -Dzookeeper.extendedTypesEnabled=true. Otherwise it deletes "
+                    + Units.count(ttlZnodes, "TTL znode"));
+        }
+        if (containers > 0) {
+            lines.add("Use ZooKeeper 3.5 or later. 3.4 deletes " + Units.count(containers, "container"));
+        }
+        return lines;
     }
 
     public long containers() {
