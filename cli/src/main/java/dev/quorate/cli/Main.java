@@ -37,7 +37,15 @@ public final class Main {
             // This configures no handler. A call to its LogManager would search all jars, also for --help.
             System.setProperty("java.util.logging.config.class", Object.class.getName());
         }
-        System.exit(run(Terminal.system(), Boolean.getBoolean("quorate.cli.plugin"), args));
+        Terminal terminal = Terminal.system();
+        Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> {
+            if (isOutOfMemory(failure)) {
+                report(terminal, failure);
+            } else {
+                printStackTrace(terminal, failure);
+            }
+        });
+        System.exit(run(terminal, Boolean.getBoolean("quorate.cli.plugin"), args));
     }
 
     /** Runs one command line, and returns its exit code. */
@@ -88,12 +96,13 @@ public final class Main {
         return ExitCode.USAGE.code();
     }
 
-    private static int report(Terminal terminal, Exception failure) {
+    private static int report(Terminal terminal, Throwable failure) {
         if (failure instanceof Terminal.OutputException && terminal.devices().out() == Terminal.Device.PIPE) {
             return ExitCode.FAILED.code(); // the reader has seen enough, as head does
         }
         CliException explained = switch (failure) {
             case CliException expected -> expected;
+            case Throwable any when isOutOfMemory(any) -> CliException.outOfMemory();
             case KeeperException refused -> ZooKeeperErrors.explain(refused);
             case KubernetesClientException refused -> KubernetesErrors.explain(refused);
             case IOException io -> new CliException(ExitCode.FAILED, CliException.describe(io));
@@ -105,7 +114,11 @@ public final class Main {
         return explained.exitCode().code();
     }
 
-    private static void printStackTrace(Terminal terminal, Exception failure) {
+    private static boolean isOutOfMemory(Throwable failure) {
+        return failure instanceof OutOfMemoryError || (failure.getCause() != null && isOutOfMemory(failure.getCause()));
+    }
+
+    private static void printStackTrace(Terminal terminal, Throwable failure) {
         var trace = new StringWriter();
         failure.printStackTrace(new PrintWriter(trace));
         trace.toString().lines().forEach(line -> terminal.note(line.replace("\t", "    ")));

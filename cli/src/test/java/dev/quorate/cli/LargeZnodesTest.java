@@ -5,8 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.ensemble.InProcessEnsemble;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.ZooDefs;
+import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,6 +53,39 @@ class LargeZnodesTest {
             assertThat(CliProcess.run(ExitCode.OK, List.of(), "get", "/large", server, "--timeout=60s")
                             .strip())
                     .hasSameSizeAs(data);
+        }
+    }
+
+    @Test
+    void longNamesAreNotMultipliedByTheNumberOfZnodes(@TempDir Path folder) throws Exception {
+        String parent = "/app/" + "p".repeat(60_000);
+        try (var ensemble = new InProcessEnsemble(folder, 1);
+                var client = new ZooKeeper(ensemble.clientAddress(1), 60_000, event -> {})) {
+            Cli cli = ensemble.cli();
+            cli.ok("create", "--parents", parent);
+            for (int i = 0; i < 1500; i++) {
+                client.create(parent + "/" + i, null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+                client.create("/app/" + i, null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+            }
+            assertThat(cli.ok("ls", "-l", "/app").out().length()).isLessThan(300_000);
+
+            // The paths alone have 90 MB.
+            for (String line : List.of("tree /app", "du /app --depth 2", "delete /app --recursive --yes")) {
+                String[] words = (line + " --timeout=60s --server=" + ensemble.clientAddress(1)).split(" ", 0);
+                CliProcess.run(ExitCode.OK, List.of("-Xmx80m"), words);
+            }
+        }
+    }
+
+    @Test
+    void fullHeapIsExplainedWithoutAStackTrace(@TempDir Path folder) throws Exception {
+        Path data = Files.write(folder.resolve("data"), new byte[40 << 20]);
+        try (var ensemble = new InProcessEnsemble(folder, 1)) {
+            String server = "--server=" + ensemble.clientAddress(1);
+            assertThat(CliProcess.run(
+                            ExitCode.FAILED, List.of("-Xmx32m"), "create", "/a", "-f", data.toString(), server))
+                    .contains("needs more than its heap", "QUORATE_CLI_JVM_FLAGS")
+                    .hasLineCount(1);
         }
     }
 }

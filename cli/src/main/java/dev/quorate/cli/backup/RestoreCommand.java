@@ -238,9 +238,12 @@ public final class RestoreCommand extends JobCommand {
             }
         }
         SubtreeRestore.Result done;
-        try (var progress = terminal().progress("Restoring", Progress.UNKNOWN, Progress.Unit.ITEMS)) {
-            done = new SubtreeRestore(backup.tree(), target().zooKeeper(), overwrite, progress)
-                    .run(from, destination, warnings::add);
+        try {
+            SubtreeRestore.warnOfCounters(backup.tree(), target().zooKeeper(), from, destination, terminal()::note);
+            try (var progress = terminal().progress("Restoring", Progress.UNKNOWN, Progress.Unit.ITEMS)) {
+                done = new SubtreeRestore(backup.tree(), target().zooKeeper(), overwrite, progress)
+                        .run(from, destination, warnings::add);
+            }
         } catch (KeeperException e) {
             CliException cause = ZooKeeperErrors.explain(e);
             throw new CliException(

@@ -49,6 +49,8 @@ public abstract class CliCommand implements Callable<Integer> {
                 throw withReasons(ZooKeeperErrors.explain(e), connections);
             } catch (CliException e) {
                 throw Denials.isDenial(e) ? withReasons(e, connections) : e;
+            } catch (OutOfMemoryError e) {
+                throw CliException.outOfMemory();
             } finally {
                 terminal().flush();
             }

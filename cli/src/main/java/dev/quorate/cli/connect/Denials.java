@@ -6,6 +6,7 @@ import dev.quorate.cli.terminal.Units;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Supplier;
 import org.apache.zookeeper.KeeperException;
@@ -71,7 +72,14 @@ public final class Denials {
     /** Returns a sentence for each of the first few denied paths. */
     public List<String> reasons(List<String> paths) throws InterruptedException {
         var reasons = new ArrayList<String>();
-        for (String path : paths.stream().sorted().limit(MAX_EXPLAINED).toList()) {
+        var first = new TreeSet<String>();
+        for (String path : paths) {
+            first.add(path);
+            if (first.size() > MAX_EXPLAINED) {
+                first.pollLast();
+            }
+        }
+        for (String path : first) {
             try {
                 reasons.add(reason(path));
             } catch (KeeperException disconnected) {

@@ -1,9 +1,10 @@
 package dev.quorate.cli.console;
 
 import dev.quorate.cli.terminal.Feedback;
+import dev.quorate.cli.znode.LinkedPath;
 import dev.quorate.cli.znode.Pipeline;
+import dev.quorate.cli.znode.SubtreeSize;
 import dev.quorate.cli.znode.TreeWalk;
-import dev.quorate.cli.znode.Usage;
 import dev.quorate.cli.znode.ZnodePath;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -122,21 +123,23 @@ final class SubtreeScans {
     Measured usage(Subtree subtree, Feedback feedback) throws KeeperException, InterruptedException {
         String top = Api.path(subtree.path());
         var walk = new TreeWalk(connections.zooKeeper(), feedback);
-        Map<String, Usage> sizes = Usage.measure(walk, top, 2);
-        Usage total = Objects.requireNonNull(sizes.remove(top));
-        Map<String, List<Usage>> byParent =
-                sizes.values().stream().collect(Collectors.groupingBy(usage -> ZnodePath.parent(usage.path())));
+        List<SubtreeSize> sizes = SubtreeSize.measure(walk, top, 2);
+        Map<LinkedPath, List<SubtreeSize>> byParent = sizes.stream()
+                .skip(1)
+                .collect(Collectors.groupingBy(
+                        size -> Objects.requireNonNull(size.top().parent())));
         return new Measured(
-                space(total, byParent, walk.denied()), connections.denials().reasons(walk.denied()));
+                space(sizes.getFirst(), byParent), connections.denials().reasons(walk.denied()));
     }
 
-    private static Space space(Usage usage, Map<String, List<Usage>> byParent, List<String> denied) {
-        List<Usage> children = byParent.getOrDefault(usage.path(), List.of());
-        List<Space> parts = Stream.of(Comparator.comparingLong(Usage::bytes), Comparator.comparingLong(Usage::znodes))
+    private static Space space(SubtreeSize size, Map<LinkedPath, List<SubtreeSize>> byParent) {
+        List<SubtreeSize> children = byParent.getOrDefault(size.top(), List.of());
+        List<Space> parts = Stream.of(
+                        Comparator.comparingLong(SubtreeSize::bytes), Comparator.comparingLong(SubtreeSize::znodes))
                 .flatMap(order -> children.stream().sorted(order.reversed()).limit(MAX_PARTS))
                 .distinct()
-                .map(child -> space(child, byParent, denied))
+                .map(child -> space(child, byParent))
                 .toList();
-        return new Space(usage.path(), usage.znodes(), usage.bytes(), usage.holdsAny(denied), parts);
+        return new Space(size.top().toString(), size.znodes(), size.bytes(), size.isIncomplete(), parts);
     }
 }

@@ -53,6 +53,14 @@ public final class CliException extends RuntimeException {
         return description;
     }
 
+    public static CliException outOfMemory() {
+        return new CliException(
+                ExitCode.FAILED,
+                "The command needs more than its heap of "
+                        + Units.bytes(Runtime.getRuntime().maxMemory())
+                        + ". Give it more, as with QUORATE_CLI_JVM_FLAGS=-Xmx8g");
+    }
+
     public ExitCode exitCode() {
         return exitCode;
     }

@@ -2,11 +2,15 @@ package dev.quorate.cli.terminal;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Aligned columns in the style of kubectl. Every cell is escaped. */
 public final class Table {
     private static final String GAP = "   ";
+    private static final int ALWAYS_ALIGNED_CHARS = 256;
+    private static final int MAX_WIDTH_OVER_MEAN = 16;
 
     private final List<List<String>> rows = new ArrayList<>();
 
@@ -27,14 +31,22 @@ public final class Table {
         return this;
     }
 
-    List<String> lines() {
-        int[] widths = new int[rows.stream().mapToInt(List::size).max().orElse(0)];
-        for (var row : rows) {
-            for (int column = 0; column < row.size(); column++) {
-                widths[column] = Math.max(widths[column], row.get(column).length());
-            }
-        }
-        return rows.stream().map(row -> align(row, widths)).toList();
+    Stream<String> lines() {
+        int columns = rows.stream().mapToInt(List::size).max().orElse(0);
+        int[] widths = IntStream.range(0, columns).map(this::width).toArray();
+        return rows.stream().map(row -> align(row, widths));
+    }
+
+    /** A cell that is far longer than the others sticks out, so that the padding stays in proportion to the cells. */
+    private int width(int column) {
+        int[] lengths = rows.stream()
+                .filter(row -> column < row.size())
+                .mapToInt(row -> row.get(column).length())
+                .toArray();
+        double limit = Math.max(
+                ALWAYS_ALIGNED_CHARS,
+                MAX_WIDTH_OVER_MEAN * IntStream.of(lengths).average().orElse(0));
+        return IntStream.of(lengths).filter(length -> length <= limit).max().orElse(0);
     }
 
     private static String align(List<String> row, int[] widths) {
@@ -43,7 +55,7 @@ public final class Table {
             String cell = row.get(column);
             line.append(cell);
             if (column < row.size() - 1) {
-                line.repeat(' ', widths[column] - cell.length()).append(GAP);
+                line.repeat(' ', Math.max(0, widths[column] - cell.length())).append(GAP);
             }
         }
         return line.toString();

@@ -13,9 +13,11 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Iterator;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Gives a command its standard streams and environment variables, and prints its output and questions. Every method but
@@ -108,12 +110,21 @@ public final class Terminal implements Feedback {
     }
 
     public void print(Table table) {
-        table.lines().forEach(line -> write(line + "\n"));
+        table.lines().forEachOrdered(line -> write(line + "\n"));
     }
 
     /** Prints a record, list or map as one line of JSON. */
     public void printJson(Object value) {
         write(Json.write(value) + "\n");
+    }
+
+    /** Prints what {@link #printJson} prints for a list, but holds only one element at a time. */
+    public void printJsonArray(Stream<?> elements) {
+        write("[");
+        for (Iterator<?> each = elements.iterator(); each.hasNext(); ) {
+            write(Json.write(each.next()) + (each.hasNext() ? "," : ""));
+        }
+        write("]\n");
     }
 
     @Override

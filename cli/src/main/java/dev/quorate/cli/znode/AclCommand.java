@@ -81,26 +81,26 @@ public final class AclCommand extends CliCommand {
     }
 
     private void replace(ZooKeeper zooKeeper) throws KeeperException, InterruptedException {
-        var paths = new ArrayList<String>();
+        var paths = new ArrayList<LinkedPath>();
         if (recursive) {
             var walk = new TreeWalk(zooKeeper, terminal());
-            walk.run(path, TreeWalk.ALL_LEVELS, visit -> paths.add(visit.path()));
+            walk.run(path, TreeWalk.ALL_LEVELS, visit -> paths.add(visit.znode()));
             walk.requireComplete("no ACL was changed");
         } else {
-            paths.add(path);
+            paths.add(LinkedPath.of(path));
         }
         String count = Units.count(paths.size(), "znode");
         confirm.require(terminal(), "Replace the ACL of " + count + " at " + path + "? It can lock clients out.");
         var pipeline = new Pipeline();
         try (var progress = terminal().progress("Setting ACLs", paths.size(), Progress.Unit.ITEMS)) {
-            for (String next : paths) {
+            for (String next : LinkedPath.texts(paths)) {
                 pipeline.send(done -> zooKeeper.setACL(
                         next, newAcl, -1, (code, same, context, stat) -> done.accept(() -> check(code, next)), null));
                 progress.advance(1);
             }
             pipeline.finish();
         } catch (KeeperException e) {
-            CliException cause = ZooKeeperErrors.explainWrite(e);
+            CliException cause = ZooKeeperErrors.explainWrite(e, newAcl.size());
             throw paths.size() == 1
                     ? cause
                     : new CliException(cause.exitCode(), cause.getMessage() + ". Other ACLs may have changed", e);

@@ -10,7 +10,6 @@ import dev.quorate.cli.terminal.Terminal;
 import dev.quorate.cli.terminal.Units;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import org.apache.zookeeper.KeeperException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -55,27 +54,34 @@ public final class DiskUsageCommand extends CliCommand {
         ZNODES
     }
 
+    record Usage(String path, long znodes, long bytes) {}
+
     @Override
     protected void run() throws KeeperException, InterruptedException {
         var walk = new TreeWalk(target().zooKeeper(), terminal());
-        Map<String, Usage> subtrees = Usage.measure(walk, path, depth);
+        List<SubtreeSize> all = SubtreeSize.measure(walk, path, depth);
         // The size of an unread subtree is unknown, so it has no rank.
-        List<String> unread =
-                walk.denied().stream().filter(subtrees::containsKey).sorted().toList();
-        unread.forEach(subtrees::remove);
-        List<Usage> largest = subtrees.values().stream()
+        List<SubtreeSize> subtrees = all.stream()
+                .filter(size -> !size.isUnread())
                 .sorted(largestFirst())
-                .limit(limit + 1L)
                 .toList();
+        List<SubtreeSize> largest = subtrees.stream().limit(limit + 1L).toList();
         if (output.isJson()) {
-            terminal().printJson(largest);
+            terminal()
+                    .printJsonArray(largest.stream()
+                            .map(size -> new Usage(size.top().toString(), size.znodes(), size.bytes())));
         } else if (terminal().devices().out() == Terminal.Device.TERMINAL) {
-            Table table = table(largest, walk.denied());
-            unread.stream().limit(limit).forEach(each -> table.row("?", "?", each));
+            Table table = table(largest, ">= ");
+            all.stream()
+                    .filter(SubtreeSize::isUnread)
+                    .map(SubtreeSize::top)
+                    .sorted(LinkedPath::compare)
+                    .limit(limit)
+                    .forEach(each -> table.row("?", "?", each));
             terminal().print(table);
         } else {
             // Scripts get plain numbers, and learn from the exit code that some are too low.
-            terminal().print(table(largest, List.of()));
+            terminal().print(table(largest, ""));
         }
         if (subtrees.size() > largest.size()) {
             terminal().flush();
@@ -84,19 +90,19 @@ public final class DiskUsageCommand extends CliCommand {
         walk.requireComplete("the totals are too low");
     }
 
-    private Comparator<Usage> largestFirst() {
-        Comparator<Usage> bytes = Comparator.comparingLong(Usage::bytes);
-        Comparator<Usage> znodes = Comparator.comparingLong(Usage::znodes);
+    private Comparator<SubtreeSize> largestFirst() {
+        Comparator<SubtreeSize> bytes = Comparator.comparingLong(SubtreeSize::bytes);
+        Comparator<SubtreeSize> znodes = Comparator.comparingLong(SubtreeSize::znodes);
         return (sort == SortKey.BYTES ? bytes.thenComparing(znodes) : znodes.thenComparing(bytes))
                 .reversed()
-                .thenComparing(Usage::path);
+                .thenComparing(SubtreeSize::top, LinkedPath::compare);
     }
 
-    private static Table table(List<Usage> subtrees, List<String> denied) {
+    private static Table table(List<SubtreeSize> subtrees, String incompleteMark) {
         var table = new Table("ZNODES", "DATA", "PATH");
-        for (Usage usage : subtrees) {
-            String bound = usage.holdsAny(denied) ? ">= " : "";
-            table.row(bound + usage.znodes(), bound + Units.bytes(usage.bytes()), usage.path());
+        for (SubtreeSize size : subtrees) {
+            String bound = size.isIncomplete() ? incompleteMark : "";
+            table.row(bound + size.znodes(), bound + Units.bytes(size.bytes()), size.top());
         }
         return table;
     }

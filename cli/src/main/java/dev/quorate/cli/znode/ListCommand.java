@@ -62,19 +62,21 @@ public final class ListCommand extends CliCommand {
     }
 
     private void listDetails() throws KeeperException, InterruptedException {
-        var children = new TreeMap<String, ZnodeStat.Entry>();
+        var children = new TreeMap<String, TreeWalk.Visit>();
         new TreeWalk(target().zooKeeper(), terminal()).run(path, 1, visit -> {
             if (visit.depth() == 1) {
-                children.put(ZnodePath.name(visit.path()), ZnodeStat.Entry.of(visit.path(), visit.stat()));
+                children.put(visit.znode().name(), visit);
             }
         });
         if (output.isJson()) {
-            terminal().printJson(children.values());
+            terminal()
+                    .printJsonArray(
+                            children.values().stream().map(child -> ZnodeStat.Entry.of(child.path(), child.stat())));
             return;
         }
         var table = new Table("NAME", "SIZE", "CHILDREN", "MODIFIED", "EPHEMERAL OWNER");
         children.forEach((name, child) -> {
-            ZnodeStat stat = child.stat();
+            ZnodeStat stat = child.stat() == null ? null : ZnodeStat.of(child.stat());
             if (stat == null) {
                 table.row(name, "(denied)");
             } else {

@@ -21,7 +21,7 @@ public final class SubtreeDelete {
 
     private final ZooKeeper zooKeeper;
     private final Feedback feedback;
-    private final List<String> paths = new ArrayList<>();
+    private final List<LinkedPath> paths = new ArrayList<>();
     private long dataBytes;
     private long ephemerals;
     private long newestCzxid;
@@ -52,7 +52,7 @@ public final class SubtreeDelete {
 
     private void add(TreeWalk.Visit visit) {
         Stat stat = Objects.requireNonNullElseGet(visit.stat(), Stat::new);
-        paths.add(visit.path());
+        paths.add(visit.znode());
         dataBytes += stat.getDataLength();
         ephemerals += stat.getEphemeralOwner() == 0 ? 0 : 1;
         newestCzxid = Math.max(newestCzxid, stat.getCzxid());
@@ -60,7 +60,7 @@ public final class SubtreeDelete {
 
     /** Returns the paths, each after its parent. */
     public List<String> paths() {
-        return paths;
+        return LinkedPath.texts(paths);
     }
 
     public long dataBytes() {
@@ -82,7 +82,7 @@ public final class SubtreeDelete {
         var pipeline = new Pipeline();
         try (var progress = feedback.progress("Deleting znodes", paths.size(), Progress.Unit.ITEMS)) {
             for (int i = paths.size() - 1; i >= 0 && failure == null; i--) {
-                String next = paths.get(i);
+                String next = paths.get(i).toString();
                 pipeline.send(done -> zooKeeper.delete(
                         next, -1, (code, same, context) -> done.accept(() -> onDeleted(code, next)), null));
                 progress.advance(1);

@@ -7,9 +7,8 @@ import dev.quorate.cli.command.OutputOption;
 import dev.quorate.cli.command.Positive;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.Deque;
-import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import org.apache.zookeeper.KeeperException;
 import picocli.CommandLine.Command;
@@ -40,42 +39,52 @@ public final class TreeCommand extends CliCommand {
     @Mixin
     private OutputOption output = new OutputOption();
 
-    /** A znode that is still to be printed, with the lines that lead to it and to its children. */
-    private record Line(String path, String prefix, String childPrefix) {}
+    /** A znode that is still to be printed. Siblings share the text of their indent. */
+    private record Line(LinkedPath znode, String indent, boolean isLast) {}
 
     @Override
     protected void run() throws KeeperException, InterruptedException {
-        var children = new HashMap<String, List<String>>();
+        var children = new IdentityHashMap<LinkedPath, List<LinkedPath>>();
+        var unprinted = new ArrayDeque<Line>();
         var walk = new TreeWalk(target().zooKeeper(), terminal());
         walk.run(path, depth, visit -> {
-            if (visit.depth() > 0) {
-                children.computeIfAbsent(ZnodePath.parent(visit.path()), parent -> new ArrayList<>())
-                        .add(visit.path());
+            LinkedPath parent = visit.znode().parent();
+            if (parent == null) {
+                unprinted.push(new Line(visit.znode(), "", true));
+            } else {
+                children.computeIfAbsent(parent, _ -> new ArrayList<>()).add(visit.znode());
             }
         });
-        var paths = new ArrayList<String>();
-        var unprinted = new ArrayDeque<>(List.of(new Line(path, "", "")));
+        var paths = new ArrayList<LinkedPath>();
         while (!unprinted.isEmpty()) {
             Line line = unprinted.pop();
+            boolean isTop = line.znode().parent() == null;
             if (output.isJson()) {
-                paths.add(line.path());
+                paths.add(line.znode());
             } else {
-                terminal().println(line.prefix().isEmpty() ? path : line.prefix() + ZnodePath.name(line.path()));
+                terminal()
+                        .println(
+                                isTop
+                                        ? path
+                                        : line.indent()
+                                                + (line.isLast() ? "└── " : "├── ")
+                                                + line.znode().name());
             }
-            pushChildren(line, children.getOrDefault(line.path(), List.of()), unprinted);
+            String indent = isTop ? "" : line.indent() + (line.isLast() ? "    " : "│   ");
+            pushChildren(children.getOrDefault(line.znode(), List.of()), indent, unprinted);
         }
         if (output.isJson()) {
-            terminal().printJson(paths);
+            terminal().printJsonArray(paths.stream().map(LinkedPath::toString));
         }
         walk.requireComplete("the tree is incomplete");
     }
 
-    private static void pushChildren(Line parent, List<String> children, Deque<Line> unprinted) {
-        boolean last = true;
-        for (String child : children.stream().sorted(Comparator.reverseOrder()).toList()) {
-            String indent = parent.childPrefix();
-            unprinted.push(new Line(child, indent + (last ? "└── " : "├── "), indent + (last ? "    " : "│   ")));
-            last = false;
+    private static void pushChildren(List<LinkedPath> children, String indent, Deque<Line> unprinted) {
+        boolean isLast = true;
+        for (LinkedPath child :
+                children.stream().sorted(LinkedPath::compare).toList().reversed()) {
+            unprinted.push(new Line(child, indent, isLast));
+            isLast = false;
         }
     }
 }

@@ -22,7 +22,7 @@ public final class TreeWalk {
 
     private final ZooKeeper zooKeeper;
     private final Feedback feedback;
-    private final List<String> denied = new ArrayList<>();
+    private final List<LinkedPath> denied = new ArrayList<>();
 
     /**
      * A visited znode.
@@ -30,7 +30,12 @@ public final class TreeWalk {
      * @param depth 0 for the top of the walk
      * @param stat null if the session may not read the znode
      */
-    public record Visit(String path, int depth, @Nullable Stat stat) {}
+    public record Visit(
+            LinkedPath znode, int depth, @Nullable Stat stat) {
+        public String path() {
+            return znode.toString();
+        }
+    }
 
     /** Receives the znodes on the thread that runs the walk. */
     public interface Visitor {
@@ -44,7 +49,7 @@ public final class TreeWalk {
 
     public void run(String top, int maxDepth, Visitor visitor) throws KeeperException, InterruptedException {
         // A stack holds only the siblings along a few branches, where a queue would hold a whole level.
-        var unread = new ArrayDeque<>(List.of(new Visit(top, 0, null)));
+        var unread = new ArrayDeque<>(List.of(new Visit(LinkedPath.of(top), 0, null)));
         var pipeline = new Pipeline();
         try (var progress = feedback.progress("Reading znodes", Progress.UNKNOWN, Progress.Unit.ITEMS)) {
             while (!unread.isEmpty() || !pipeline.isIdle()) {
@@ -53,22 +58,23 @@ public final class TreeWalk {
                     pipeline.handleNext();
                     continue;
                 }
+                String path = next.path();
                 Reply reply = (code, children, stat) -> {
                     if (code == KeeperException.Code.MARSHALLINGERROR.intValue()) {
-                        throw ZooKeeperErrors.childListTooLong(ExitCode.FAILED, next.path());
+                        throw ZooKeeperErrors.childListTooLong(ExitCode.FAILED, path);
                     } else if (next.depth() > 0 && Pipeline.isDenied(code)) {
-                        denied.add(next.path());
+                        denied.add(next.znode());
                         visitor.accept(next);
                     } else if (next.depth() == 0 || !Pipeline.isGone(code)) {
-                        Pipeline.check(code, next.path());
-                        visitor.accept(new Visit(next.path(), next.depth(), stat));
+                        Pipeline.check(code, path);
+                        visitor.accept(new Visit(next.znode(), next.depth(), stat));
                         for (String name : children) {
-                            unread.push(new Visit(ZnodePath.child(next.path(), name), next.depth() + 1, null));
+                            unread.push(new Visit(next.znode().child(name), next.depth() + 1, null));
                         }
                     }
                     progress.advance(1);
                 };
-                pipeline.send(done -> read(next.path(), next.depth() < maxDepth, reply, done));
+                pipeline.send(done -> read(path, next.depth() < maxDepth, reply, done));
             }
         }
     }
@@ -95,7 +101,7 @@ public final class TreeWalk {
 
     /** Returns the tops of the subtrees that the session may not read. */
     public List<String> denied() {
-        return denied;
+        return LinkedPath.texts(denied);
     }
 
     /** Fails if the session may not read a part of the subtree. */
@@ -104,7 +110,7 @@ public final class TreeWalk {
             throw new CliException(
                     ExitCode.DENIED,
                     Units.count(denied.size(), "subtree") + " could not be read, so " + consequence,
-                    new Denials.Unread(denied));
+                    new Denials.Unread(denied()));
         }
     }
 }

@@ -24,6 +24,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZKUtil;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
@@ -176,10 +177,34 @@ class PointInTimeTest {
         cli.ok(line("backup", folder.resolve("backup")));
         ZKUtil.deleteRecursive(client, "/queue");
 
-        cli.ok(line("restore", folder.resolve("backup"), "--path", "/queue"));
+        assertThat(cli.ok(line("restore", folder.resolve("backup"), "--path", "/queue"))
+                        .err())
+                .isEmpty();
 
         createZnode(client, "/queue/item-", "", CreateMode.PERSISTENT_SEQUENTIAL);
         assertThat(client.getChildren("/queue", false)).containsExactlyInAnyOrder("item-0000000003", "item-0000000004");
+    }
+
+    @Test
+    void costOfALargeCounterIsAnnouncedBeforeTheFirstWrite(@TempDir Path folder) throws Exception {
+        createZnode(client, "/busy", "");
+        var steps = new ArrayList<Op>();
+        for (int i = 0; i < 1000; i++) {
+            steps.add(Op.create("/busy/x", null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT));
+            steps.add(Op.delete("/busy/x", -1));
+        }
+        for (int i = 0; i < 10; i++) {
+            client.multi(steps);
+        }
+        createZnode(client, "/busy/item-", "", CreateMode.PERSISTENT_SEQUENTIAL);
+        Path backup = folder.resolve("backup");
+        cli.ok(line("backup", backup));
+
+        assertThat(cli.ok(line("restore", backup, "--path", "/busy")).err())
+                .as("the counter is intact")
+                .isEmpty();
+        assertThat(cli.fails(ExitCode.NOT_FOUND, line("restore", backup, "--path", "/busy", "--to", "/missing/copy")))
+                .containsPattern("about 10,?000 times, most often below /missing/copy.* 20,?000 events");
     }
 
     @Test

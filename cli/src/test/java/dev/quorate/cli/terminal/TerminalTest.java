@@ -9,6 +9,7 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Tests how binary data is escaped, and that progress bars appear only on a terminal. */
@@ -55,5 +56,12 @@ class TerminalTest {
                 err,
                 new Terminal.Devices(device, device, device),
                 Map.of());
+    }
+
+    @Test
+    void columnOfLongNamesStaysAligned() {
+        var table = new Table("NAME", "SIZE");
+        IntStream.range(0, 100).forEach(i -> table.row("dubbo%3A".repeat(50 + i), 1));
+        assertThat(table.lines().skip(1).map(String::length).distinct()).hasSize(1);
     }
 }

@@ -6,7 +6,7 @@ import dev.quorate.cli.terminal.SafeText;
 import dev.quorate.cli.terminal.Terminal;
 import dev.quorate.cli.terminal.Units;
 import dev.quorate.cli.znode.AclText;
-import dev.quorate.cli.znode.ZnodePath;
+import dev.quorate.cli.znode.LinkedPath;
 import dev.quorate.ensemble.offline.OfflineTree;
 import dev.quorate.ensemble.tree.model.SnapshotRecord;
 import dev.quorate.ensemble.tree.model.ZnodeState;
@@ -35,11 +35,11 @@ public final class ZnodePrinter {
         if (first == null) {
             throw new CliException(ExitCode.NOT_FOUND, "The backup has no znode " + top);
         }
-        var pending = new ArrayDeque<Map.Entry<String, SnapshotRecord.Znode>>();
-        pending.push(Map.entry(top, first));
+        var pending = new ArrayDeque<Map.Entry<LinkedPath, SnapshotRecord.Znode>>();
+        pending.push(Map.entry(LinkedPath.of(top), first));
         while (!pending.isEmpty()) {
             var next = pending.pop();
-            String path = next.getKey();
+            String path = next.getKey().toString();
             if (json) {
                 terminal.printJson(asJson(path, next.getValue().state()));
             } else {
@@ -47,9 +47,10 @@ public final class ZnodePrinter {
             }
             var children = new TreeMap<String, SnapshotRecord.Znode>();
             tree.children(next.getValue())
-                    .forEachRemaining(child ->
-                            children.put(ZnodePath.child(path, child.name().text()), child));
-            children.descendingMap().entrySet().forEach(pending::push);
+                    .forEachRemaining(child -> children.put(child.name().text(), child));
+            children.descendingMap()
+                    .forEach((name, child) ->
+                            pending.push(Map.entry(next.getKey().child(name), child)));
         }
     }
 

@@ -31,6 +31,23 @@ final class SequenceCounter {
                 && Long.parseLong(suffix) < Integer.toUnsignedLong(counter);
     }
 
+    private static long counter(Stat parent) {
+        return (Integer.toUnsignedLong(parent.getCversion()) + parent.getNumChildren()) / 2;
+    }
+
+    /** Returns about how many steps {@link #advance} will take once the parent has its restored children. */
+    static long estimateSteps(ZooKeeper client, String path, int wanted, long restoredChildren)
+            throws KeeperException, InterruptedException {
+        long steps = Integer.toUnsignedLong(wanted) - restoredChildren;
+        try {
+            Stat stat = steps > 0 ? client.exists(path, false) : null;
+            steps -= stat == null ? 0 : counter(stat) - Math.min(stat.getNumChildren(), restoredChildren);
+        } catch (KeeperException.NoAuthException unreadable) {
+            return 0; // and advance cannot read it either
+        }
+        return steps > MAX_STEPS ? 0 : Math.max(0, steps);
+    }
+
     /** No request sets the counter, so this creates and deletes a child in a multi, where no client can read it. */
     static void advance(ZooKeeper client, String path, int wanted, Consumer<String> warnings)
             throws KeeperException, InterruptedException {
@@ -38,7 +55,7 @@ final class SequenceCounter {
         if (stat == null) {
             return;
         }
-        long counter = (Integer.toUnsignedLong(stat.getCversion()) + stat.getNumChildren()) / 2;
+        long counter = counter(stat);
         long steps = Integer.toUnsignedLong(wanted) - counter;
         if (steps > MAX_STEPS) {
             warnings.accept("Warning: " + path + " numbers its next sequential child " + counter + " instead of "

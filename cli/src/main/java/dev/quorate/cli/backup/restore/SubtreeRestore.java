@@ -3,6 +3,8 @@ package dev.quorate.cli.backup.restore;
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Progress;
+import dev.quorate.cli.terminal.Units;
+import dev.quorate.cli.znode.LinkedPath;
 import dev.quorate.cli.znode.ZnodePath;
 import dev.quorate.ensemble.offline.OfflineTree;
 import dev.quorate.ensemble.tree.model.SnapshotRecord;
@@ -36,6 +38,8 @@ public final class SubtreeRestore {
     private static final int WINDOW = 256;
 
     private static final int BYTES_PER_PERMIT = 16 << 10;
+    private static final int MANY_COUNTER_STEPS = 10_000;
+
     static final String SYSTEM_PATH = "/zookeeper";
 
     private final OfflineTree tree;
@@ -46,10 +50,21 @@ public final class SubtreeRestore {
     private final AtomicReference<@Nullable KeeperException> failure = new AtomicReference<>();
     private final AtomicLong created = new AtomicLong();
     private final Queue<Placed> existing = new ConcurrentLinkedQueue<>();
-    private final List<Placed> sequenceParents = new ArrayList<>();
     private long ephemerals;
 
-    private record Placed(String path, SnapshotRecord.Znode znode) {
+    private record Placed(LinkedPath place, SnapshotRecord.Znode znode) {
+        Placed(String path, SnapshotRecord.Znode znode) {
+            this(LinkedPath.of(path), znode);
+        }
+
+        String path() {
+            return place.toString();
+        }
+
+        Placed child(SnapshotRecord.Znode child) {
+            return new Placed(place.child(child.name().text()), child);
+        }
+
         ZnodeState state() {
             return znode.state();
         }
@@ -90,10 +105,43 @@ public final class SubtreeRestore {
         for (Placed each : existing) {
             overwritten += overwrite && overwrite(each) ? 1 : 0;
         }
-        for (Placed each : sequenceParents) {
+        for (Placed each : sequenceParents(tree, new Placed(to, top))) {
             SequenceCounter.advance(client, each.path(), each.state().createdChildren(), warnings);
         }
         return new Result(created.get(), overwritten, existing.size() - overwritten, ephemerals);
+    }
+
+    /** Says what {@link #run} will cost, if it has to advance sequence counters by many steps. It writes nothing. */
+    public static void warnOfCounters(
+            OfflineTree tree, ZooKeeper client, String from, String to, Consumer<String> warnings)
+            throws KeeperException, InterruptedException {
+        SnapshotRecord.Znode top = tree.find(from);
+        if (top == null) {
+            return;
+        }
+        long steps = 0;
+        long mostSteps = 0;
+        String costliest = to;
+        for (Placed parent : sequenceParents(tree, new Placed(to, top))) {
+            long restored = 0;
+            for (var children = tree.children(parent.znode()); children.hasNext(); ) {
+                restored += children.next().state().ephemeralOwner() == 0 ? 1 : 0;
+            }
+            long own = SequenceCounter.estimateSteps(
+                    client, parent.path(), parent.state().createdChildren(), restored);
+            steps += own;
+            if (own > mostSteps) {
+                mostSteps = own;
+                costliest = parent.path();
+            }
+        }
+        if (steps >= MANY_COUNTER_STEPS) {
+            warnings.accept(
+                    "Warning: to restore the numbering of sequential znodes, this command will create and delete a"
+                            + " child about " + Units.count(steps, "time") + ", most often below " + costliest
+                            + ". Every member logs these writes, and a recursive watcher gets "
+                            + Units.count(2 * steps, "event"));
+        }
     }
 
     private boolean exists(String path) throws KeeperException, InterruptedException {
@@ -121,18 +169,35 @@ public final class SubtreeRestore {
         if (!placed.path().equals("/")) {
             create(placed);
         }
-        boolean hasSequentialChild = false;
         for (var children = tree.children(placed.znode()); children.hasNext(); ) {
             SnapshotRecord.Znode child = children.next();
             String name = child.name().text();
-            hasSequentialChild |=
-                    SequenceCounter.isSequential(name, placed.state().createdChildren());
             if (!ZnodePath.child(source, name).equals(SYSTEM_PATH)) {
-                copy(ZnodePath.child(source, name), new Placed(ZnodePath.child(placed.path(), name), child));
+                copy(ZnodePath.child(source, name), placed.child(child));
+            }
+        }
+    }
+
+    /** Returns the znodes of a subtree that have a sequential child, each after its descendants. */
+    private static List<Placed> sequenceParents(OfflineTree tree, Placed top) {
+        var found = new ArrayList<Placed>();
+        addSequenceParents(
+                tree, top, Objects.requireNonNull(tree.find(SYSTEM_PATH)).id(), found);
+        return found;
+    }
+
+    private static void addSequenceParents(OfflineTree tree, Placed top, int systemId, List<Placed> found) {
+        boolean hasSequentialChild = false;
+        for (var children = tree.children(top.znode()); children.hasNext(); ) {
+            SnapshotRecord.Znode child = children.next();
+            hasSequentialChild |= SequenceCounter.isSequential(
+                    child.name().text(), top.state().createdChildren());
+            if (child.id() != systemId) {
+                addSequenceParents(tree, top.child(child), systemId, found);
             }
         }
         if (hasSequentialChild) {
-            sequenceParents.add(placed);
+            found.add(top);
         }
     }
 

@@ -1,0 +1,66 @@
+package dev.quorate.cli.znode;
+
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.data.Stat;
+
+/** The znodes and the bytes of data in a subtree, including its top. */
+public final class SubtreeSize {
+    private final LinkedPath top;
+    private final boolean isUnread;
+    private long znodes;
+    private long bytes;
+    private boolean isIncomplete;
+
+    private SubtreeSize(LinkedPath top, boolean isUnread) {
+        this.top = top;
+        this.isUnread = isUnread;
+    }
+
+    /** Returns the size of {@code top} first, and then that of each subtree down to {@code depth} levels below it. */
+    public static List<SubtreeSize> measure(TreeWalk walk, String top, int depth)
+            throws KeeperException, InterruptedException {
+        var sizes = new ArrayList<SubtreeSize>();
+        var byTop = new IdentityHashMap<LinkedPath, SubtreeSize>();
+        walk.run(top, TreeWalk.ALL_LEVELS, visit -> {
+            Stat stat = visit.stat();
+            if (visit.depth() <= depth) {
+                sizes.add(new SubtreeSize(visit.znode(), stat == null));
+                byTop.put(visit.znode(), sizes.getLast());
+            }
+            for (LinkedPath each = visit.znode(); each != null; each = each.parent()) {
+                SubtreeSize size = byTop.get(each);
+                if (size != null) {
+                    size.znodes++;
+                    size.bytes += stat == null ? 0 : stat.getDataLength();
+                    size.isIncomplete |= stat == null;
+                }
+            }
+        });
+        return sizes;
+    }
+
+    public LinkedPath top() {
+        return top;
+    }
+
+    public long znodes() {
+        return znodes;
+    }
+
+    public long bytes() {
+        return bytes;
+    }
+
+    /** Whether the session may not read the top. */
+    boolean isUnread() {
+        return isUnread;
+    }
+
+    /** Whether the session may not read some znode of the subtree. */
+    public boolean isIncomplete() {
+        return isIncomplete;
+    }
+}
