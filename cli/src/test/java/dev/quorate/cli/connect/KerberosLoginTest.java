@@ -66,8 +66,7 @@ class KerberosLoginTest {
                 ensemble.cli().fails(ExitCode.DENIED, "get", "/own");
 
                 // Without a principal, the client derives it from the canonical name of the address.
-                String derived =
-                        "zookeeper/" + InetAddress.getByName("127.0.0.1").getCanonicalHostName();
+                String derived = "zookeeper/" + InetAddress.getLoopbackAddress().getCanonicalHostName();
                 Cli overTls = ensemble.cli()
                         .env("QUORATE_JAAS_CONFIG", jaas.toString())
                         .env("QUORATE_SERVER", "127.0.0.1:" + securePort)
