@@ -4,6 +4,7 @@ import dev.quorate.admin.AdminClient;
 import dev.quorate.admin.MemberStatus;
 import dev.quorate.cli.Cli;
 import dev.quorate.ensemble.config.Config;
+import dev.quorate.ensemble.server.Server;
 import dev.quorate.ensemble.zab.Zxid;
 import dev.quorate.testkit.InProcessMembers;
 import java.io.IOException;
@@ -15,10 +16,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/**
- * Points the tool at in-process members. It is in the server's package, because only code in that package can start a
- * member. A member that restarts itself replaces its server.
- */
+/** Points the tool at in-process members. A member that restarts itself replaces its server. */
 public final class InProcessEnsemble extends InProcessMembers<AtomicReference<Server>> {
     private final AdminClient admin = new AdminClient();
 

@@ -2,6 +2,7 @@ package dev.quorate.ensemble;
 
 import com.sun.management.OperatingSystemMXBean;
 import dev.quorate.ensemble.container.ContainerConfig;
+import dev.quorate.ensemble.server.ExitCode;
 import dev.quorate.ensemble.settings.MemoryBudget;
 import dev.quorate.ensemble.system.Exec;
 import java.io.IOException;

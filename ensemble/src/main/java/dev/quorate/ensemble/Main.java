@@ -7,7 +7,11 @@ import dev.quorate.ensemble.container.ContainerConfig;
 import dev.quorate.ensemble.container.MissingFileGuard;
 import dev.quorate.ensemble.logging.Logging;
 import dev.quorate.ensemble.net.BindFailure;
+import dev.quorate.ensemble.server.ExitCode;
+import dev.quorate.ensemble.server.Server;
+import dev.quorate.ensemble.server.Throwaway;
 import dev.quorate.ensemble.settings.Settings;
+import dev.quorate.ensemble.startcache.StartCache;
 import dev.quorate.ensemble.storage.UnusableDataDirException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -25,8 +29,7 @@ public final class Main {
     /** The default argument of the image. */
     static final String CONTAINER = "--container";
 
-    static final String THROWAWAY = "--throwaway";
-
+    private static final String THROWAWAY = "--throwaway";
     private static final String DEV = "--dev";
     private static final String DROP_IN_TOOL = "/opt/quorate/bin/quorate";
     private static final String USAGE = """
@@ -62,7 +65,7 @@ public final class Main {
             var closeLimit = CLOSE_LIMIT.plusMillis(config.drainIsSet() ? config.get(Settings.DRAIN_MS) : 0);
             Runtime.getRuntime().addShutdownHook(new Thread(() -> shutDown(running, closeLimit), "shutdown"));
             var server = start(config, running);
-            StartCache.onStarted();
+            onStarted();
             if (args[0].equals(DEV)) {
                 log().info(
                                 "Development mode: connect clients to {}. The data stays in {} until you delete it",
@@ -72,10 +75,14 @@ public final class Main {
         });
     }
 
+    private static void onStarted() {
+        StartCache.onStarted(Main.class.getName(), THROWAWAY);
+    }
+
     /** A signal exits at once, because there is no data to save and no member to hand over to. */
     private static void runThrowaway() {
         Runtime.getRuntime().addShutdownHook(new Thread(() -> halt(ExitCode.CLEAN), "shutdown"));
-        runOrExit(() -> Throwaway.run(Main::fatal));
+        runOrExit(() -> Throwaway.run(Main::fatal, Main::onStarted));
         exit(ExitCode.CLEAN, "Exiting, because the process that started this throwaway member has exited");
     }
 

@@ -1,3 +1,3 @@
-/** The entry point of the server. {@code Main} runs the process, and {@code Server} wires the components together. */
+/** The entry points. Images, scripts and units name these classes, so they cannot move. */
 @org.jspecify.annotations.NullMarked
 package dev.quorate.ensemble;

@@ -12,6 +12,7 @@ import dev.quorate.ensemble.net.peer.Dial;
 import dev.quorate.ensemble.net.peer.HandshakeAction;
 import dev.quorate.ensemble.net.peer.PeerAdmission;
 import dev.quorate.ensemble.net.peer.PeerHandshake;
+import dev.quorate.ensemble.server.Server;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -33,7 +34,7 @@ class BoundariesTest {
     /** A layer may use only those of lower rows. A layer's name lists its packages, and every package needs a layer. */
     private static final List<List<String>> LAYERS = List.of(
             List.of("offline"),
-            List.of("root config container lifecycle system"),
+            List.of("root server startcache config container lifecycle system"),
             List.of("net", "storage", "admin", "auth", "audit"),
             List.of("member"),
             List.of("wire"),

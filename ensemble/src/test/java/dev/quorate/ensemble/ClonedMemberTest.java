@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.ensemble.config.Config;
+import dev.quorate.ensemble.server.Server;
 import dev.quorate.ensemble.storage.io.NioDisk;
 import dev.quorate.testkit.Folders;
 import dev.quorate.testkit.HttpEndpoint;

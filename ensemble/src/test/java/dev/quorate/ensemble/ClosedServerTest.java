@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.ensemble.member.Loop;
+import dev.quorate.ensemble.server.Server;
 import dev.quorate.ensemble.storage.io.NioDisk;
 import dev.quorate.testkit.FreePorts;
 import dev.quorate.testkit.RawClient;

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Level;
+import dev.quorate.ensemble.server.Server;
 import dev.quorate.testkit.Credential;
 import dev.quorate.testkit.FreePorts;
 import dev.quorate.testkit.TestCa;

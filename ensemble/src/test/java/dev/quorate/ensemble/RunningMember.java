@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quorate.ensemble.admin.MemberView;
 import dev.quorate.ensemble.config.Config;
+import dev.quorate.ensemble.server.Server;
 import dev.quorate.testkit.HttpEndpoint;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;

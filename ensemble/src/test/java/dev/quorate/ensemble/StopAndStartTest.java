@@ -4,6 +4,7 @@ import static dev.quorate.testkit.InProcessMembers.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.ensemble.server.ExitCode;
 import dev.quorate.testkit.ChildProcess;
 import dev.quorate.testkit.FreePorts;
 import dev.quorate.testkit.Jvm;

@@ -2,6 +2,7 @@ package dev.quorate.ensemble;
 
 import dev.quorate.ensemble.admin.MemberView;
 import dev.quorate.ensemble.config.Config;
+import dev.quorate.ensemble.server.Server;
 import dev.quorate.ensemble.storage.io.Disk;
 import dev.quorate.ensemble.storage.io.NioDisk;
 import dev.quorate.ensemble.zab.PeerView;

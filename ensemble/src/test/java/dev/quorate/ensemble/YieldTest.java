@@ -5,6 +5,7 @@ import static org.apache.zookeeper.ZooDefs.Ids.OPEN_ACL_UNSAFE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.ensemble.server.Server;
 import dev.quorate.testkit.Folders;
 import java.nio.file.Files;
 import java.nio.file.Path;

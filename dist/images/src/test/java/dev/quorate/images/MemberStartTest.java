@@ -50,7 +50,7 @@ class MemberStartTest {
     void classesAreLoadedFromTheArchive() throws Exception {
         timeUntilServing(folder, "-Xlog:class+load");
         assertThat(Files.readAllLines(folder.resolve("log")))
-                .anyMatch(line -> line.contains("ensemble.Server source"))
+                .anyMatch(line -> line.contains("server.Server source"))
                 .filteredOn(line -> line.contains("source: file:"))
                 .as("classes loaded from jars")
                 .hasSizeLessThan(25);

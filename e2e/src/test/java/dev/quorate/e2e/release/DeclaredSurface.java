@@ -158,7 +158,7 @@ final class DeclaredSurface {
         addMatches(
                 "server-exit-code",
                 "\\b([A-Z_]+\\(\\d+\\))",
-                "ensemble/src/main/java/dev/quorate/ensemble/ExitCode.java");
+                "ensemble/src/main/java/dev/quorate/ensemble/server/ExitCode.java");
     }
 
     private void addAdminApi() throws ReflectiveOperationException {

@@ -1,4 +1,4 @@
-package dev.quorate.ensemble;
+package dev.quorate.ensemble.server;
 
 import dev.quorate.admin.BuildInfo;
 import dev.quorate.admin.Routes;
@@ -57,6 +57,8 @@ import dev.quorate.ensemble.net.peer.PeerTls;
 import dev.quorate.ensemble.net.peer.PeerTransport;
 import dev.quorate.ensemble.net.tls.MemberTls;
 import dev.quorate.ensemble.net.tls.PortMode;
+import dev.quorate.ensemble.server.metrics.MetricsRoutes;
+import dev.quorate.ensemble.server.metrics.TlsMetrics;
 import dev.quorate.ensemble.settings.SettingValues;
 import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.storage.FileStorage;
@@ -89,7 +91,9 @@ import org.slf4j.LoggerFactory;
 
 /** Creates the components of one member, connects them, and starts and stops them in order. */
 public final class Server implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(Server.class);
+    /** JSON logs and logback configurations have this name. */
+    private static final Logger LOG = LoggerFactory.getLogger("dev.quorate.ensemble.Server");
+
     private static final int ANSWER_TIMEOUT_MS = 5000;
     private static final int COMMAND_LIMIT_MS = 30_000;
     private static final int RESTART_DELAY_MS = 200;
@@ -114,17 +118,17 @@ public final class Server implements AutoCloseable {
     private volatile boolean shuttingDown;
 
     /** Terminates the process. Does not return. */
-    interface Fatal {
+    public interface Fatal {
         void exit(ExitCode code, String what, Throwable cause);
     }
 
     /** Stops this server and changes the data directory for the server that replaces it in this process. */
-    interface Restart {
+    public interface Restart {
         void prepare(Config config) throws IOException;
     }
 
     /** Thrown when the server cannot listen on a configured port. */
-    static final class BindFailedException extends Exception {
+    public static final class BindFailedException extends Exception {
         private static final long serialVersionUID = 1;
 
         BindFailedException(IOException cause) {
@@ -237,12 +241,12 @@ public final class Server implements AutoCloseable {
      * @throws IOException if the data cannot be opened
      * @throws UnusableDataDirException if this member must not use the data
      */
-    static Server start(Config config, Fatal fatal) throws IOException, BindFailedException {
+    public static Server start(Config config, Fatal fatal) throws IOException, BindFailedException {
         return start(config, NioDisk::waitingForLocks, fatal);
     }
 
     /** @param disk creates the disk, given a consumer for the duration of each fsync in nanoseconds */
-    static Server start(Config config, Function<LongConsumer, Disk> disk, Fatal fatal)
+    public static Server start(Config config, Function<LongConsumer, Disk> disk, Fatal fatal)
             throws IOException, BindFailedException {
         for (String warning : config.warnings()) {
             if (config.safetyWarnings().contains(warning)) {
@@ -379,7 +383,7 @@ public final class Server implements AutoCloseable {
     }
 
     /** Unlike {@link Config#clientAddress}, this has the port that the kernel chose for port 0. */
-    String clientAddress(Config config) {
+    public String clientAddress(Config config) {
         return ServerLine.address(config.ports().advertisedHost(), clientPort());
     }
 
@@ -401,7 +405,7 @@ public final class Server implements AutoCloseable {
     }
 
     /** Returns the loop that owns the member. */
-    Loop loop() {
+    public Loop loop() {
         return loop;
     }
 
@@ -543,13 +547,13 @@ public final class Server implements AutoCloseable {
     }
 
     /** Calls {@code run} on a non-daemon thread when the member must restart with different data. */
-    void onRestartRequired(Consumer<Restart> run) {
+    public void onRestartRequired(Consumer<Restart> run) {
         var unused = restart.thenAccept(
                 how -> Thread.ofPlatform().name("restart").daemon(false).start(() -> run.accept(how)));
     }
 
     /** Must be called on the loop. */
-    MemberView observe() {
+    public MemberView observe() {
         var traffic = clients.traffic();
         var limits = new LimitReport();
         member.reportLimits(limits);

@@ -1,10 +1,11 @@
-package dev.quorate.ensemble;
+package dev.quorate.ensemble.startcache;
 
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import com.sun.management.OperatingSystemMXBean;
+import dev.quorate.ensemble.server.Throwaway;
 import java.io.File;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -27,9 +28,12 @@ import org.slf4j.LoggerFactory;
  * after the other: a throwaway member records what it loads, and a second JVM turns that into the cache. This member's
  * own JVM records nothing, so it runs and exits as fast as any other.
  */
-final class StartCache {
+public final class StartCache {
     /** Set by bin/quorate-server to the path of a cache that does not exist yet. */
     private static final String FILE_PROPERTY = "quorate.writeCache";
+
+    /** JSON logs and logback configurations have this name. */
+    private static final String LOGGER_NAME = "dev.quorate.ensemble.StartCache";
 
     private static final String USE_FLAG = "-XX:AOTCache=";
 
@@ -57,18 +61,25 @@ final class StartCache {
 
     private StartCache() {}
 
-    /** Writes the cache in the background if the start script has asked for it, or reports one that the JVM refused. */
-    static void onStarted() {
+    /**
+     * Writes the cache in the background if the start script has asked for it, or reports one that the JVM refused.
+     *
+     * @param flag makes {@code mainClass} run a {@link Throwaway} member
+     */
+    public static void onStarted(String mainClass, String flag) {
         String file = System.getProperty(FILE_PROPERTY);
         if (file != null) {
-            Thread.ofPlatform().name("start-cache").daemon().start(() -> writeAfterDelay(Path.of(file)));
+            Thread.ofPlatform()
+                    .name("start-cache")
+                    .daemon()
+                    .start(() -> writeAfterDelay(Path.of(file), mainClass, flag));
         } else if (!System.getProperty("java.vm.info", "").contains("sharing")) {
             reportRefusedCache();
         }
     }
 
     private static void reportRefusedCache() {
-        var log = LoggerFactory.getLogger(StartCache.class);
+        var log = LoggerFactory.getLogger(LOGGER_NAME);
         for (String flag : ManagementFactory.getRuntimeMXBean().getInputArguments()) {
             // An image's cache has another name. Its user cannot replace it.
             if (flag.matches(USE_FLAG + ".*/server-\\d+\\.aot")) {
@@ -80,16 +91,16 @@ final class StartCache {
     }
 
     /** Kills the child. If this process is killed instead, the child exits after its step, which takes a few seconds. */
-    static synchronized void stop() {
+    public static synchronized void stop() {
         stopped = true;
         if (child != null) {
             child.toHandle().destroyForcibly();
         }
     }
 
-    private static void writeAfterDelay(Path cache) {
+    private static void writeAfterDelay(Path cache, String mainClass, String flag) {
         // Not a constant, because a process that exits early loads this class before its logging is configured.
-        var log = LoggerFactory.getLogger(StartCache.class);
+        var log = LoggerFactory.getLogger(LOGGER_NAME);
         try {
             Thread.sleep(DELAY);
             long memoryBytes =
@@ -98,7 +109,7 @@ final class StartCache {
                             ProcessHandle.current().pid(),
                             memoryBytes,
                             Runtime.getRuntime().maxMemory())
-                    && writeUnlessLocked(cache)) {
+                    && writeUnlessLocked(cache, mainClass, flag)) {
                 log.info("Wrote {}, with which later starts are faster", cache);
             }
         } catch (IOException | RuntimeException failed) {
@@ -116,12 +127,13 @@ final class StartCache {
      *
      * @param memoryBytes the lower of the container's limit and the machine's memory
      */
-    static boolean isWorthwhile(long pid, long memoryBytes, long heapBytes) {
+    public static boolean isWorthwhile(long pid, long memoryBytes, long heapBytes) {
         return pid != 1 && memoryBytes - heapBytes >= MIN_SPARE_BYTES;
     }
 
     /** Returns false if another member writes a cache, or has written this one. */
-    private static boolean writeUnlessLocked(Path cache) throws IOException, InterruptedException {
+    private static boolean writeUnlessLocked(Path cache, String mainClass, String flag)
+            throws IOException, InterruptedException {
         Path folder = Files.createDirectories(
                 cache.resolveSibling(""),
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
@@ -136,7 +148,7 @@ final class StartCache {
             Path recording = folder.resolve(prefix + "-recording.tmp");
             Path partial = folder.resolve(prefix + "-cache.tmp");
             try {
-                record(recording);
+                record(recording, mainClass, flag);
                 awaitSuccess(
                         start("-XX:AOTMode=create", "-XX:AOTConfiguration=" + recording, "-XX:AOTCache=" + partial));
                 try (var written = FileChannel.open(partial, READ)) {
@@ -151,9 +163,8 @@ final class StartCache {
         }
     }
 
-    private static void record(Path recording) throws IOException, InterruptedException {
-        Process member =
-                start("-XX:AOTMode=record", "-XX:AOTConfiguration=" + recording, Main.class.getName(), Main.THROWAWAY);
+    private static void record(Path recording, String mainClass, String flag) throws IOException, InterruptedException {
+        Process member = start("-XX:AOTMode=record", "-XX:AOTConfiguration=" + recording, mainClass, flag);
         try (var output = member.inputReader()) {
             String address = output.readLine();
             if (address == null) {

@@ -1,9 +1,9 @@
-package dev.quorate.ensemble;
+package dev.quorate.ensemble.server;
 
 import dev.quorate.ensemble.tree.model.UnknownFeatureLevelException;
 
 /** The exit codes of the server process. */
-enum ExitCode {
+public enum ExitCode {
     /** Shut down after SIGTERM. */
     CLEAN(0),
     /** The configuration or command line is invalid, or a port is in use. */
@@ -27,12 +27,12 @@ enum ExitCode {
         this.code = code;
     }
 
-    int code() {
+    public int code() {
         return code;
     }
 
     /** Returns the exit code for an exception that terminated a thread. */
-    static ExitCode forUncaught(Throwable failure) {
+    public static ExitCode forUncaught(Throwable failure) {
         return switch (failure) {
             case UnknownFeatureLevelException later -> BUILD_TOO_OLD;
             // ExitOnOutOfMemoryError does not cover direct memory.

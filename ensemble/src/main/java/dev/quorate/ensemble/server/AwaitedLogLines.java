@@ -1,4 +1,4 @@
-package dev.quorate.ensemble;
+package dev.quorate.ensemble.server;
 
 import dev.quorate.ensemble.config.Config;
 import dev.quorate.ensemble.settings.Settings;

@@ -1,4 +1,4 @@
-package dev.quorate.ensemble;
+package dev.quorate.ensemble.server.metrics;
 
 import dev.quorate.admin.Routes;
 import dev.quorate.ensemble.admin.AdminPages;
@@ -6,7 +6,7 @@ import dev.quorate.ensemble.net.http.HttpServer;
 import java.util.function.Consumer;
 
 /** The routes of {@code metricsProvider.httpPort}. That port serves the metrics and nothing else of the admin API. */
-record MetricsRoutes(AdminPages pages) implements HttpServer.Handler {
+public record MetricsRoutes(AdminPages pages) implements HttpServer.Handler {
     private static final HttpServer.Answer NOT_FOUND =
             HttpServer.Answer.line(404, "This port serves only GET /metrics");
 

@@ -1,4 +1,4 @@
-package dev.quorate.ensemble;
+package dev.quorate.ensemble.startcache;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 

@@ -1,4 +1,4 @@
-package dev.quorate.ensemble;
+package dev.quorate.ensemble.server;
 
 import dev.quorate.ensemble.config.Config;
 import dev.quorate.ensemble.config.ConfigException;
@@ -16,9 +16,9 @@ import java.util.function.BooleanSupplier;
  * Runs one member for an application's tests. Its only line on standard output is the address for clients. It keeps no
  * data, and does not outlive the process that started it.
  */
-final class Throwaway {
+public final class Throwaway {
     /** Set by bin/quorate-server, because the parent can exit before this JVM has started. */
-    static final String PARENT_PROPERTY = "quorate.parentPid";
+    public static final String PARENT_PROPERTY = "quorate.parentPid";
 
     private static final Duration SERVING_POLL = Duration.ofMillis(10);
     private static final Duration PARENT_POLL = Duration.ofMillis(200);
@@ -26,7 +26,8 @@ final class Throwaway {
     private Throwaway() {}
 
     /** Returns when the parent process has exited. */
-    static void run(Server.Fatal fatal) throws ConfigException, IOException, Server.BindFailedException {
+    public static void run(Server.Fatal fatal, Runnable onServing)
+            throws ConfigException, IOException, Server.BindFailedException {
         long parentPid = Long.getLong(PARENT_PROPERTY, parentPid());
         var temporaryDir = Path.of(System.getProperty("java.io.tmpdir")).toAbsolutePath();
         var config = Config.forThrowaway(temporaryDir, System.getenv(), System.getProperties());
@@ -35,7 +36,7 @@ final class Throwaway {
         var server = Server.start(config, unusedFsyncListener -> new ThrowawayDisk(temporaryDir), fatal);
         await(SERVING_POLL, () -> isServing(server) || parentPid() != parentPid);
         System.out.println(server.clientAddress(config));
-        StartCache.onStarted();
+        onServing.run();
         // An orphan gets a new parent at once, whereas the old one seems alive until it is reaped.
         await(PARENT_POLL, () -> parentPid() != parentPid);
     }

@@ -1,4 +1,4 @@
-package dev.quorate.ensemble;
+package dev.quorate.ensemble.server.metrics;
 
 import dev.quorate.admin.tls.Certificates;
 import dev.quorate.ensemble.admin.PrometheusWriter;
