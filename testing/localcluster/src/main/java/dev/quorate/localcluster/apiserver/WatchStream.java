@@ -71,12 +71,18 @@ final class WatchStream {
         long end = System.nanoTime()
                 + TimeUnit.MILLISECONDS.toNanos(
                         timeoutMs == 0 ? TimeUnit.SECONDS.toMillis(LONGEST_SECONDS) : timeoutMs);
+        long periodNs = TimeUnit.MILLISECONDS.toNanos(BOOKMARK_EVERY_MS);
+        long bookmarkDueNs = System.nanoTime() + periodNs;
         while (System.nanoTime() < end) {
-            var change = queue.poll(BOOKMARK_EVERY_MS, TimeUnit.MILLISECONDS);
+            // The queue has the changes of all kinds, and those of other kinds must not put the bookmark off.
+            var change = queue.poll(bookmarkDueNs - System.nanoTime(), TimeUnit.NANOSECONDS);
             if (change != null) {
                 sendChange(out, change);
-            } else if (bookmarks) {
-                bookmark(queue, out);
+            } else {
+                if (bookmarks) {
+                    bookmark(queue, out);
+                }
+                bookmarkDueNs = System.nanoTime() + periodNs;
             }
         }
     }
