@@ -1,6 +1,7 @@
 package dev.quorate.operator;
 
 import dev.quorate.admin.BuildInfo;
+import dev.quorate.operator.client.PingingHttpClientFactory;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import java.util.Objects;
@@ -27,7 +28,11 @@ public final class Main {
                     .ifPresent(lease -> config.setRequestTimeout(Math.clamp(
                             lease.times().callDeadline().toMillis(), config.getRequestTimeout(), Integer.MAX_VALUE)));
             var supervisor = new Supervisor(
-                    () -> new KubernetesClientBuilder().withConfig(config).build(), settings);
+                    () -> new KubernetesClientBuilder()
+                            .withConfig(config)
+                            .withHttpClientFactory(new PingingHttpClientFactory())
+                            .build(),
+                    settings);
             Runtime.getRuntime().addShutdownHook(new Thread(supervisor::close, "shutdown"));
             supervisor.run();
         } catch (IllegalArgumentException e) {

@@ -5,7 +5,10 @@ import dev.quorate.crds.EnsembleRollout;
 import dev.quorate.crds.EnsembleTenant;
 import dev.quorate.operator.access.AccessCheck;
 import dev.quorate.operator.access.AccessPolicy;
+import dev.quorate.operator.cache.CacheMonitor;
+import dev.quorate.operator.cache.Discrepancies;
 import dev.quorate.operator.client.ApiGuard;
+import dev.quorate.operator.reconcile.Caches;
 import dev.quorate.operator.reconcile.EnsembleReconciler;
 import dev.quorate.operator.reconcile.backup.BackupReconciler;
 import dev.quorate.operator.reconcile.backup.EnsembleJobsReconciler;
@@ -32,6 +35,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.event.Level;
 
@@ -56,6 +60,7 @@ public final class Operator implements AutoCloseable {
     private final CollectorRegistry registry;
     private final Optional<OperatorHttp> http;
     private final NamespaceAccessMonitor namespaceAccess;
+    private final CacheMonitor cacheMonitor;
     private final Optional<LeaderElection> election;
 
     private Operator(
@@ -63,7 +68,9 @@ public final class Operator implements AutoCloseable {
             CollectorRegistry registry,
             Optional<OperatorHttp> http,
             NamespaceAccessMonitor namespaceAccess,
+            CacheMonitor cacheMonitor,
             Optional<LeaderElection> election) {
+        this.cacheMonitor = cacheMonitor;
         this.registry = registry;
         this.framework = framework;
         this.election = election;
@@ -74,12 +81,14 @@ public final class Operator implements AutoCloseable {
     /**
      * Starts an operator, and returns once it is watching. The caller owns the client and closes it.
      *
-     * @param onRestartNeeded called if a watch has failed permanently, or the Lease is lost
+     * @param onRestartNeeded called if a watch has failed permanently, etcd was restored, or the Lease is lost
      * @throws io.javaoperatorsdk.operator.OperatorException if the API server is unreachable or denies access
      */
     public static Operator start(KubernetesClient connection, Settings settings, Consumer<Throwable> onRestartNeeded) {
         var election = settings.lease().map(lease -> new LeaderElection(connection, lease, onRestartNeeded));
-        KubernetesClient client = ApiGuard.guard(connection, election.map(LeaderElection::fence));
+        var discrepancies = new Discrepancies(() -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+        KubernetesClient client =
+                ApiGuard.guard(connection, election.map(LeaderElection::fence), discrepancies::onResponse);
         Set<String> readable = NamespaceAccessMonitor.readable(client, settings.namespaces());
         var namespaces = new WatchedNamespaces(settings.namespaces(), readable);
         var registry = new CollectorRegistry();
@@ -133,15 +142,18 @@ public final class Operator implements AutoCloseable {
                     new RolloutReconciler(client, fleet, registry, reconciler),
                     overrider -> configure(overrider, Set.of(ownNamespace))));
         }
+        var caches =
+                new CacheMonitor(framework, client, discrepancies, reconciler.metrics()::onStaleCache, onRestartNeeded);
         Optional<OperatorHttp> http = Optional.empty();
         try {
             http = settings.http()
                     .map(address -> OperatorHttp.start(address, () -> registry, () -> isWatching(framework)));
             framework.start();
             keepSchedulerThread(framework);
-            return new Operator(framework, registry, http, monitor.start(), election);
+            return new Operator(framework, registry, http, monitor.start(), caches.start(), election);
         } catch (RuntimeException e) {
             monitor.close();
+            caches.close();
             http.ifPresent(OperatorHttp::close);
             election.ifPresent(LeaderElection::beginShutdown);
             cleanUpFailedStart(framework, controllers);
@@ -228,11 +240,13 @@ public final class Operator implements AutoCloseable {
         } else {
             overrider.settingNamespaces(namespaces);
         }
-        return overrider.withRetry(new GenericRetry()
-                .withoutMaxAttempts()
-                .setInitialInterval(FIRST_RETRY_MS)
-                .setIntervalMultiplier(RETRY_FACTOR)
-                .setMaxInterval(MAX_RETRY_MS));
+        return overrider
+                .withInformerListLimit(Caches.PAGE_SIZE)
+                .withRetry(new GenericRetry()
+                        .withoutMaxAttempts()
+                        .setInitialInterval(FIRST_RETRY_MS)
+                        .setIntervalMultiplier(RETRY_FACTOR)
+                        .setMaxInterval(MAX_RETRY_MS));
     }
 
     /** Filters out updates of the status, which the operator itself writes. */
@@ -273,6 +287,7 @@ public final class Operator implements AutoCloseable {
     @Override
     public void close() {
         namespaceAccess.close();
+        cacheMonitor.close();
         http.ifPresent(OperatorHttp::close);
         election.ifPresent(LeaderElection::beginShutdown);
         stop(framework);

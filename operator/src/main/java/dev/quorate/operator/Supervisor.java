@@ -1,5 +1,6 @@
 package dev.quorate.operator;
 
+import dev.quorate.operator.client.ConnectionProbe;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.prometheus.client.CollectorRegistry;
@@ -17,13 +18,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps an {@link Operator} running in this process. One that loses its Lease or a watch is replaced by a new one, which
+ * Keeps an {@link Operator} running in this process. One that loses its Lease, a watch or its connection is replaced by a new one, which
  * stands by. A new JVM would add load to a cluster that is already slow, and the kubelet would delay it for minutes.
  * The health checks answer throughout.
  */
 final class Supervisor implements AutoCloseable {
     private static final Duration FIRST_DELAY = Duration.ofSeconds(1);
     private static final Duration MAX_DELAY = Duration.ofSeconds(16);
+
+    /** Together they replace a dead connection within 35 seconds. */
+    private static final Duration PROBE_PERIOD = Duration.ofSeconds(10);
+
+    private static final Duration PROBE_WAIT = Duration.ofSeconds(15);
 
     /** The answers of an API server to an operator that is installed wrongly. */
     private static final Set<Integer> REFUSALS = Set.of(
@@ -87,13 +93,34 @@ final class Supervisor implements AutoCloseable {
                 LOG.info(
                         "Watching Ensembles in {}",
                         settings.namespaces().isEmpty() ? "all namespaces" : settings.namespaces());
-                Throwable cause = started.failure().take();
+                Thread probe = Thread.ofVirtual().name("connection-probe").start(() -> probeConnection(started));
+                Throwable cause;
+                try {
+                    cause = started.failure().take();
+                } finally {
+                    probe.interrupt();
+                }
                 if (closed.getCount() > 0) {
                     LOG.warn("Standing by again: {}", cause.getMessage());
                 }
             }
             stop();
             delay = FIRST_DELAY;
+        }
+    }
+
+    /** A holder would lose its Lease on a dead connection, but nothing else would tell a standby. */
+    private void probeConnection(Term probed) {
+        var probe = new ConnectionProbe(clients, PROBE_WAIT);
+        try {
+            do {
+                Thread.sleep(PROBE_PERIOD);
+            } while (!probe.isDead(probed.client()));
+            probed.failure()
+                    .offer(new IllegalStateException(
+                            "The API server responds on a new connection, but not on the old one"));
+        } catch (InterruptedException termEnded) {
+            Thread.currentThread().interrupt();
         }
     }
 

@@ -28,6 +28,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -35,7 +36,7 @@ import java.util.stream.Stream;
 /**
  * An HTTP proxy between an operator and the API server that injects three kinds of fault. It can cut the operator off
  * after a number of calls; the last call reaches the server, but its response is lost. It can serve stale lists, which
- * leave the operator's caches behind. It can also fail each write or read once.
+ * leave the operator's caches behind. It can also fail each write or read once. While it runs, a test can delay calls and silence watches.
  */
 final class FaultInjectingProxy implements AutoCloseable {
     /** Which calls fail on their first attempt, and how. */
@@ -112,6 +113,9 @@ final class FaultInjectingProxy implements AutoCloseable {
         }
     }
 
+    /** Is part of the URI with which the operator reads etcd's revision. */
+    static final String REVISION_READ = "quorate-revision";
+
     private static final long LATE_BY_MS = 700;
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Pattern COLLECTION = Pattern.compile("/namespaces/[^/]+/([a-z]+)$");
@@ -147,6 +151,10 @@ final class FaultInjectingProxy implements AutoCloseable {
     private final AtomicInteger failures = new AtomicInteger();
     private final Map<String, Long> failed = new ConcurrentHashMap<>();
     private final AtomicLong slowestStatusRetryNs = new AtomicLong();
+    /** The plural of each watch whose events are passed on. */
+    private final Map<HttpExchange, String> liveWatches = new ConcurrentHashMap<>();
+
+    private volatile Function<HttpExchange, Duration> delay = call -> Duration.ZERO;
     private volatile boolean leaseCallsHang;
     private volatile boolean nodesForbidden;
     private volatile CountDownLatch pvcEvents = new CountDownLatch(0);
@@ -225,6 +233,20 @@ final class FaultInjectingProxy implements AutoCloseable {
         pvcEvents = until;
     }
 
+    /** From now on, each call waits before it reaches the server. */
+    void delayCalls(Function<HttpExchange, Duration> byCall) {
+        delay = byCall;
+    }
+
+    /** The open watches of a kind lose all further bytes, and neither end is told. New ones work. */
+    void silenceWatches(String plural) {
+        liveWatches.values().removeIf(plural::equals);
+    }
+
+    long liveWatches(String plural) {
+        return liveWatches.values().stream().filter(plural::equals).count();
+    }
+
     /** Makes every call fail once more. */
     void resetFailures() {
         failed.clear();
@@ -248,6 +270,7 @@ final class FaultInjectingProxy implements AutoCloseable {
                 exchange.sendResponseHeaders(200, -1); // Makes the client watch over plain HTTP.
                 return;
             }
+            Thread.sleep(delay.apply(exchange));
             if (leaseCallsHang && exchange.getRequestURI().getPath().contains("/leases")) {
                 new CountDownLatch(1).await(); // Closing the proxy interrupts this thread.
             }
@@ -278,12 +301,14 @@ final class FaultInjectingProxy implements AutoCloseable {
             }
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();
+        } finally {
+            liveWatches.remove(exchange);
         }
     }
 
     /**
      * A read that is repeated with no change in between is no new point for a cut-off. An operator repeats its reads
-     * while it waits, so a slow machine would otherwise add points without limit.
+     * while it waits, so a slow machine would otherwise add points without limit. So would its periodic reads of etcd's revision.
      */
     private boolean counts(HttpExchange exchange) {
         if (isChange(exchange)) {
@@ -291,6 +316,7 @@ final class FaultInjectingProxy implements AutoCloseable {
             return true;
         }
         return rules.countReads()
+                && !exchange.getRequestURI().toString().contains(REVISION_READ)
                 && (rules.calls() == Integer.MAX_VALUE
                         || readsSinceChange.add(exchange.getRequestURI().toString()));
     }
@@ -415,6 +441,7 @@ final class FaultInjectingProxy implements AutoCloseable {
     }
 
     private void stream(HttpExchange exchange, InputStream body) throws IOException, InterruptedException {
+        liveWatches.put(exchange, plural(exchange));
         exchange.sendResponseHeaders(200, 0);
         var out = exchange.getResponseBody();
         out.flush();
@@ -427,8 +454,10 @@ final class FaultInjectingProxy implements AutoCloseable {
             if (exchange.getRequestURI().getPath().endsWith("/persistentvolumeclaims")) {
                 pvcEvents.await();
             }
-            out.write(buffer, 0, read);
-            out.flush();
+            if (liveWatches.containsKey(exchange)) {
+                out.write(buffer, 0, read);
+                out.flush();
+            }
         }
     }
 

@@ -42,7 +42,8 @@ class LargeFleetTest {
     private static final int LOST_PODS = 5;
 
     /** @param cpuToSettle the operator's CPU time so far */
-    private record Cost(int ensembles, Duration cpuToSettle, Duration cpuWhileIdle, long liveHeapBytes) {}
+    private record Cost(
+            int ensembles, Duration cpuToSettle, Duration cpuWhileIdle, int readsWhileIdle, long liveHeapBytes) {}
 
     @Test
     void oneOperatorRunsALargeFleet(@TempDir Path folder) throws Exception {
@@ -95,6 +96,7 @@ class LargeFleetTest {
             return counted.getAndSet(now) == now;
         });
         Duration cpuToSettle = operator.cpuTime();
+        int readsToSettle = operator.reads().size();
 
         Thread.sleep(IDLE); // The period of the measurement.
 
@@ -102,7 +104,9 @@ class LargeFleetTest {
         assertThat(operator.writes().stream().skip(counted.get()))
                 .as("writes while idle")
                 .isEmpty();
-        return new Cost(to, cpuToSettle, operator.cpuTime().minus(cpuToSettle), operator.liveHeapBytes());
+        List<String> reads = operator.reads().stream().skip(readsToSettle).toList();
+        assertThat(reads).as("lists of a whole cache while idle").noneMatch(read -> read.contains("limit=200"));
+        return new Cost(to, cpuToSettle, operator.cpuTime().minus(cpuToSettle), reads.size(), operator.liveHeapBytes());
     }
 
     /** Loses Pods before and after one, two or all three members hang in a tenth of the ensembles. */

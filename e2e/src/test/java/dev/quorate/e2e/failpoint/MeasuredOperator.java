@@ -2,6 +2,7 @@ package dev.quorate.e2e.failpoint;
 
 import dev.quorate.operator.Operator;
 import dev.quorate.operator.Settings;
+import dev.quorate.operator.client.PingingHttpClientFactory;
 import dev.quorate.testkit.ChildProcess;
 import dev.quorate.testkit.Jvm;
 import dev.quorate.testkit.Tether;
@@ -17,11 +18,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** An operator in a JVM of its own, with the memory settings of the image and the chart. It logs each API write. */
+/** An operator in a JVM of its own, with the memory settings of the image and the chart. It logs each API call. */
 public final class MeasuredOperator implements AutoCloseable {
     static final long MEMORY_LIMIT_BYTES = 512L << 20;
 
     private static final String WRITE = "API write: ";
+    private static final String READ = "API read: ";
 
     private final ChildProcess process;
     private final Path log;
@@ -42,10 +44,13 @@ public final class MeasuredOperator implements AutoCloseable {
         config.setNamespace("default");
         var client = new KubernetesClientBuilder()
                 .withConfig(config)
+                .withHttpClientFactory(new PingingHttpClientFactory())
                 .withHttpClientBuilderConsumer(http -> http.addOrReplaceInterceptor("writes", new Interceptor() {
                     @Override
                     public void before(BasicBuilder builder, HttpRequest request, RequestTags tags) {
-                        if (!request.method().equals("GET")) {
+                        if (request.method().equals("GET")) {
+                            System.out.println(READ + request.uri());
+                        } else {
                             System.out.println(WRITE + request.method() + " "
                                     + request.uri().getPath());
                         }
@@ -62,8 +67,16 @@ public final class MeasuredOperator implements AutoCloseable {
     }
 
     List<String> writes() throws IOException {
+        return lines(WRITE);
+    }
+
+    List<String> reads() throws IOException {
+        return lines(READ);
+    }
+
+    private List<String> lines(String prefix) throws IOException {
         return Files.readAllLines(log).stream()
-                .filter(line -> line.startsWith(WRITE))
+                .filter(line -> line.startsWith(prefix))
                 .toList();
     }
 

@@ -14,6 +14,7 @@ import dev.quorate.e2e.StorageClasses;
 import dev.quorate.localcluster.apiserver.ApiServer;
 import dev.quorate.operator.Operator;
 import dev.quorate.operator.Settings;
+import dev.quorate.operator.client.PingingHttpClientFactory;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceDefinition;
 import io.fabric8.kubernetes.client.ConfigBuilder;
@@ -79,15 +80,19 @@ final class ModelCluster implements AutoCloseable {
 
     /** A client that does not retry. */
     static KubernetesClient connect(String url) {
+        return connect(url, Duration.ofMinutes(1));
+    }
+
+    static KubernetesClient connect(String url, Duration requestTimeout) {
         return new KubernetesClientBuilder()
                 .withKubernetesSerialization(SERIALIZATION)
-                .withHttpClientFactory(new ClosingHttpClientFactory())
+                .withHttpClientFactory(new PingingHttpClientFactory())
                 .withConfig(new ConfigBuilder()
                         .withAutoConfigure(false)
                         .withMasterUrl(url)
                         .withNamespace("default")
                         .withRequestRetryBackoffLimit(0)
-                        .withRequestTimeout(60_000)
+                        .withRequestTimeout((int) requestTimeout.toMillis())
                         .build())
                 .build();
     }

@@ -45,7 +45,7 @@ class StalledWatchTest {
                     () -> Conditions.get(ensemble.require().getStatus(), "Ready"),
                     seen -> seen.status() == Condition.Status.False);
             assertThat(ready.reason()).isEqualTo("ReconcileFailed");
-            assertThat(ready.message()).contains("labels of PVC data-zk-2", "restart the operator");
+            assertThat(ready.message()).contains("labels of PVC data-zk-2", "replaces the watch");
             resumed.countDown();
             patiently.until(() -> Conditions.isReady(ensemble.require().getStatus()));
             assertThat(cluster.pods())

@@ -84,12 +84,16 @@ public final class Actuator {
     /**
      * Executes the step.
      *
+     * @param viewCheck a {@link ViewCheck}, which runs before each step that disrupts a member or cannot be undone
      * @return whether anything changed
      * @throws StaleViewException if the step was planned from stale state and was skipped
      * @throws StepRefusedException if the step is not possible now
      * @throws KubernetesClientException if a call to the API server failed
      */
-    public boolean perform(Step step, ResourceNames names, Owner owner) {
+    public boolean perform(Step step, ResourceNames names, Owner owner, Runnable viewCheck) {
+        if (needsCurrentView(step)) {
+            viewCheck.run();
+        }
         return switch (step) {
             case Step.Bootstrap bootstrap -> bootstrap(bootstrap, names, owner);
             case Step.CreateCredentials credentials ->
@@ -111,7 +115,7 @@ public final class Actuator {
             case Step.SetPvcOwners own -> setOwners(own.pvcs(), names, owner);
             case Step.Adopt adopt -> new OwnerPatches(api).adopt(adopt, names, owner);
             case Step.UpdateMetadata update -> new MetadataPatches(client).update(update, names);
-            case Step.StopMembers stop -> members.stopAll(stop, names, owner);
+            case Step.StopMembers stop -> members.stopAll(stop, names);
             case Step.LabelPods label -> label(label, names);
             case Step.AddLearners add -> members.addLearners(add, names, owner);
             case Step.ChangeMembers change -> members.changeMembers(change, names);
@@ -120,14 +124,14 @@ public final class Actuator {
             case Step.HandOverLeader handOver -> members.handOver(handOver, names);
             case Step.MoveLeader move -> members.moveLeader(move, names);
             case Step.RebalanceClients rebalance -> members.rebalance(rebalance, names);
-            case Step.EvictMember evict -> members.evict(evict, names);
-            case Step.RestartBroken restart -> members.restart(restart, names);
-            case Step.RestartUnready restart -> members.restart(restart, names);
+            case Step.EvictMember evict -> members.evict(evict, names, viewCheck);
+            case Step.RestartBroken restart -> members.restart(restart, names, viewCheck);
+            case Step.RestartUnready restart -> members.restart(restart, names, viewCheck);
             case Step.StopReplaced stop -> members.stop(stop, names);
             case Step.DeleteRemovedPod deletion -> members.deleteRemovedPod(deletion, names);
             case Step.MarkPvcsRemoved markRemoved -> members.markPvcsRemoved(markRemoved, names);
             case Step.UnmarkPvcs unmark -> members.unmarkPvcs(unmark, names);
-            case Step.DeletePvc delete -> members.deletePvc(delete, names, owner);
+            case Step.DeletePvc delete -> members.deletePvc(delete, names);
             case Step.DeleteUnboundPvcs delete -> members.deleteUnboundPvcs(delete, names);
             case Step.ExpandPvc expand -> members.expandPvc(expand, names);
             case Step.RequestBackup request -> requestBackup(request);
@@ -135,6 +139,21 @@ public final class Actuator {
             case Step.Wait wait -> false;
             case Step.Done done -> false;
         };
+    }
+
+    /** A restart runs the check itself, after its dry runs. Deleting a Pod that does not run is part of a repair. */
+    private static boolean needsCurrentView(Step step) {
+        return step instanceof Step.ChangeMembers
+                || step instanceof Step.RecoverQuorum
+                || step instanceof Step.StopMembers
+                || step instanceof Step.StopReplaced
+                || step instanceof Step.DeleteRemovedPod
+                || step instanceof Step.MarkPvcsRemoved
+                || step instanceof Step.DeletePvc
+                || step instanceof Step.DeleteUnboundPvcs
+                || step instanceof Step.AddLearners
+                || step instanceof Step.ExpandPvc
+                || step instanceof Step.RaiseFeatureLevel;
     }
 
     /** Checks live state, because a stale cache could otherwise cause a second bootstrap of the same ensemble. */

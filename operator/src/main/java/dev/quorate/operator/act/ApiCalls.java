@@ -9,6 +9,7 @@ import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.desired.meta.ResourceNames;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.NamespacedKubernetesClient;
@@ -88,6 +89,19 @@ final class ApiCalls {
                 .getItems()
                 .stream()
                 .filter(pvc -> Labels.memberId(pvc, names::pvc).isPresent())
+                .toList();
+    }
+
+    /** Lists the live Pods of an ensemble's current and former members. */
+    List<Pod> livePods(ResourceNames names) {
+        return client
+                .pods()
+                .inNamespace(names.namespace())
+                .withLabel(Labels.ENSEMBLE, names.ensemble())
+                .list()
+                .getItems()
+                .stream()
+                .filter(pod -> Labels.memberId(pod, names::pod).isPresent())
                 .toList();
     }
 

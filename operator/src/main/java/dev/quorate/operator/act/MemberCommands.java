@@ -9,6 +9,7 @@ import dev.quorate.admin.RebalanceRequest;
 import dev.quorate.admin.RecoverRequest;
 import dev.quorate.admin.RequestRefusedException;
 import dev.quorate.admin.RuntimeSettings;
+import dev.quorate.operator.client.ReconcileThreads;
 import dev.quorate.operator.desired.meta.ResourceNames;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.Problem.Reason;

@@ -1,6 +1,5 @@
 package dev.quorate.operator.act;
 
-import dev.quorate.crds.EnsembleSpec;
 import dev.quorate.operator.desired.meta.ClusterIdentity;
 import dev.quorate.operator.desired.meta.CommonMetadata;
 import dev.quorate.operator.desired.meta.Labels;
@@ -183,7 +182,7 @@ final class MemberSteps {
     }
 
     /** Evicts a Pod, unless it is already terminating or was replaced by another Pod of the same name. */
-    boolean evict(Step.EvictMember step, ResourceNames names) {
+    boolean evict(Step.EvictMember step, ResourceNames names, Runnable viewCheck) {
         Pod current = requirePod(names, step.pod(), step.uid());
         try {
             validateReplacement(step.next(), current, names);
@@ -196,6 +195,7 @@ final class MemberSteps {
                     "The API server rejects the Pod that the spec defines, so " + step.pod() + " is not restarted: "
                             + e.getStatus().getMessage() + ". Correct the spec");
         }
+        viewCheck.run();
         evict(step.pod(), step.uid(), names);
         return true;
     }
@@ -212,9 +212,14 @@ final class MemberSteps {
                         .endPreconditions()
                         .build())
                 .build();
-        boolean evicted = api.noRetries(client ->
-                client.pods().inNamespace(names.namespace()).withName(pod).evict(eviction));
-        if (!evicted) {
+        // The client's typed call hides why the API server responded with 429.
+        String path = "/api/v1/namespaces/" + names.namespace() + "/pods/" + pod + "/eviction";
+        try {
+            api.noRetries(client -> client.raw(path, "POST", eviction));
+        } catch (KubernetesClientException e) {
+            if (e.getCode() != ApiFailures.TOO_MANY_REQUESTS || !message(e).contains("disruption budget")) {
+                throw e;
+            }
             throw new StepRefusedException(
                     Problem.Reason.EvictionRefused,
                     "The disruption budget does not allow the restart of " + pod
@@ -284,7 +289,9 @@ final class MemberSteps {
 
     private void validate(HasMetadata object, Pod current) {
         Optional<KubernetesClientException> objection = dryRun(object);
-        if (objection.filter(e -> !ApiCalls.isRefusal(e)).isPresent()) {
+        if (objection
+                .filter(e -> !ApiCalls.isRefusal(e) && !ApiFailures.isTimeout(e))
+                .isPresent()) {
             // Retry at once. Otherwise all dry runs and the restart would have to succeed in one later reconciliation.
             objection = dryRun(object);
         }
@@ -316,8 +323,9 @@ final class MemberSteps {
      * Deletes the Pod of a broken member. The member may be in sync although its Pod is not Ready, and then the quorum
      * may need it.
      */
-    boolean restart(Step.RestartBroken step, ResourceNames names) {
+    boolean restart(Step.RestartBroken step, ResourceNames names, Runnable viewCheck) {
         Pod pod = requireUnreadyPod(step.pod(), step.uid(), step.next(), names);
+        viewCheck.run();
         String ip = pod.getStatus().getPodIP();
         if (!step.newcomer() && ip != null && commands.isInSync(new Contact(step.id(), step.uid(), ip))) {
             throw new StaleViewException("Member " + step.id() + " is in sync now");
@@ -327,9 +335,10 @@ final class MemberSteps {
     }
 
     /** Deletion bypasses the disruption budget, so the other members must confirm that they are in sync. */
-    boolean restart(Step.RestartUnready step, ResourceNames names) {
+    boolean restart(Step.RestartUnready step, ResourceNames names, Runnable viewCheck) {
         Pod pod = requireUnreadyPod(step.pod(), step.uid(), step.next(), names);
         requirePods(names, step.others());
+        viewCheck.run();
         commands.checkInSync(step.others());
         delete(pod);
         return true;
@@ -357,12 +366,7 @@ final class MemberSteps {
         return true;
     }
 
-    /** A stale request must not stop an ensemble that was woken up in the meantime. */
-    boolean stopAll(Step.StopMembers step, ResourceNames names, Owner owner) {
-        EnsembleSpec spec = api.liveEnsemble(names, owner).getSpec();
-        if (spec == null || !Boolean.TRUE.equals(spec.hibernated())) {
-            throw new StaleViewException("The Ensemble no longer asks for hibernation");
-        }
+    boolean stopAll(Step.StopMembers step, ResourceNames names) {
         step.uidsByPod().forEach((pod, uid) -> delete(requirePod(names, pod, uid)));
         return true;
     }
@@ -408,8 +412,7 @@ final class MemberSteps {
         return true;
     }
 
-    boolean deletePvc(Step.DeletePvc step, ResourceNames names, Owner owner) {
-        api.liveEnsembleThatDeletesPvcs(names, owner);
+    boolean deletePvc(Step.DeletePvc step, ResourceNames names) {
         checkNotMembers(List.of(step.id()), step.leader());
         PersistentVolumeClaim pvc = api.client()
                 .persistentVolumeClaims()

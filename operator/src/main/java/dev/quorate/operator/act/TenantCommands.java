@@ -6,6 +6,7 @@ import dev.quorate.admin.SetTenantRequest;
 import dev.quorate.admin.TenantSpec;
 import dev.quorate.admin.TenantsResponse;
 import dev.quorate.operator.act.AdminClients.Endpoint;
+import dev.quorate.operator.client.ReconcileThreads;
 import dev.quorate.operator.desired.meta.ResourceNames;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.tenant.TenantListing;

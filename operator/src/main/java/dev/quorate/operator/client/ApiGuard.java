@@ -4,32 +4,47 @@ import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.RequestConfig;
 import io.fabric8.kubernetes.client.RequestConfigBuilder;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.fabric8.kubernetes.client.http.HttpClient;
 import io.fabric8.kubernetes.client.http.HttpRequest;
 import io.fabric8.kubernetes.client.http.HttpResponse;
+import io.fabric8.kubernetes.client.http.StandardHttpRequest;
 import io.fabric8.kubernetes.client.impl.BaseClient;
 import io.fabric8.kubernetes.client.impl.KubernetesClientImpl;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import java.io.ByteArrayInputStream;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.regex.Pattern;
 
 /**
  * Wraps a Kubernetes client so that each call has a deadline and, with leader election, writes are sent only while this
  * operator holds the Lease. The operator makes all its calls to the API server through such a client.
  */
 public final class ApiGuard implements GuardedHttpClient.Guard {
-    /** Exceeds all attempts of a call at the library's default timeout of 10 seconds. */
+    /** Exceeds all attempts at the library's default timeout of 10 seconds, and the 34 seconds that admission may take. */
     private static final Duration CALL_DEADLINE = Duration.ofSeconds(35);
 
     /** The library's default of 10 would go on long after the deadline. A failed reconciliation is retried anyway. */
     private static final int MAX_RETRIES = 2;
 
+    private static final Pattern NO_CREATION =
+            Pattern.compile("/namespaces/[^/]+/(events|[^/]+/[^/]+/(eviction|status))$");
+
     private final KubernetesSerialization serialization;
     private final Optional<LeaseFence> fence;
+    private final BiConsumer<HttpRequest, HttpResponse<?>> observer;
     private final Duration callDeadline;
+    private final WatchStreams watchStreams = new WatchStreams(WatchStreams.MAX_SILENCE);
 
-    private ApiGuard(KubernetesSerialization serialization, Optional<LeaseFence> fence, Duration callDeadline) {
+    private ApiGuard(
+            KubernetesSerialization serialization,
+            Optional<LeaseFence> fence,
+            BiConsumer<HttpRequest, HttpResponse<?>> observer,
+            Duration callDeadline) {
+        this.observer = observer;
         this.serialization = serialization;
         this.fence = fence;
         this.callDeadline = callDeadline;
@@ -41,10 +56,20 @@ public final class ApiGuard implements GuardedHttpClient.Guard {
      * @param fence learns of each renewal of the Lease and must allow each change; empty without leader election
      */
     public static KubernetesClient guard(KubernetesClient client, Optional<LeaseFence> fence) {
-        return guard(client, fence, CALL_DEADLINE);
+        return guard(client, fence, (request, response) -> {});
     }
 
-    static KubernetesClient guard(KubernetesClient client, Optional<LeaseFence> fence, Duration callDeadline) {
+    /** Like {@link #guard(KubernetesClient, Optional)}, and shows each response to the observer. */
+    public static KubernetesClient guard(
+            KubernetesClient client, Optional<LeaseFence> fence, BiConsumer<HttpRequest, HttpResponse<?>> observer) {
+        return guard(client, fence, observer, CALL_DEADLINE);
+    }
+
+    static KubernetesClient guard(
+            KubernetesClient client,
+            Optional<LeaseFence> fence,
+            BiConsumer<HttpRequest, HttpResponse<?>> observer,
+            Duration callDeadline) {
         RequestConfig requests = client.getConfiguration().getRequestConfig();
         HttpClient.DerivedClientBuilder http = client.getHttpClient()
                 .newBuilder()
@@ -57,7 +82,7 @@ public final class ApiGuard implements GuardedHttpClient.Guard {
         BaseClient base = client.adapt(BaseClient.class);
         var guarded = new KubernetesClientImpl(
                 new GuardedHttpClient(
-                        http.build(), new ApiGuard(client.getKubernetesSerialization(), fence, callDeadline)),
+                        http.build(), new ApiGuard(client.getKubernetesSerialization(), fence, observer, callDeadline)),
                 client.getConfiguration(),
                 base::getExecutor,
                 client.getKubernetesSerialization());
@@ -71,10 +96,33 @@ public final class ApiGuard implements GuardedHttpClient.Guard {
      * @throws io.fabric8.kubernetes.client.KubernetesClientException if the operator does not hold the Lease
      */
     public static void requireLease(KubernetesClient client, String change) {
-        if (client.getHttpClient() instanceof GuardedHttpClient http
-                && !http.guard().mayAct()) {
+        if (!mayAct(client)) {
             throw new LeaseNotHeldException(change);
         }
+    }
+
+    /** Returns whether the operator of this client holds the Lease, or runs without one. */
+    public static boolean mayAct(KubernetesClient client) {
+        return !(client.getHttpClient() instanceof GuardedHttpClient http)
+                || http.guard().mayAct();
+    }
+
+    /**
+     * Other changes keep the library's short timeout, so that none is applied long after its preconditions were checked.
+     * An Event is not worth the wait.
+     */
+    @Override
+    public boolean isCreation(HttpRequest request) {
+        boolean applies = Objects.toString(((StandardHttpRequest) request).getContentType(), "")
+                .startsWith(PatchType.SERVER_SIDE_APPLY.getContentType());
+        return (request.method().equals("POST") || applies)
+                && !LeaseInterceptor.isLease(request)
+                && !NO_CREATION.matcher(request.uri().getPath()).find();
+    }
+
+    @Override
+    public WatchStreams watchStreams() {
+        return watchStreams;
     }
 
     @Override
@@ -87,6 +135,7 @@ public final class ApiGuard implements GuardedHttpClient.Guard {
     /** The election writes the Lease only to acquire or renew it, and the framework reports neither renew time. */
     @Override
     public void onResponse(HttpRequest request, HttpResponse<?> response) {
+        observer.accept(request, response);
         if (fence.isPresent()
                 && LeaseInterceptor.isLease(request)
                 && !request.method().equals("GET")

@@ -1,11 +1,14 @@
 package dev.quorate.operator.client;
 
 import io.fabric8.kubernetes.client.http.AsyncBody;
+import io.fabric8.kubernetes.client.http.BasicBuilder;
 import io.fabric8.kubernetes.client.http.HttpClient;
 import io.fabric8.kubernetes.client.http.HttpRequest;
 import io.fabric8.kubernetes.client.http.HttpResponse;
 import io.fabric8.kubernetes.client.http.Interceptor;
+import io.fabric8.kubernetes.client.http.StandardHttpRequest;
 import io.fabric8.kubernetes.client.http.WebSocket;
+import java.io.UncheckedIOException;
 import java.net.http.HttpTimeoutException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -16,12 +19,17 @@ import java.util.concurrent.TimeoutException;
 
 /**
  * Wraps the fabric8 HTTP client to give each call a deadline that includes its retries and the body of its response.
- * The timeout of fabric8 itself ends when the response headers arrive. Watches are streams, and have only that timeout.
+ * The timeout of fabric8 itself ends when the response headers arrive. Watches are streams, and have no deadline.
  */
 record GuardedHttpClient(HttpClient delegate, Guard guard) implements HttpClient {
     /** The policy for the calls of one operator. */
     interface Guard {
         Duration deadline(HttpRequest request);
+
+        /** Returns whether the request may create an object, and so waits for admission. */
+        boolean isCreation(HttpRequest request);
+
+        WatchStreams watchStreams();
 
         /** Runs before the caller sees the response. */
         void onResponse(HttpRequest request, HttpResponse<?> response);
@@ -33,7 +41,8 @@ record GuardedHttpClient(HttpClient delegate, Guard guard) implements HttpClient
     @Override
     public <T> CompletableFuture<HttpResponse<T>> sendAsync(HttpRequest request, Class<T> type) {
         Duration deadline = guard.deadline(request);
-        return delegate.sendAsync(request, type)
+        boolean isCreation = guard.isCreation(request);
+        var result = (isCreation ? sendCreation(request, type, deadline) : delegate.sendAsync(request, type))
                 .orTimeout(deadline.toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                         failure instanceof TimeoutException ? timeout(request, deadline) : failure))
@@ -41,6 +50,31 @@ record GuardedHttpClient(HttpClient delegate, Guard guard) implements HttpClient
                     guard.onResponse(request, response);
                     return response;
                 });
+        if (isCreation) {
+            ReconcileThreads.onCreationSent(result);
+        }
+        return result;
+    }
+
+    /** Lets a single attempt take the whole time. None begins later, when the caller has given up. */
+    private <T> CompletableFuture<HttpResponse<T>> sendCreation(HttpRequest request, Class<T> type, Duration deadline) {
+        long endNs = System.nanoTime() + deadline.toNanos();
+        var untilDeadline = new Interceptor() {
+            @Override
+            public void before(BasicBuilder builder, HttpRequest attempt, RequestTags tags) {
+                if (System.nanoTime() - endNs >= 0) {
+                    throw new UncheckedIOException(timeout(request, deadline));
+                }
+            }
+        };
+        HttpRequest patient = ((StandardHttpRequest) request)
+                .newBuilder()
+                .timeout(deadline.toMillis(), TimeUnit.MILLISECONDS)
+                .build();
+        return delegate.newBuilder()
+                .addOrReplaceInterceptor("deadline", untilDeadline)
+                .build()
+                .sendAsync(patient, type);
     }
 
     private static HttpTimeoutException timeout(HttpRequest request, Duration deadline) {
@@ -51,7 +85,7 @@ record GuardedHttpClient(HttpClient delegate, Guard guard) implements HttpClient
     @Override
     public CompletableFuture<HttpResponse<AsyncBody>> consumeBytes(
             HttpRequest request, AsyncBody.Consumer<List<ByteBuffer>> consumer) {
-        return delegate.consumeBytes(request, consumer);
+        return guard.watchStreams().open(delegate, request, consumer);
     }
 
     @Override

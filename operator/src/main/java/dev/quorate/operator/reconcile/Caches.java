@@ -27,7 +27,7 @@ import java.util.TreeMap;
  * ensemble label. Any change triggers a reconciliation of that ensemble. A lookup that misses the cache goes to the API
  * server, because the object may be new or lack the label.
  */
-final class Caches {
+public final class Caches {
     private static final List<Class<? extends HasMetadata>> KINDS = List.of(
             Pod.class,
             PersistentVolumeClaim.class,
@@ -36,8 +36,8 @@ final class Caches {
             ServiceAccount.class,
             PodDisruptionBudget.class);
 
-    /** Bounds the memory that a list needs beyond the cache. */
-    private static final long PAGE_SIZE = 200;
+    /** Bounds the memory that a list needs beyond its cache. An informer without pages would accept a stale first list. */
+    public static final long PAGE_SIZE = 200;
 
     private final KubernetesClient client;
     private final ExitedPods exits;

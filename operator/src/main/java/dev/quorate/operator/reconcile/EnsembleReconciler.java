@@ -10,9 +10,11 @@ import dev.quorate.operator.act.AdminClients;
 import dev.quorate.operator.act.IdentifyingLabels;
 import dev.quorate.operator.act.PlanHintWriter;
 import dev.quorate.operator.act.PodReadiness;
-import dev.quorate.operator.act.ReconcileThreads;
 import dev.quorate.operator.act.RemovedPvcLabels;
 import dev.quorate.operator.act.RoleLabels;
+import dev.quorate.operator.act.ViewCheck;
+import dev.quorate.operator.client.ApiGuard;
+import dev.quorate.operator.client.ReconcileThreads;
 import dev.quorate.operator.desired.meta.ResourceNames;
 import dev.quorate.operator.plan.pods.RoleLabelPlanner;
 import dev.quorate.operator.plan.pods.UnreachableMembers;
@@ -48,6 +50,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -133,6 +136,7 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
         this.readiness = new PodReadiness(client, admin);
         this.events = new Events(client);
         this.metrics = new OperatorMetrics(registry);
+        metrics.reportActive(() -> ApiGuard.mayAct(client));
         this.steps = new StepRunner(new Actuator(client, admin), metrics);
         registry.register(new EnsembleMetrics(states::metrics, EnsembleReconciler::monotonicMs));
         this.faults = new FaultIsolation<>(
@@ -209,22 +213,26 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
         var rollout = new RolloutFollower(fleet, ensemble);
         ObservedState observed = observe(ensemble, state, rollout);
         state.admin().update(observed);
-        if (awaitsLabels(observed, state)
-                || recordExits(observed)
-                || (!polled && !observed.pods().isEmpty())) {
+        var check = new ViewCheck(client, ensemble, observed, rollout::isCurrent);
+        boolean awaitsLabels = awaitsLabels(observed, state);
+        Optional<Outcome> recorded = awaitsLabels ? Optional.empty() : recordExits(observed, check);
+        if (awaitsLabels || recorded.isPresent() || (!polled && !observed.pods().isEmpty())) {
             poller.setPods(id, observed.pods().values());
             forgetIfDeleted(ensemble, state, context);
-            return NextRound.CACHE_DELAY;
+            return recorded.map(state.backoff()::next)
+                    .map(NextRound::afterCaches)
+                    .orElse(NextRound.CACHE_DELAY);
         }
 
         boolean labeled = writeBesidePlanner(ensemble, observed);
-        Outcome outcome = steps.runNext(observed);
+        Outcome outcome = steps.runNext(observed, check);
+        Duration delay = state.backoff().next(outcome);
         Step step = outcome.decision().step();
         state.invalidateAfter(step);
         if (step instanceof Step.Adopt && outcome.problem().isEmpty()) {
             // A status would report an outage, because orphaned members do not count yet.
             forgetIfDeleted(ensemble, state, context);
-            return NextRound.CACHE_DELAY;
+            return NextRound.afterCaches(delay);
         }
 
         poller.track(id, observed.pods().values(), isSettled(step));
@@ -234,7 +242,7 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
         if (outcome.failure() != null) {
             throw new ReportedFailureException(outcome.failure());
         }
-        var next = NextRound.of(outcome.next(), labeled, rollout.isWatched(), hasAgingReport(observed), written);
+        var next = NextRound.of(delay, labeled, rollout.isWatched(), hasAgingReport(observed), written);
         if (next.pollAfter() != null) {
             poller.pollAfter(id, next.pollAfter());
         }
@@ -248,17 +256,16 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
             throw new UnreadableObjectException("Its watch has not shown the labels of " + String.join(", ", outdated)
                     + " for " + LABEL_WAIT_LIMIT_MS / 1000
                     + " s. If another controller removes them, stop that controller."
-                    + " Otherwise restart the operator");
+                    + " Otherwise the operator replaces the watch within a minute");
         }
         return !outdated.isEmpty();
     }
 
-    /** Returns whether the observed state is outdated now. A plan from it would report that the old process may run. */
-    private boolean recordExits(ObservedState observed) {
+    /** Returns an outcome if the observed state is outdated now. A plan from it would report that the old process may run. */
+    private Optional<Outcome> recordExits(ObservedState observed, ViewCheck check) {
         return exits.clearNodes(observed)
-                .map(step -> steps.perform(observed, new Decision(RuleName.NOTE_NODES, step)))
-                .filter(outcome -> outcome.problem().isEmpty())
-                .isPresent();
+                .map(step -> steps.perform(observed, new Decision(RuleName.NOTE_NODES, step), check))
+                .filter(outcome -> outcome.problem().isEmpty());
     }
 
     private EnsembleObserver observer() {

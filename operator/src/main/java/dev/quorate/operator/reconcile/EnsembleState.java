@@ -13,6 +13,7 @@ public record EnsembleState(
         String uid,
         ResourceNames names,
         MemberStateTimers timers,
+        StepBackoff backoff,
         SecretCache secrets,
         OptionalObjectReader optionalObjects,
         EnsembleMetrics.Series metrics,

@@ -45,6 +45,7 @@ public final class EnsembleStates {
                 uid,
                 names,
                 new MemberStateTimers(),
+                new StepBackoff(),
                 new SecretCache(this::readSecret, clockMs),
                 new OptionalObjectReader(client),
                 new EnsembleMetrics.Series(),

@@ -44,6 +44,11 @@ record NextRound(Duration delay, @Nullable Duration pollAfter) {
         return new NextRound(written ? delay : min(delay, CACHE_DELAY), pollAfter);
     }
 
+    /** Returns the delay, or the time that the caches need if that is longer. */
+    static Duration afterCaches(Duration delay) {
+        return delay.compareTo(CACHE_DELAY) > 0 ? delay : CACHE_DELAY;
+    }
+
     private static Duration min(Duration one, Duration other) {
         return one.compareTo(other) < 0 ? one : other;
     }

@@ -3,14 +3,18 @@ package dev.quorate.operator.reconcile;
 import dev.quorate.operator.plan.step.RuleName;
 import io.prometheus.client.CollectorRegistry;
 import io.prometheus.client.Counter;
+import io.prometheus.client.Gauge;
 import io.prometheus.client.Histogram;
+import java.util.function.BooleanSupplier;
 
 /** The Prometheus metrics of the operator's own work. */
-final class OperatorMetrics {
+public final class OperatorMetrics {
     private final Histogram reconciliations;
     private final Counter errors;
     private final Counter steps;
     private final Counter failures;
+    private final Counter staleCaches;
+    private final Gauge active;
 
     OperatorMetrics(CollectorRegistry registry) {
         reconciliations = Histogram.build(
@@ -29,6 +33,28 @@ final class OperatorMetrics {
                         "Number of steps that the API server refused, by planner rule.")
                 .labelNames("rule")
                 .register(registry);
+        staleCaches = Counter.build(
+                        "quorate_operator_stale_caches_total",
+                        "Number of caches that were listed again because they had missed a change, by kind.")
+                .labelNames("kind")
+                .register(registry);
+        active = Gauge.build(
+                        "quorate_operator_active",
+                        "1 if this replica holds the Lease or runs without one, and 0 if it is a standby.")
+                .register(registry);
+    }
+
+    void reportActive(BooleanSupplier isActive) {
+        active.setChild(new Gauge.Child() {
+            @Override
+            public double get() {
+                return isActive.getAsBoolean() ? 1 : 0;
+            }
+        });
+    }
+
+    public void onStaleCache(String kind) {
+        staleCaches.labels(kind).inc();
     }
 
     Histogram.Timer startReconciliation() {

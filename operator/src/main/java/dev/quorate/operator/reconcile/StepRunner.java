@@ -1,6 +1,7 @@
 package dev.quorate.operator.reconcile;
 
 import dev.quorate.operator.act.Actuator;
+import dev.quorate.operator.act.ApiFailures;
 import dev.quorate.operator.act.StaleViewException;
 import dev.quorate.operator.act.StepRefusedException;
 import dev.quorate.operator.plan.Planner;
@@ -70,16 +71,13 @@ final class StepRunner {
         }
 
         static Outcome failed(Decision decision, KubernetesClientException e) {
-            String why = e.getStatus() == null || e.getStatus().getMessage() == null
-                    ? e.getMessage()
-                    : e.getStatus().getMessage();
-            return new Outcome(
-                    decision,
-                    RESYNC,
-                    Optional.of(new Problem(
-                            Problem.Reason.StepFailed,
-                            "The API server refused a step (" + decision.step().summary() + "): " + why)),
-                    e);
+            String message =
+                    ApiFailures.describe(e, "a step (" + decision.step().summary() + ")");
+            return new Outcome(decision, RESYNC, Optional.of(new Problem(Problem.Reason.StepFailed, message)), e);
+        }
+
+        boolean isIdle() {
+            return decision.step() instanceof Step.Wait || decision.step() instanceof Step.Done;
         }
 
         /** Returns the decision to report. A step that is blocked until a user acts is reported as waiting. */
@@ -110,23 +108,42 @@ final class StepRunner {
             if (refused.isHeld()) {
                 return new Outcome(decision, next, problem.or(refused::problem), failure);
             }
-            boolean idle = decision.step() instanceof Step.Wait || decision.step() instanceof Step.Done;
-            return idle || isRefusal() ? refused : new Outcome(decision, next, refused.problem(), failure);
+            return isIdle() || isRefusal() ? refused : new Outcome(decision, next, refused.problem(), failure);
         }
     }
 
-    Outcome runNext(ObservedState observed) {
-        Outcome last = perform(observed, Planner.plan(observed));
+    /** @param viewCheck see {@link Actuator#perform} */
+    Outcome runNext(ObservedState observed, Runnable viewCheck) {
+        Outcome last = perform(observed, Planner.plan(observed), viewCheck);
+        if (last.decision().step() instanceof Step.DeleteUnboundPvcs deletion
+                && !last.isRefusal()
+                && !last.next().equals(NEXT_STEP)) {
+            startOthers(observed, last.decision().rule(), deletion, viewCheck);
+        }
         Outcome first = last;
         var refused = EnumSet.noneOf(RuleName.class);
         while (last.isRefusal() && refused.add(last.decision().rule())) {
             first = first.isHeld() ? last : first; // Report an overridden field only if nothing worse happened.
-            last = perform(observed, Planner.plan(observed, refused));
+            last = perform(observed, Planner.plan(observed, refused), viewCheck);
         }
         return refused.isEmpty() ? last : last.afterRefusal(first);
     }
 
-    Outcome perform(ObservedState observed, Decision decision) {
+    /** This deletion is the only checked step that precedes the start of lost Pods, which must not wait for the check. */
+    private void startOthers(
+            ObservedState observed, RuleName skipped, Step.DeleteUnboundPvcs deletion, Runnable viewCheck) {
+        Decision next = Planner.plan(observed, EnumSet.of(skipped));
+        if (next.step() instanceof Step.StartMembers start) {
+            var others = start.starts().stream()
+                    .filter(each -> !deletion.uidsByPvc().containsKey(each.pvc()))
+                    .toList();
+            if (!others.isEmpty()) {
+                perform(observed, new Decision(next.rule(), new Step.StartMembers(others)), viewCheck);
+            }
+        }
+    }
+
+    Outcome perform(ObservedState observed, Decision decision, Runnable viewCheck) {
         Step step = decision.step();
         if (step instanceof Step.Wait wait) {
             boolean soon = resolvesItself(wait.until())
@@ -140,7 +157,7 @@ final class StepRunner {
         }
         String ensemble = observed.names().namespace() + "/" + observed.names().ensemble();
         try {
-            boolean changed = actuator.perform(step, observed.names(), observed.owner());
+            boolean changed = actuator.perform(step, observed.names(), observed.owner(), viewCheck);
             // Logged afterward, because a step that stale caches repeat is skipped and should not appear twice.
             LOG.atLevel(changed ? Level.INFO : Level.DEBUG)
                     .log(

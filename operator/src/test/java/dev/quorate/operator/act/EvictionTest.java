@@ -62,10 +62,22 @@ class EvictionTest {
 
     @Test
     void refusedEvictionIsNotRetried() throws IOException {
-        assertThat(perform(EVICT, NAME_IS_TAKEN, Reply.refusal(429)))
+        assertThat(perform(
+                        EVICT,
+                        NAME_IS_TAKEN,
+                        Reply.refusal(429, "Cannot evict pod as it would violate the pod's disruption budget.")))
                 .isInstanceOfSatisfying(
                         StepRefusedException.class,
                         e -> assertThat(e.problem().reason()).isEqualTo(Problem.Reason.EvictionRefused));
+        assertThat(removals).hasValue(1);
+    }
+
+    @Test
+    void overloadIsNotBlamedOnTheDisruptionBudget() throws IOException {
+        assertThat(perform(EVICT, NAME_IS_TAKEN, Reply.refusal(429, "Too many requests, please try again later.")))
+                .isInstanceOfSatisfying(
+                        KubernetesClientException.class,
+                        e -> assertThat(ApiFailures.describe(e, "a step")).contains("overloaded"));
         assertThat(removals).hasValue(1);
     }
 

@@ -90,17 +90,6 @@ class StaleViewTest {
     }
 
     @Test
-    void pvcIsNotDeletedUnlessThePolicyIsStillDelete() throws IOException {
-        try (var api = new StubApiServer(
-                request -> Reply.ok(respond(request.getRequestURI().getPath())))) {
-            var step = new Step.DeletePvc("data-zk-1", "c", 1, new Step.Contact(2, "p", "127.0.0.1"));
-            assertThatThrownBy(() -> api.perform(step))
-                    .isInstanceOf(StaleViewException.class)
-                    .hasMessageContaining("claimPolicy");
-        }
-    }
-
-    @Test
     void budgetThatWasRaisedIsNotLowered() throws IOException {
         assertSkipped(new Step.ApplyObjects(List.of(new PodDisruptionBudgetBuilder()
                 .withNewMetadata()

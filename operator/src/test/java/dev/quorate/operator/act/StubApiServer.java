@@ -67,7 +67,12 @@ public final class StubApiServer implements AutoCloseable {
     }
 
     void perform(Step step) {
-        new Actuator(client, new AdminClients()).perform(step, new ResourceNames("ns", "zk"), new Owner("zk", "cr"));
+        perform(step, () -> {});
+    }
+
+    void perform(Step step, Runnable viewCheck) {
+        new Actuator(client, new AdminClients())
+                .perform(step, new ResourceNames("ns", "zk"), new Owner("zk", "cr"), viewCheck);
     }
 
     @Override

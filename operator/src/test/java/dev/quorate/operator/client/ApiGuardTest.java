@@ -5,11 +5,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import dev.quorate.operator.act.ApiFailures;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.RequestConfigBuilder;
+import io.fabric8.kubernetes.client.http.BasicBuilder;
+import io.fabric8.kubernetes.client.http.HttpRequest;
+import io.fabric8.kubernetes.client.http.Interceptor;
+import io.fabric8.kubernetes.client.http.StandardHttpRequest;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -33,6 +40,7 @@ import org.junit.jupiter.api.Timeout;
 class ApiGuardTest {
     private final LeaseFence fence = new LeaseFence(LeaseTimes.DEFAULT, InstantSource.fixed(Instant.EPOCH), () -> 0);
     private final List<String> received = new CopyOnWriteArrayList<>();
+    private final List<Long> timeoutsSeconds = new CopyOnWriteArrayList<>();
     private HttpServer server;
     private KubernetesClient connection;
 
@@ -42,6 +50,13 @@ class ApiGuardTest {
         server.createContext("/", this::respond);
         server.start();
         connection = new KubernetesClientBuilder()
+                .withHttpClientBuilderConsumer(http -> http.addOrReplaceInterceptor("timeouts", new Interceptor() {
+                    @Override
+                    public void before(BasicBuilder builder, HttpRequest request, RequestTags tags) {
+                        timeoutsSeconds.add(
+                                ((StandardHttpRequest) request).getTimeout().toSeconds());
+                    }
+                }))
                 .withConfig(new ConfigBuilder()
                         .withAutoConfigure(false)
                         .withMasterUrl("http://127.0.0.1:" + server.getAddress().getPort())
@@ -74,10 +89,38 @@ class ApiGuardTest {
 
     @Test
     void callWhoseResponseStopsHalfwayEnds() {
-        var client = ApiGuard.guard(connection, Optional.empty(), Duration.ofMillis(200));
+        var client = ApiGuard.guard(connection, Optional.empty(), (request, response) -> {}, Duration.ofMillis(200));
         assertThatThrownBy(() -> client.pods().withName("stalling").get())
                 .isInstanceOf(KubernetesClientException.class)
                 .hasStackTraceContaining("pods/stalling within 200 ms");
+    }
+
+    @Test
+    void timeoutIsReportedAsOne() {
+        var client = ApiGuard.guard(connection, Optional.empty(), (request, response) -> {}, Duration.ofMillis(200));
+        assertThatThrownBy(() -> client.pods().withName("stalling").get())
+                .isInstanceOfSatisfying(
+                        KubernetesClientException.class,
+                        e -> assertThat(ApiFailures.describe(e, "a step")).contains("timed out", "within 200 ms"));
+    }
+
+    @Test
+    void onlyCreationsWaitAsLongAsAdmissionMayTake() {
+        var client = ApiGuard.guard(connection, Optional.empty());
+        Pod pod = new PodBuilder()
+                .withNewMetadata()
+                .withName("zk-1")
+                .endMetadata()
+                .build();
+        client.resource(pod).create();
+        client.resource(pod).dryRun().create();
+        client.resource(pod).serverSideApply();
+        assertThat(timeoutsSeconds).containsExactly(35L, 35L, 35L);
+        timeoutsSeconds.clear();
+        client.resource(pod).delete();
+        client.raw("/api/v1/namespaces/default/pods/zk-1/eviction", "POST", "{}");
+        client.raw("/apis/coordination.k8s.io/v1/namespaces/default/leases", "POST", "{}");
+        assertThat(timeoutsSeconds).containsExactly(10L, 10L, 10L);
     }
 
     @Test
@@ -112,7 +155,7 @@ class ApiGuardTest {
     @Test
     void changeIsNotRetriedAfterTheLeaseIsLost() {
         fence.onRenewed(Instant.EPOCH);
-        var client = ApiGuard.guard(connection, Optional.of(fence), Duration.ofSeconds(1));
+        var client = ApiGuard.guard(connection, Optional.of(fence), (request, response) -> {}, Duration.ofSeconds(1));
         assertThatThrownBy(() -> client.pods().withName("losing").delete())
                 .isInstanceOf(KubernetesClientException.class);
         assertThat(received).hasSizeLessThan(2);

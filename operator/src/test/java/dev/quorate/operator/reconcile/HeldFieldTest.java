@@ -106,7 +106,7 @@ class HeldFieldTest {
         try (var client = new KubernetesClientBuilder().withConfig(config).build()) {
             return new StepRunner(
                             new Actuator(client, new AdminClients()), new OperatorMetrics(new CollectorRegistry()))
-                    .runNext(observed(budget));
+                    .runNext(observed(budget), () -> {});
         } finally {
             api.stop(0);
         }

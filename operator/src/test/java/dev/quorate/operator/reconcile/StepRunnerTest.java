@@ -69,7 +69,7 @@ class StepRunnerTest {
         try (var client = new KubernetesClientBuilder().withConfig(config).build()) {
             return new StepRunner(
                             new Actuator(client, new AdminClients()), new OperatorMetrics(new CollectorRegistry()))
-                    .runNext(observed());
+                    .runNext(observed(), () -> {});
         } finally {
             api.stop(0);
         }

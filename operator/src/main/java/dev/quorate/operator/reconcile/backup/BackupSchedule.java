@@ -92,10 +92,15 @@ record BackupSchedule(KubernetesClient client, Ensemble ensemble, Owner owner, B
                         cronJobs.stream().filter(this::isOurs), cachedJobs.stream())
                 .filter(object -> object.getMetadata().getOwnerReferences().isEmpty() && !object.isMarkedForDeletion())
                 .toList();
-        restored.forEach(object -> client.resource(object)
-                .lockResourceVersion(object.getMetadata().getResourceVersion())
-                .delete());
+        restored.forEach(this::delete);
         return !restored.isEmpty();
+    }
+
+    /** The resource version is a precondition, because the cached object may have been changed or replaced. */
+    private void delete(HasMetadata cached) {
+        client.resource(cached)
+                .lockResourceVersion(cached.getMetadata().getResourceVersion())
+                .delete();
     }
 
     /** Returns false if another owner's CronJob has the name. */
@@ -125,9 +130,7 @@ record BackupSchedule(KubernetesClient client, Ensemble ensemble, Owner owner, B
     }
 
     private void deleteCronJob(Collection<CronJob> cached) {
-        cached.stream()
-                .filter(this::isOurs)
-                .forEach(cronJob -> client.resource(cronJob).delete());
+        cached.stream().filter(this::isOurs).forEach(this::delete);
     }
 
     /** An orphaned CronJob of an earlier Ensemble counts too. Applying it adopts it. */
@@ -149,7 +152,7 @@ record BackupSchedule(KubernetesClient client, Ensemble ensemble, Owner owner, B
         of(ensemble)
                 .ifPresent(backup -> expired(backups, backup.keep()).stream()
                         .filter(old -> !runs.contains(old.getMetadata().getName()))
-                        .forEach(old -> client.resource(old).delete()));
+                        .forEach(this::delete));
     }
 
     /** Returns the finished scheduled backups beyond the newest {@code keep} and the newest few failures. */

@@ -13,6 +13,7 @@ import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.desired.meta.ResourceNames;
 import dev.quorate.operator.reconcile.BackupHealth;
+import dev.quorate.operator.reconcile.Caches;
 import dev.quorate.operator.reconcile.EnsembleReconciler;
 import dev.quorate.operator.reconcile.EnsembleStates;
 import dev.quorate.operator.reconcile.Events;
@@ -91,6 +92,7 @@ public final class EnsembleJobsReconciler implements Reconciler<Ensemble> {
     public List<EventSource<?, Ensemble>> prepareEventSources(EventSourceContext<Ensemble> context) {
         ensembles = context.getPrimaryCache();
         var backups = InformerEventSourceConfiguration.from(EnsembleBackup.class, Ensemble.class)
+                .withInformerListLimit(Caches.PAGE_SIZE)
                 .withSecondaryToPrimaryMapper(backup -> backup.getSpec() == null
                         ? Set.of()
                         : Set.of(new ResourceID(
@@ -107,6 +109,7 @@ public final class EnsembleJobsReconciler implements Reconciler<Ensemble> {
             Class<T> kind, EventSourceContext<Ensemble> context) {
         return new InformerEventSource<>(
                 InformerEventSourceConfiguration.from(kind, Ensemble.class)
+                        .withInformerListLimit(Caches.PAGE_SIZE)
                         .withLabelSelector(Labels.BACKUP_OF)
                         .withSecondaryToPrimaryMapper(object -> Set.of(new ResourceID(
                                 object.getMetadata().getLabels().get(Labels.BACKUP_OF),

@@ -17,6 +17,7 @@ import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.dsl.Resource;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.time.Instant;
@@ -160,8 +161,10 @@ record RestoreJob(
     /** In the foreground, so that a new Job of this name cannot run beside the old one's Pod. */
     private void delete(Job job) {
         if (!job.isMarkedForDeletion()) {
-            client.resource(job)
-                    .withPropagationPolicy(DeletionPropagation.FOREGROUND)
+            // The library's interfaces cannot combine the two options, although its implementation can.
+            var foreground = (Resource<?>) client.resource(job).withPropagationPolicy(DeletionPropagation.FOREGROUND);
+            foreground
+                    .lockResourceVersion(job.getMetadata().getResourceVersion())
                     .delete();
         }
     }

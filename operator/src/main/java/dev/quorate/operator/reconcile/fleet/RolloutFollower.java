@@ -15,6 +15,7 @@ import dev.quorate.operator.plan.state.Problem;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -45,6 +46,17 @@ public final class RolloutFollower {
         return assignment
                 .map(each -> each.withImage(spec, pvcs))
                 .orElseGet(() -> ImagePin.apply(spec, pvcs, rollout == null ? defaultImage : ""));
+    }
+
+    /** Returns whether an uncached read of the rollout gives this Ensemble the same image, with the same urgency. */
+    public boolean isCurrent() {
+        return rollout == null
+                || assignment.isEmpty()
+                || fleet.liveAssignment(rollout, ensemble)
+                        .filter(stored ->
+                                Objects.equals(stored.image(), assignment.get().image())
+                                        && stored.urgent() == assignment.get().urgent())
+                        .isPresent();
     }
 
     /** Returns the state that the planner is to see. */

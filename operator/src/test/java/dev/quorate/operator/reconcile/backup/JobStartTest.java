@@ -92,11 +92,12 @@ class JobStartTest {
                         OWNER.reference(),
                         BackupSchedule.members(ensemble, Provenance.ORIGINAL).orElseThrow(),
                         Objects.requireNonNull(ensemble.getSpec().backup()));
+        live.getMetadata().setResourceVersion("7");
         assertThat(schedule(ensemble).apply(List.of(live), access))
                 .get()
                 .asString()
                 .contains("use bucket good at Amazon S3");
-        assertThat(writes).singleElement().asString().startsWith("DELETE");
+        assertThat(writes).singleElement().asString().startsWith("DELETE").contains("\"resourceVersion\":\"7\"");
     }
 
     @ParameterizedTest

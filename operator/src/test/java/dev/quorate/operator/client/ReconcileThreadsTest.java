@@ -1,4 +1,4 @@
-package dev.quorate.operator.act;
+package dev.quorate.operator.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,0 +1,93 @@
+package dev.quorate.operator.cache;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.http.HttpClient;
+import io.fabric8.kubernetes.client.http.HttpResponse;
+import io.fabric8.kubernetes.client.utils.URLUtils;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+
+/** Reads the metadata of the objects that a cache should hold. No read names a resource version, so each is consistent. */
+record MetadataReader(KubernetesClient client) {
+    private static final String METADATA_LIST =
+            "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1,application/json";
+    private static final int PAGE_SIZE = 200;
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    /** Returns etcd's current revision. A list that selects one name reads one key, however many objects there are. */
+    long revision(WatchedCache cache) throws IOException, InterruptedException {
+        String namespace = cache.namespace().isEmpty() ? "default" : cache.namespace();
+        JsonNode list = list(path(cache, namespace) + "?limit=1&fieldSelector=metadata.name%3Dquorate-revision");
+        return Long.parseLong(list.at("/metadata/resourceVersion").asText());
+    }
+
+    /** Returns the resource version that the cache should have for each key. */
+    Map<String, String> expectedVersions(WatchedCache cache) throws IOException, InterruptedException {
+        var versions = new HashMap<String, String>();
+        String firstPage = path(cache, cache.namespace()) + "?limit=" + PAGE_SIZE
+                + (cache.label() == null ? "" : "&labelSelector=" + encode(cache.label()));
+        String next = "";
+        do {
+            JsonNode page = list(next.isEmpty() ? firstPage : firstPage + "&continue=" + encode(next));
+            for (JsonNode item : page.path("items")) {
+                versions.put(WatchedCache.key(item.path("metadata")), cache.expectedVersion(item.path("metadata")));
+            }
+            next = page.at("/metadata/continue").asText();
+        } while (!next.isEmpty());
+        return versions;
+    }
+
+    String expectedVersion(WatchedCache cache, String key) throws IOException, InterruptedException {
+        int slash = key.indexOf('/');
+        var response = get(path(cache, key.substring(0, slash)) + key.substring(slash), "application/json");
+        JsonNode object =
+                response.code() == HttpURLConnection.HTTP_NOT_FOUND ? MissingNode.getInstance() : body(response);
+        return cache.expectedVersion(object.path("metadata"));
+    }
+
+    private static String path(WatchedCache cache, String namespace) {
+        String version = HasMetadata.getApiVersion(cache.kind());
+        return (version.contains("/") ? "apis/" : "api/") + version
+                + (namespace.isEmpty() ? "" : "/namespaces/" + namespace) + "/" + HasMetadata.getPlural(cache.kind());
+    }
+
+    private static String encode(String text) {
+        return URLEncoder.encode(text, StandardCharsets.UTF_8);
+    }
+
+    private JsonNode list(String pathAndQuery) throws IOException, InterruptedException {
+        return body(get(pathAndQuery, METADATA_LIST));
+    }
+
+    private HttpResponse<byte[]> get(String pathAndQuery, String accept) throws IOException, InterruptedException {
+        HttpClient http = client.getHttpClient();
+        var request = http.newHttpRequestBuilder()
+                .uri(URLUtils.pathJoin(client.getMasterUrl().toString(), pathAndQuery))
+                .header("Accept", accept)
+                .timeout(client.getConfiguration().getRequestTimeout(), TimeUnit.MILLISECONDS)
+                .build();
+        try {
+            return http.sendAsync(request, byte[].class).get();
+        } catch (ExecutionException e) {
+            throw new IOException("Failed to read " + pathAndQuery, e);
+        }
+    }
+
+    private static JsonNode body(HttpResponse<byte[]> response) throws IOException {
+        if (!response.isSuccessful()) {
+            throw new IOException(
+                    "HTTP " + response.code() + " for " + response.request().uri());
+        }
+        return JSON.readTree(response.body());
+    }
+}

@@ -1,0 +1,28 @@
+package dev.quorate.operator.reconcile;
+
+import dev.quorate.operator.reconcile.StepRunner.Outcome;
+import java.time.Duration;
+
+/**
+ * Slows down a step that one Ensemble repeats. A step that had an effect is not planned again, so a repetition means that
+ * the view is stale. Any event still triggers a reconciliation at once, and another step starts without a delay.
+ */
+public final class StepBackoff {
+    private static final Duration FIRST_DELAY = Duration.ofMillis(100);
+    private static final Duration MAX_DELAY = Duration.ofSeconds(10);
+
+    private String lastStep = "";
+    private Duration delay = Duration.ZERO;
+
+    /** Returns the delay until the next reconciliation. Waits and refusals keep theirs, because no event may end them. */
+    Duration next(Outcome outcome) {
+        String step = outcome.isIdle() || outcome.problem().isPresent()
+                ? ""
+                : outcome.decision().rule() + " " + outcome.decision().step().summary();
+        delay = step.isEmpty() || !step.equals(lastStep)
+                ? Duration.ZERO
+                : Duration.ofMillis(Math.clamp(2 * delay.toMillis(), FIRST_DELAY.toMillis(), MAX_DELAY.toMillis()));
+        lastStep = step;
+        return delay.compareTo(outcome.next()) > 0 ? delay : outcome.next();
+    }
+}
