@@ -24,13 +24,17 @@ groups:
           summary: No member of Ensemble {{ $labels.namespace }}/{{ $labels.quorate_dev_ensemble }} is in a quorum
           description: The members report this themselves, independently of the operator. Run kubectl describe ens {{ $labels.quorate_dev_ensemble }} to see what is needed to restore the quorum.
       - alert: QuorateOperatorAway
-        expr: absent(quorate_operator_reconcile_seconds_count)
+        # No replica is scraped; or all replicas of one installation stand by; or one has Ensembles and reconciles none.
+        expr: >-
+          absent(quorate_operator_reconcile_seconds_count)
+          or max by (namespace, job) (quorate_operator_active) == 0
+          or on () (sum(increase(quorate_operator_reconcile_seconds_count[5m])) == 0 and count(quorate_ensemble_condition) > 0)
         for: 15m
         labels:
           severity: warning
         annotations:
-          summary: The Quorate operator is down or is not being scraped
-          description: Running members keep serving, but lost members are not restarted and spec changes are not applied. Check the operator's Deployment and its scrape target.
+          summary: No replica of the Quorate operator is reconciling, or none is being scraped
+          description: Running members keep serving, but lost members are not restarted and spec changes are not applied. Check the operator's Deployment, its Lease and its scrape target.
       - alert: QuorateDegraded
         expr: max by (namespace, ensemble) (quorate_ensemble_condition{condition="Degraded"}) == 1
         for: 5m

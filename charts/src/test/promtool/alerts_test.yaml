@@ -95,8 +95,36 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning}
             exp_annotations:
-              summary: The Quorate operator is down or is not being scraped
-              description: Running members keep serving, but lost members are not restarted and spec changes are not applied. Check the operator's Deployment and its scrape target.
+              summary: No replica of the Quorate operator is reconciling, or none is being scraped
+              description: Running members keep serving, but lost members are not restarted and spec changes are not applied. Check the operator's Deployment, its Lease and its scrape target.
+  - name: both replicas of one installation stand by, and the other has no Ensembles
+    interval: 1m
+    input_series:
+      - {series: 'quorate_operator_reconcile_seconds_count{namespace="ops", job="op", pod="a"}', values: '0x60'}
+      - {series: 'quorate_operator_active{namespace="ops", job="op", pod="a"}', values: '1x20 0x40'}
+      - {series: 'quorate_operator_active{namespace="ops", job="op", pod="b"}', values: '0x60'}
+      - {series: 'quorate_operator_active{namespace="team", job="op", pod="c"}', values: '1x60'}
+    alert_rule_test:
+      - {eval_time: 30m, alertname: QuorateOperatorAway}
+      - eval_time: 37m
+        alertname: QuorateOperatorAway
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: ops, job: op}
+            exp_annotations: &away
+              summary: No replica of the Quorate operator is reconciling, or none is being scraped
+              description: Running members keep serving, but lost members are not restarted and spec changes are not applied. Check the operator's Deployment, its Lease and its scrape target.
+  - name: the holder of the Lease stops reconciling
+    interval: 1m
+    input_series:
+      - {series: 'quorate_operator_reconcile_seconds_count{namespace="ops", job="op", pod="a"}', values: '0+2x20 40x40'}
+      - {series: 'quorate_operator_active{namespace="ops", job="op", pod="a"}', values: '1x60'}
+      - {series: 'quorate_ensemble_condition{namespace="a", ensemble="zk", condition="Ready"}', values: '1x60'}
+    alert_rule_test:
+      - {eval_time: 30m, alertname: QuorateOperatorAway}
+      - eval_time: 45m
+        alertname: QuorateOperatorAway
+        exp_alerts:
+          - {exp_labels: {severity: warning}, exp_annotations: *away}
   - name: one voter of three is down and another has a slow disk
     interval: 1m
     input_series:

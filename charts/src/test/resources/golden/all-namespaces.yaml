@@ -424,6 +424,17 @@ spec:
       - name: "tmp"
         emptyDir:
           sizeLimit: "64Mi"
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+          - podAffinityTerm:
+              labelSelector:
+                matchLabels:
+                  app.kubernetes.io/component: "operator"
+                  app.kubernetes.io/instance: "quorate"
+                  app.kubernetes.io/name: "quorate-operator"
+              topologyKey: "topology.kubernetes.io/zone"
+            weight: 100
       topologySpreadConstraints:
       - maxSkew: 1
         topologyKey: "kubernetes.io/hostname"

@@ -301,6 +301,17 @@ spec:
       - name: "tmp"
         emptyDir:
           sizeLimit: "64Mi"
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+          - podAffinityTerm:
+              labelSelector:
+                matchLabels:
+                  app.kubernetes.io/component: "operator"
+                  app.kubernetes.io/instance: "quorate"
+                  app.kubernetes.io/name: "quorate-operator"
+              topologyKey: "topology.kubernetes.io/zone"
+            weight: 100
       topologySpreadConstraints:
       - maxSkew: 1
         topologyKey: "kubernetes.io/hostname"
@@ -486,15 +497,18 @@ spec:
           \ Run kubectl describe ens {{ $labels.quorate_dev_ensemble }} to see what\
           \ is needed to restore the quorum."
     - alert: "QuorateOperatorAway"
-      expr: "absent(quorate_operator_reconcile_seconds_count)"
+      expr: "absent(quorate_operator_reconcile_seconds_count) or max by (namespace,\
+        \ job) (quorate_operator_active) == 0 or on () (sum(increase(quorate_operator_reconcile_seconds_count[5m]))\
+        \ == 0 and count(quorate_ensemble_condition) > 0)"
       for: "15m"
       labels:
         severity: "warning"
       annotations:
-        summary: "The Quorate operator is down or is not being scraped"
+        summary: "No replica of the Quorate operator is reconciling, or none is being\
+          \ scraped"
         description: "Running members keep serving, but lost members are not restarted\
-          \ and spec changes are not applied. Check the operator's Deployment and\
-          \ its scrape target."
+          \ and spec changes are not applied. Check the operator's Deployment, its\
+          \ Lease and its scrape target."
     - alert: "QuorateDegraded"
       expr: "max by (namespace, ensemble) (quorate_ensemble_condition{condition=\"\
         Degraded\"}) == 1"
