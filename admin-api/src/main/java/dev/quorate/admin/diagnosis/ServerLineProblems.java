@@ -47,7 +47,8 @@ final class ServerLineProblems {
                                     lines.stream().map(id -> "server." + id).toList())
                             + (editors.size() == 1 ? " on member " : " on members ") + Words.list(editors)
                             + " has not changed the membership",
-                    "Once all listed servers run, apply the file with " + COMMAND
+                    "Start all listed servers. A single member then grows to three or more voters by itself. If this"
+                            + " warning stays, apply the file with " + COMMAND
                             + ", and stop no retired server before that. Or undo the edit, and restart."));
         }
         return problems;

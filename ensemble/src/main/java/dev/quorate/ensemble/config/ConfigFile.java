@@ -207,8 +207,8 @@ public final class ConfigFile {
         }
         T substitute = substitutes ? setting.substitute(text) : null;
         if (substitute != null) {
-            var defect =
-                    substitute instanceof Boolean || substitute instanceof Enum ? " is not " : " is outside the range ";
+            boolean isOutOfRange = substitute instanceof Number && text.matches("[-+]?(0x\\p{XDigit}+|\\d+)");
+            var defect = isOutOfRange ? " is outside the range " : " is not ";
             warning(source + "=" + text + defect + setting.accepted() + ": using " + substitute);
             return substitute;
         }

@@ -85,7 +85,8 @@ final class PeerAddressBook {
                 && !inForce.members().equals(seeds.stream().map(this::inForce).toList())) {
             LOG.warn(
                     "The ensemble's members are {} (configuration {}). The server lines in the config file, {}, are"
-                            + " only used to find them. Change the members with 'quorate members'",
+                            + " only used to find them, and to grow a single member to three or more voters. Make other"
+                            + " changes with 'quorate members'",
                     inForce.members().isEmpty() ? "this standalone server alone" : text(inForce.members()),
                     Zxid.text(inForce.version()),
                     text(seeds));
