@@ -157,10 +157,8 @@ public final class Nodes {
     public Optional<NodeTrouble> troubleOfVolume(PersistentVolumeClaim pvc, List<String> peers) {
         List<NodeSelectorRequirement> ties = ties(pvc);
         String selected = ApiCalls.annotation(pvc, SELECTED_NODE);
-        // CSI drivers for local volumes have labels of their own.
         Optional<String> local = ties.stream()
-                .filter(tie -> HOSTNAME.equals(tie.getKey())
-                        || tie.getValues().getFirst().equals(selected))
+                .filter(tie -> isToOneNode(tie, selected))
                 .map(tie -> tie.getValues().getFirst())
                 .findFirst();
         if (local.isEmpty()) {
@@ -172,6 +170,19 @@ public final class Nodes {
                                 && (name.equals(selected) || peers.stream().anyMatch(this::isNamedByHostname))
                         ? Optional.of(new NodeTrouble(name, NodeTrouble.Kind.GONE))
                         : Optional.empty());
+    }
+
+    /** Whether the node is cordoned, and one of a Pod's volumes allows no other. False if either cannot be read. */
+    public boolean isTiedToCordonedNode(String node, List<PersistentVolumeClaim> pvcs) {
+        return trouble(node)
+                        .filter(trouble -> trouble.kind() == NodeTrouble.Kind.CORDONED)
+                        .isPresent()
+                && pvcs.stream().flatMap(pvc -> ties(pvc).stream()).anyMatch(tie -> isToOneNode(tie, node));
+    }
+
+    /** CSI drivers for local volumes have labels of their own, whose value is the node's name. */
+    private static boolean isToOneNode(NodeSelectorRequirement tie, @Nullable String node) {
+        return HOSTNAME.equals(tie.getKey()) || tie.getValues().getFirst().equals(node);
     }
 
     /** Returns the requirements of a volume's node affinity that leave no choice. */

@@ -10,6 +10,7 @@ import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.desired.meta.ResourceNames;
 import dev.quorate.operator.observe.ObservedStateMapper;
+import dev.quorate.operator.plan.CordonHold;
 import dev.quorate.operator.plan.Diagnosis;
 import dev.quorate.operator.plan.balance.LeaderPreference;
 import dev.quorate.operator.plan.state.IdentityResolver;
@@ -122,6 +123,20 @@ final class EnsembleObserver {
                 .orElse(partial);
     }
 
+    /** Adds the cordons that hold an eviction. Which Pod is next depends on all other observations. */
+    ObservedState withCordons(ObservedState observed) {
+        ResourceNames names = observed.names();
+        return CordonHold.addTo(
+                observed,
+                pod -> pod.node() != null
+                        && nodes.isTiedToCordonedNode(
+                                pod.node(),
+                                Stream.of(names.pvc(pod.id()), names.logPvc(pod.id()))
+                                        .flatMap(name -> observed.live("PersistentVolumeClaim", name).stream())
+                                        .map(PersistentVolumeClaim.class::cast)
+                                        .toList()));
+    }
+
     /** Returns the PVCs of current and former members. */
     List<PersistentVolumeClaim> cachedPvcs(Ensemble ensemble) {
         return caches.all(PersistentVolumeClaim.class, ensemble);
@@ -156,7 +171,7 @@ final class EnsembleObserver {
         return pvcs;
     }
 
-    /** Reads the nodes of members that are not Ready. A cordon matters only to a Pod that has no node yet. */
+    /** Reads the nodes of members that are not Ready. A cordon matters to those only if they have no node yet. */
     private SortedMap<Integer, NodeTrouble> nodeTroubles(ObservedState observed) {
         var troubles = new TreeMap<Integer, NodeTrouble>();
         for (ObservedPod pod : observed.pods().values()) {

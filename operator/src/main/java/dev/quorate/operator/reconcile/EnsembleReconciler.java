@@ -239,6 +239,9 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
         EnsembleStatus status = report(ensemble, state, rollout, observed, outcome);
         forgetIfDeleted(ensemble, state, context);
         boolean written = update(ensemble, status, context);
+        if (written) {
+            noteOtherLease(ensemble, state.rival());
+        }
         if (outcome.failure() != null) {
             throw new ReportedFailureException(outcome.failure());
         }
@@ -274,7 +277,10 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
 
     private ObservedState observe(Ensemble ensemble, EnsembleState state, RolloutFollower rollout) {
         ObservedState found = state.optionalObjects().addTo(observer().observe(ensemble, state, rollout), ensemble);
-        return rollout.constrain(found.with(access.ofMembers(ensemble.getSpec(), found)), levelBackups)
+        ObservedState allowed =
+                rollout.constrain(found.with(access.ofMembers(ensemble.getSpec(), found)), levelBackups);
+        return observer()
+                .withCordons(allowed)
                 .withUnreadableNamespaces(
                         namespaces.unreadable(ensemble.getSpec().tenants()));
     }
@@ -306,7 +312,19 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
         rollout.report(observed, status, observer().dataPvcs(ensemble, observed.names()), admin, now);
         state.shared().report(ensemble, observed, admin, now);
         state.metrics().report(observed, outcome.decision(), status, outcome.problem(), now);
-        return status;
+        return ProblemStatuses.adding(status, state.rival().warning(monotonicMs()));
+    }
+
+    /** @param ensemble with the status that has just been overwritten */
+    private void noteOtherLease(Ensemble ensemble, RivalOperator rival) {
+        String other =
+                ensemble.getStatus() == null ? null : ensemble.getStatus().operatorLease();
+        long nowMs = monotonicMs();
+        if (other != null
+                && !other.equals(lease)
+                && rival.onOverwritten(other, ensemble.getMetadata().getResourceVersion(), nowMs)) {
+            rival.warning(nowMs).ifPresent(problem -> events.warn(ensemble, problem, Instant.now()));
+        }
     }
 
     /**

@@ -18,6 +18,7 @@ public record EnsembleState(
         OptionalObjectReader optionalObjects,
         EnsembleMetrics.Series metrics,
         AdminClients.Registration admin,
+        RivalOperator rival,
         BackupHealth backups,
         SharedEnsemble shared) {
 

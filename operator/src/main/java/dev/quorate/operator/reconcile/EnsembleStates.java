@@ -50,6 +50,7 @@ public final class EnsembleStates {
                 new OptionalObjectReader(client),
                 new EnsembleMetrics.Series(),
                 admin.register(),
+                new RivalOperator(),
                 new BackupHealth(this::areBackupsAvailable),
                 new SharedEnsemble(client, () -> sharedListeners.forEach(listener -> listener.accept(names))));
     }

@@ -72,9 +72,13 @@ public final class Events {
             write(ensemble, type(condition, isDegraded(after)), condition, now);
         }
         for (ProblemStatus problem : ProblemStatuses.begun(before, after)) {
-            write(event(ensemble, WARNING, problem.code(), problem.message() + ". " + problem.nextStep(), now));
+            warn(ensemble, problem, now);
         }
         levelRaise(before, after).ifPresent(message -> inform(ensemble, StepReason.RaiseLevel.name(), message, now));
+    }
+
+    void warn(Ensemble ensemble, ProblemStatus problem, Instant now) {
+        write(event(ensemble, WARNING, problem.code(), problem.message() + ". " + problem.nextStep(), now));
     }
 
     /** A fault changes several conditions at once. Only the first of them with each reason gives a Warning. */

@@ -63,9 +63,7 @@ class NodesTest {
     void onlyALocalVolumeIsLostWithItsNode(
             String key, String value, @Nullable String selected, String hostname, int code, boolean gone)
             throws IOException {
-        String volume = """
-                {"spec": {"nodeAffinity": {"required": {"nodeSelectorTerms": [
-                  {"matchExpressions": [{"key": "%s", "operator": "In", "values": ["%s"]}]}]}}}}""".formatted(key, value);
+        String volume = volume(key, value);
         var pvc = new PersistentVolumeClaimBuilder()
                 .withNewMetadata()
                 .addToAnnotations("volume.kubernetes.io/selected-node", selected)
@@ -84,5 +82,40 @@ class NodesTest {
             assertThat(new Nodes(api.client()).troubleOfVolume(pvc, List.of("peer")))
                     .isEqualTo(gone ? Optional.of(new NodeTrouble("n", NodeTrouble.Kind.GONE)) : Optional.empty());
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            # The volume's label and value, whether node n is cordoned, what the operator may not read, the result
+            kubernetes.io/hostname,      short, true,  nothing,           true
+            topology.topolvm.io/node,    n,     true,  nothing,           true
+            kubernetes.io/hostname,      n,     false, nothing,           false
+            topology.kubernetes.io/zone, a,     true,  nothing,           false
+            kubernetes.io/hostname,      n,     true,  nodes,             false
+            kubernetes.io/hostname,      n,     true,  persistentvolumes, false""")
+    void onlyALocalVolumeTiesAPodToItsCordonedNode(
+            String key, String value, boolean cordoned, String forbidden, boolean tied) throws IOException {
+        String node = """
+                {"spec": {"unschedulable": %s}, "status": {"conditions": [{"type": "Ready", "status": "True"}]}}""".formatted(cordoned);
+        var pvc = new PersistentVolumeClaimBuilder()
+                .withNewSpec()
+                .withVolumeName("pv")
+                .endSpec()
+                .build();
+        try (var api = new StubApiServer(request -> {
+            String path = request.getRequestURI().getPath();
+            return path.contains(forbidden)
+                    ? Reply.refusal(403)
+                    : Reply.ok(path.endsWith("/pv") ? volume(key, value) : node);
+        })) {
+            assertThat(new Nodes(api.client()).isTiedToCordonedNode("n", List.of(pvc)))
+                    .isEqualTo(tied);
+        }
+    }
+
+    private static String volume(String key, String value) {
+        return """
+                {"spec": {"nodeAffinity": {"required": {"nodeSelectorTerms": [
+                  {"matchExpressions": [{"key": "%s", "operator": "In", "values": ["%s"]}]}]}}}}""".formatted(key, value);
     }
 }

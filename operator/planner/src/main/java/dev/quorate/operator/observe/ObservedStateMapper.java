@@ -167,6 +167,7 @@ public final class ObservedStateMapper {
                         unreadyMs,
                         exitCode(pod),
                         terminating ? null : (terminal ? rejection(pod) : trouble(pod, unreadyMs)).orElse(null),
+                        PodDelays.describe(pod).orElse(null),
                         null),
                 new ObservedPod.MemberLabels(label(pod, Labels.VOTER), label(pod, Labels.ROLE)));
     }
@@ -209,12 +210,12 @@ public final class ObservedStateMapper {
     }
 
     /** Returns the containers in the order in which they start. Sidecars are among the init containers. */
-    private static Stream<ContainerStatus> allContainers(Pod pod) {
+    static Stream<ContainerStatus> allContainers(Pod pod) {
         return Stream.concat(
                 pod.getStatus().getInitContainerStatuses().stream(), pod.getStatus().getContainerStatuses().stream());
     }
 
-    private static boolean isServer(ContainerStatus container) {
+    static boolean isServer(ContainerStatus container) {
         return EnsembleNames.MEMBER_CONTAINER.equals(container.getName());
     }
 
@@ -230,7 +231,7 @@ public final class ObservedStateMapper {
     }
 
     /** Returns a container's terminations, the latest first. */
-    private static Stream<ContainerStateTerminated> terminations(ContainerStatus container) {
+    static Stream<ContainerStateTerminated> terminations(ContainerStatus container) {
         return Stream.of(container.getState(), container.getLastState())
                 .filter(Objects::nonNull)
                 .map(ContainerState::getTerminated)
@@ -384,7 +385,7 @@ public final class ObservedStateMapper {
     }
 
     /** Describes an exit code of the server. */
-    private static String describeExitCode(@Nullable Integer code) {
+    static String describeExitCode(@Nullable Integer code) {
         return switch (code == null ? -1 : code) {
             case 2 -> "the server rejected its configuration (exit code 2); see the container log";
             case 3 -> "the server ran out of heap (exit code 3): raise spec.resources.limits.memory";
@@ -396,7 +397,7 @@ public final class ObservedStateMapper {
         };
     }
 
-    private static Optional<PodCondition> condition(Pod pod, String type, String status) {
+    static Optional<PodCondition> condition(Pod pod, String type, String status) {
         return pod.getStatus().getConditions().stream()
                 .filter(condition -> condition.getType().equals(type)
                         && condition.getStatus().equals(status))

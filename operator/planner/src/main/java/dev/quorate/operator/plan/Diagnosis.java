@@ -290,13 +290,8 @@ public final class Diagnosis {
                     Reason.MemberStaysOut,
                     pod.name() + " is excluded from the quorum: " + PodCauses.exclusionCause(exclusion)));
         }
-        if (observed.planningInputs().cutOffMs(pod.id()) > CUT_OFF_MS) {
-            return Optional.of(notReady(
-                    observed,
-                    pod.id(),
-                    Explanation.of("cannot find the leader, although one exists. Check that it and "
-                                    + "the other members can reach each other's peer ports. ")
-                            .then(ReplacementAdvice.of(observed, pod.id()))));
+        if (observed.planningInputs().cutOffMs(pod.id()) > CUT_OFF_MS && !pod.terminating()) {
+            return Optional.of(notReady(observed, pod.id(), PodCauses.cutOff(observed, pod)));
         }
         if (!observed.isReady(pod.id())) {
             return Optional.of(notReady(observed, pod.id(), PodCauses.notReady(observed, pod)));

@@ -49,6 +49,7 @@ final class PendingChanges {
             members(observed, membership, target, scales, problems);
             Optional<Problem> halted = halted(observed, membership, outdated);
             halted.ifPresent(problems::add);
+            CordonHold.problem(observed).ifPresent(problems::add);
             if (halted.isEmpty() && !outdated.isEmpty() && MaintenanceWindows.isOpen(observed)) {
                 problems.add(new Problem(
                         Reason.Rolling,
@@ -190,12 +191,14 @@ final class PendingChanges {
                             + (membership.isGuess() ? "" : " " + membership.level()) + ". " + others
                             + "Set spec.image back to " + images(former) + ", the image " + usedBy);
         }
+        String remedy = observed.planningInputs().nodes().troubles().containsKey(pod.id())
+                ? "The update continues when that node takes the Pod, or when the member is replaced"
+                : "Correct the spec, or revert it to the one " + usedBy + " (image " + images(former) + ")";
         return new Problem(
                 Reason.RollHalted,
                 Explanation.of(pod.name() + " has the new spec and is not becoming Ready: ")
                         .then(why(observed, pod))
-                        .then(". " + changes(observed, former) + others + "Correct the spec, or revert it to the one "
-                                + usedBy + " (image " + images(former) + ")"));
+                        .then(". " + changes(observed, former) + others + remedy));
     }
 
     private static String changes(ObservedState observed, List<PodInputs> former) {
@@ -216,7 +219,10 @@ final class PendingChanges {
         }
         return trouble != null
                 ? trouble
-                : Explanation.of("timed out after " + observed.spec().readyTimeoutSeconds() + " s");
+                : Explanation.of("timed out after " + observed.spec().readyTimeoutSeconds() + " s"
+                        + (observed.planningInputs().isNodeNotReady(pod.id())
+                                ? " on node " + pod.node() + ", which is not Ready"
+                                : ""));
     }
 
     private static String names(List<ObservedPod> pods) {

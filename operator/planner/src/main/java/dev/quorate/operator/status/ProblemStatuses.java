@@ -12,6 +12,7 @@ import dev.quorate.operator.plan.state.Problem.Severity;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -134,6 +135,34 @@ public final class ProblemStatuses {
                         && !IN_CONDITIONS.contains(problem.code())
                         && !known.contains(identity(problem)))
                 .toList();
+    }
+
+    /** Returns the status with the warning at the end of its problems. */
+    public static EnsembleStatus adding(EnsembleStatus status, Optional<ProblemStatus> warning) {
+        return warning.isEmpty()
+                ? status
+                : new EnsembleStatus(
+                        status.observedGeneration(),
+                        status.clusterId(),
+                        status.leader(),
+                        status.readyMembers(),
+                        status.replicas(),
+                        status.selector(),
+                        status.version(),
+                        status.clientEndpoints(),
+                        status.binding(),
+                        status.members(),
+                        status.conditions(),
+                        status.tls(),
+                        status.readyOfDesired(),
+                        status.backup(),
+                        status.image(),
+                        status.replaced(),
+                        status.featureLevel(),
+                        Stream.concat(of(status), warning.stream()).toList(),
+                        status.tolerance(),
+                        status.operatorLease(),
+                        status.claimPolicy());
     }
 
     public static Stream<ProblemStatus> of(@Nullable EnsembleStatus status) {

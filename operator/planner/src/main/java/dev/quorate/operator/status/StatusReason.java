@@ -15,6 +15,7 @@ public enum StatusReason {
     NotPickedUp,
     Settled,
     WaitsForHuman,
+    AnotherOperator,
     Sound,
     ReconcileFailed,
     BackupPending,

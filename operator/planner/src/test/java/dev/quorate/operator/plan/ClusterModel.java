@@ -634,7 +634,9 @@ final class ClusterModel {
     ObservedState observe() {
         ObservedState observed = observer.take();
         var access = new AccessCheck(policy, name -> Optional.ofNullable(tls.secret(name)));
-        return observed.with(access.ofMembers(spec, observed));
+        return CordonHold.addTo(
+                observed.with(access.ofMembers(spec, observed)),
+                pod -> pod.node() != null && cordoned.contains(pod.node()));
     }
 
     boolean isBad(Member member) {

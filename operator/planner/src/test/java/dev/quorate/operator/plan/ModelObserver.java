@@ -154,6 +154,7 @@ final class ModelObserver {
                 ready ? 0 : cluster.nowMs - member.unreadySinceMs,
                 cluster.isTooOld(ClusterModel.image(member)) ? BUILD_TOO_OLD : null,
                 trouble == null ? null : Explanation.of(trouble),
+                null,
                 null);
         var labels = new ObservedPod.MemberLabels(member.voterLabel, null);
         return new ObservedPod(id, ClusterModel.NAMES.pod(id), member.uid, member.node, flags, origin, status, labels);

@@ -24,6 +24,9 @@ public final class ReplacementAdvice {
         if (observed.planningInputs().replace().contains(id) || losesData) {
             return Explanation.of("The operator replaces the member " + startsWhen(observed, id));
         }
+        if (observed.spec().paused() || MemberContacts.leader(observed).isEmpty()) {
+            return Explanation.of("The member can be replaced only " + startsWhen(observed, id));
+        }
         Integer limitSeconds = observed.spec().heal().replaceAfterSeconds();
         String command = observed.names().annotateCommand(EnsembleNames.REPLACE_ANNOTATION + "=" + id);
         String lead = limitSeconds == null

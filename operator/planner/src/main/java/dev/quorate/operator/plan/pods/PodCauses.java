@@ -14,6 +14,9 @@ public final class PodCauses {
     /** Far longer than an election, or than DNS takes to publish a new Pod. */
     private static final long NO_LEADER_MS = 45_000;
 
+    /** A healthy provisioner usually needs less. */
+    private static final long PROVISIONING_MS = 30_000;
+
     private PodCauses() {}
 
     /** Returns why Kubernetes does not run the Pod, or null if it reports no cause. */
@@ -55,40 +58,76 @@ public final class PodCauses {
                                 .map(MemberReport::election)
                                 .filter(election -> election.leader() == 0 && election.exclusionReason() == null)
                                 .isPresent());
-        return allAlone && observed.pods().size() > 1 && observed.pods().lastKey() == pod.id()
+        boolean allRun =
+                observed.memberPvcs().stream().allMatch(pvc -> observed.pods().containsKey(pvc.id()));
+        return allAlone
+                        && allRun
+                        && observed.pods().size() > 1
+                        && observed.pods().lastKey() == pod.id()
                 ? ". The members do not seem to reach each other: check that NetworkPolicies allow them ingress and egress"
                         + " on port 2888, and egress to DNS"
                 : "";
     }
 
-    /** The scheduler names neither the PVC nor its StorageClass. */
+    /** The scheduler names neither the PVC nor its StorageClass. While it waits for a provisioner, it reports nothing. */
     private static Explanation withUnboundPvcs(ObservedState observed, ObservedPod pod, Explanation cause) {
+        boolean unexplained = pod.node() == null
+                && pod.status().trouble() == null
+                && pod.status().unreadyMs() > PROVISIONING_MS;
         return UnboundPvcRules.explain(observed, pod.id())
-                .filter(pvcs -> pod.flags().contains(ObservedPod.Flag.AWAITS_VOLUME))
+                .filter(pvcs -> unexplained || pod.flags().contains(ObservedPod.Flag.AWAITS_VOLUME))
                 .map(pvcs -> cause.then(". ").then(pvcs))
                 .orElse(cause);
     }
 
     private static String progress(ObservedPod pod, @Nullable MemberReport report) {
+        String detail = pod.status().detail() == null ? "" : ": " + pod.status().detail();
         if (pod.terminating()) {
-            return "is terminating";
-        }
-        if (!pod.ready() && pod.status().exitCode() != null) {
-            return "is restarting after exit code " + pod.status().exitCode();
-        }
-        if (report == null && pod.status().invalidReply() != null) {
-            return "sends no valid status (" + pod.status().invalidReply() + ")";
+            return "is terminating" + detail;
         }
         if (report == null) {
-            return pod.node() == null
-                    ? "is waiting to be scheduled"
-                    : (pod.ready() || pod.started() ? "does not respond on node " : "is starting on node ")
-                            + pod.node();
+            return silence(pod, detail);
         }
+        // A member that reports has got over its last exit.
         if (report.inSync()) {
-            return "is in sync, but its Pod is not Ready yet";
+            return "is in sync, but its Pod is not Ready yet" + (pod.status().exitCode() == null ? detail : "");
         }
-        return report.election().leader() == 0 ? "is looking for the leader" : "is catching up with the leader";
+        return (report.election().leader() == 0 ? "is looking for the leader" : "is catching up with the leader")
+                + (report.is(MemberReport.Flag.SLOW_DISK) ? ", and reports a slow disk" : "")
+                + (report.is(MemberReport.Flag.SLOW_LINKS) ? ", and reports slow links" : "");
+    }
+
+    private static String silence(ObservedPod pod, String detail) {
+        if (pod.status().invalidReply() != null) {
+            return "sends no valid status (" + pod.status().invalidReply() + ")";
+        }
+        if (pod.ready()) {
+            return "does not respond to the operator on port 8080, although its Pod on node " + pod.node()
+                    + " is Ready";
+        }
+        if (pod.status().exitCode() != null) {
+            return "is restarting"
+                    + (detail.isEmpty() ? " after exit code " + pod.status().exitCode() : detail);
+        }
+        if (pod.node() == null) {
+            return "is waiting to be scheduled" + detail;
+        }
+        return (pod.started() ? "does not respond on node " : "is starting on node ") + pod.node() + detail;
+    }
+
+    /** Returns the rest of a sentence about a member that cannot find a leader which the others have. */
+    public static Explanation cutOff(ObservedState observed, ObservedPod pod) {
+        boolean twin = observed.freshReports().stream()
+                .flatMap(report -> report.vitals().twins().stream())
+                .anyMatch(each -> each.member() == pod.id());
+        return Explanation.of("cannot find the leader, although one exists. ")
+                .then(
+                        twin
+                                ? Explanation.of(
+                                        "Two processes claim its id, and the other members refuse one of them. Stop the other process")
+                                : Explanation.of(
+                                                "Check that it and the other members can reach each other's peer ports. ")
+                                        .then(ReplacementAdvice.of(observed, pod.id())));
     }
 
     /** Returns the cause of an exclusion without the member's advice, which is meant for plain hosts. */

@@ -124,12 +124,11 @@ public final class RollingUpdateRules {
      * reverted.
      */
     public static Optional<Step> restartNext(ObservedState observed, DesiredState desired, Membership membership) {
-        ObservedPod next = RollingUpdate.outdated(observed, membership).stream()
-                .filter(pod -> !observed.losesVolume(pod.id()))
-                .max(Comparator.<ObservedPod>comparingInt(pod -> order(observed, membership, pod))
-                        .thenComparingInt(ObservedPod::id))
-                .orElse(null);
-        if (next == null || next.terminating() || !RollingUpdate.areInSync(observed, membership)) {
+        ObservedPod next = next(observed, membership).orElse(null);
+        if (next == null
+                || next.terminating()
+                || observed.planningInputs().isNodeCordoned(next.id())
+                || !RollingUpdate.areInSync(observed, membership)) {
             return Optional.empty();
         }
         // While a PVC is being deleted the budget refuses every eviction, and the replacement waits for this Pod.
@@ -140,6 +139,14 @@ public final class RollingUpdateRules {
                         ? evict(observed, desired, next)
                         : restartUnready(observed, desired, membership, next);
         return restart.flatMap(step -> MemberContacts.afterHandOver(observed, membership, next.id(), step));
+    }
+
+    /** Returns the outdated Pod whose turn it is. */
+    public static Optional<ObservedPod> next(ObservedState observed, Membership membership) {
+        return RollingUpdate.outdated(observed, membership).stream()
+                .filter(pod -> !observed.losesVolume(pod.id()))
+                .max(Comparator.<ObservedPod>comparingInt(pod -> order(observed, membership, pod))
+                        .thenComparingInt(ObservedPod::id));
     }
 
     private static Optional<Step> evict(ObservedState observed, DesiredState desired, ObservedPod next) {

@@ -72,6 +72,7 @@ public record ObservedPod(
      * @param unreadyMs how long it has not been Ready, or 0
      * @param exitCode the container's last exit code if it has not been ready since, or null
      * @param trouble why it is not running, or null if Kubernetes gives no reason
+     * @param detail what Kubernetes says about a delay that is no trouble yet, or null
      * @param invalidReply why the member's replies to status requests cannot be used, or null if they can or it sends none
      */
     public record Status(
@@ -79,6 +80,7 @@ public record ObservedPod(
             long unreadyMs,
             @Nullable Integer exitCode,
             @Nullable Explanation trouble,
+            @Nullable String detail,
             @Nullable String invalidReply) {}
 
     /** The values of the voter label, which the PodDisruptionBudget selects, and of the role label. */
@@ -90,12 +92,13 @@ public record ObservedPod(
     }
 
     public ObservedPod withTrouble(Explanation trouble) {
-        var troubled = new Status(status.ip, status.unreadyMs, status.exitCode, trouble, status.invalidReply);
+        var troubled =
+                new Status(status.ip, status.unreadyMs, status.exitCode, trouble, status.detail, status.invalidReply);
         return new ObservedPod(id, name, uid, node, flags, origin, troubled, labels);
     }
 
     public ObservedPod withInvalidReply(String cause) {
-        var invalid = new Status(status.ip, status.unreadyMs, status.exitCode, status.trouble, cause);
+        var invalid = new Status(status.ip, status.unreadyMs, status.exitCode, status.trouble, status.detail, cause);
         return new ObservedPod(id, name, uid, node, flags, origin, invalid, labels);
     }
 

@@ -95,7 +95,7 @@ public record ObservedState(
      * The nodes of the members.
      *
      * @param zones the zone of each member whose Pod has a node in a known zone, by member id
-     * @param troubles what is wrong with the node of a member that is not Ready, by member id
+     * @param troubles what is wrong with the node of a member that is not Ready or is next to be evicted, by member id
      * @param unfitForLeader the names of nodes that are cordoned or not Ready; only nodes in a zone that is preferred
      *     to the leader's are checked
      */
@@ -146,6 +146,12 @@ public record ObservedState(
         public boolean isNodeNotReady(int id) {
             NodeTrouble trouble = nodes.troubles.get(id);
             return trouble != null && trouble.kind() == NodeTrouble.Kind.NOT_READY;
+        }
+
+        /** Whether a new Pod of the member could not be scheduled, because the node of its volume is cordoned. */
+        public boolean isNodeCordoned(int id) {
+            NodeTrouble trouble = nodes.troubles.get(id);
+            return trouble != null && trouble.kind() == NodeTrouble.Kind.CORDONED;
         }
 
         /** Returns how long the member has been cut off from the others, or 0. */
@@ -207,12 +213,21 @@ public record ObservedState(
 
     /** Returns a copy with other {@link MemberNodes#unfitForLeader}. */
     public ObservedState withNodesUnfitForLeader(Set<String> unfit) {
+        return with(new MemberNodes(planningInputs.nodes.zones, planningInputs.nodes.troubles, unfit));
+    }
+
+    /** Returns a copy with other {@link MemberNodes#troubles}. */
+    public ObservedState withNodeTroubles(Map<Integer, NodeTrouble> troubles) {
+        return with(new MemberNodes(planningInputs.nodes.zones, troubles, planningInputs.nodes.unfitForLeader));
+    }
+
+    private ObservedState with(MemberNodes nodes) {
         PlanningInputs old = planningInputs;
         return with(new PlanningInputs(
                 old.time,
                 old.replace,
                 old.timers,
-                new MemberNodes(old.nodes.zones, old.nodes.troubles, unfit),
+                nodes,
                 old.annotations,
                 old.operatorNamespace,
                 old.logPvcs,

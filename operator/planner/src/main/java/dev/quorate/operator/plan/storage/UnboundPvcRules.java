@@ -23,6 +23,9 @@ import java.util.stream.Stream;
  * of such a PVC cannot be changed. A PVC that has or had a volume is never deleted here.
  */
 public final class UnboundPvcRules {
+    /** Kubernetes sets this annotation when it asks a provisioner for a volume. */
+    private static final String PROVISIONER = "volume.kubernetes.io/storage-provisioner";
+
     private UnboundPvcRules() {}
 
     /**
@@ -105,15 +108,20 @@ public final class UnboundPvcRules {
                     .thenCommand("kubectl get storageclass"));
         }
         return Optional.of(Explanation.of(
-                        pvcs.stream().map(UnboundPvcRules::describe).collect(Collectors.joining(", and "))
-                                + ". If that lasts, check that the class exists and offers such a volume, or correct spec.storage: ")
+                        pvcs.stream().map(pvc -> describe(observed, pvc)).collect(Collectors.joining(", and "))
+                                + ". If that lasts, check that the class exists, that its provisioner runs and offers such a volume, or correct spec.storage: ")
                 .thenCommand(observed.names().kubectl() + "describe pvc "
                         + pvcs.stream().map(ObservedPvc::name).collect(Collectors.joining(" "))));
     }
 
-    private static String describe(ObservedPvc pvc) {
+    private static String describe(ObservedState observed, ObservedPvc pvc) {
+        String provisioner = observed.live("PersistentVolumeClaim", pvc.name())
+                .map(live -> live.getMetadata().getAnnotations())
+                .map(annotations -> annotations.get(PROVISIONER))
+                .map(name -> " (provisioner " + name + ")")
+                .orElse("");
         String className = Objects.toString(pvc.volume().className(), "");
         return "PVC " + pvc.name() + " has no volume "
-                + (className.isEmpty() ? "and no StorageClass" : "from StorageClass " + className);
+                + (className.isEmpty() ? "and no StorageClass" : "from StorageClass " + className + provisioner);
     }
 }

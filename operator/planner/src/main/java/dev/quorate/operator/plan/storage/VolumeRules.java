@@ -55,12 +55,18 @@ public final class VolumeRules {
         if (!RollingUpdate.canProceed(observed, membership)) {
             return Optional.empty();
         }
+        return toRemount(observed, membership)
+                .filter(pod -> !observed.planningInputs().isNodeCordoned(pod.id()))
+                .flatMap(pod -> restart(observed, desired, membership, pod).stream())
+                .findFirst();
+    }
+
+    /** Returns the Pods that are due for that restart. */
+    public static Stream<ObservedPod> toRemount(ObservedState observed, Membership membership) {
         return growing(observed, membership).stream()
                 .filter(pvc -> MaintenanceWindows.isOpen(observed) || isLowOnSpace(observed, pvc.id()))
                 .flatMap(pvc -> Stream.ofNullable(observed.pods().get(pvc.id()))
-                        .filter(pod -> needsRemount(observed, pvc, pod))
-                        .flatMap(pod -> restart(observed, desired, membership, pod).stream()))
-                .findFirst();
+                        .filter(pod -> needsRemount(observed, pvc, pod)));
     }
 
     private static boolean needsRemount(ObservedState observed, ObservedPvc pvc, ObservedPod pod) {
