@@ -140,14 +140,29 @@ class PlannerPropertyTest {
 
     @Test
     void stepsAreSafeAndConvergeWhileDeletedPodsKeepServing() {
-        Seeds.playAll(0, VARIANT_SEEDS, seed -> play(new Random(seed), PlannerPropertyTest::deleteSlowly));
+        Seeds.playAll(0, VARIANT_SEEDS, seed -> playTerminating(new Random(seed)));
     }
 
-    private static void deleteSlowly(ClusterModel cluster, Random random) {
+    /** Other faults are left out, because they would seldom leave a quorum that a step could take away. */
+    private void playTerminating(Random random) {
+        var cluster = new ClusterModel(random.nextBoolean() ? 3 : 5, new Owner("zk", "first"));
+        converge(cluster);
         cluster.preStopMs = 3_000;
-        if (cluster.quorumStays() && random.nextInt(4) == 0) {
-            cluster.deletePod(List.copyOf(cluster.voters).get(random.nextInt(cluster.voters.size())));
+        ObservedState observed = cluster.observe();
+        for (int round = 0; round < ROUNDS; round++) {
+            int voter = List.copyOf(cluster.voters).get(random.nextInt(cluster.voters.size()));
+            switch (random.nextInt(12)) {
+                case 0, 1, 2 -> cluster.deletePod(voter);
+                case 3, 4 -> cluster.spec = Specs.spec(random.nextInt(3) * 2 + 1, cluster.spec.image());
+                case 5 -> cluster.spec = Specs.withImage(cluster.spec, "i:" + random.nextInt(2));
+                case 6 -> cluster.drain();
+                default -> cluster.settle();
+            }
+            observed = random.nextInt(4) == 0 ? observed : cluster.observe();
+            new ModelActuator(cluster).perform(plan(observed));
         }
+        assertThat(converge(cluster)).isInstanceOf(Step.Done.class);
+        assertThat(cluster.serving()).hasSize(cluster.spec.replicas());
     }
 
     /** Users also orphan the ensemble's objects, and other controllers take some of them. */
