@@ -36,7 +36,7 @@ class RivalOperatorTest {
     @Test
     void movesThatAreFarApartGiveNoWarning() {
         for (int move = 1; move < 10; move++) {
-            assertThat(overwrite(move, move * 2 * EXPIRY_MS)).isFalse();
+            assertThat(overwrite(move, move * 2L * EXPIRY_MS)).isFalse();
         }
     }
 }
