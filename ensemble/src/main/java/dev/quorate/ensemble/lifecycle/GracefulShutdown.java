@@ -124,7 +124,9 @@ public final class GracefulShutdown {
         while (elapsedMs() < endMs) {
             Optional<MemberView> observed = ask(observe, LOOP_LIMIT_MS);
             if (observed.isEmpty()) {
-                LOG.warn("This member is too busy to report its state within {} ms; continuing the shutdown", LOOP_LIMIT_MS);
+                LOG.warn(
+                        "This member is too busy to report its state within {} ms; continuing the shutdown",
+                        LOOP_LIMIT_MS);
                 return;
             }
             if (condition.test(observed.get())) {
