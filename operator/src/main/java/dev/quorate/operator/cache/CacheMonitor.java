@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * successful read that contradicts a cache, never on a call that is late or fails. No reconciliation waits for it.
  *
  * <ol>
- *   <li>Every 30 s it reads etcd's revision, with one call for each kind. A healthy watch soon reports that revision in
+ *   <li>Every 20 s it reads etcd's revision, with one call for each kind. A healthy watch soon reports that revision in
  *       an event or a bookmark. Bookmarks are not guaranteed, so a cache that does not is only compared with a list.
  *   <li>If that list, or the response to any other call, differs from a cache that then stays unchanged for 25 s, the
  *       object is read again. If it still differs, that cache lists again. The others are kept.
@@ -32,11 +32,15 @@ public final class CacheMonitor implements AutoCloseable {
     /** With {@link #CONFIRM_PERIOD_MS}, it leaves 15 of 45 seconds for the new list. */
     static final long MAX_LAG_MS = 25_000;
 
-    /** The API server sends a bookmark every minute. With the other times, this stays below three minutes. */
-    static final long BOOKMARK_WAIT_MS = 85_000;
+    /**
+     * A watch gets a bookmark every minute, which starts again when fabric8 reopens it. With the other times, this stays
+     * below three minutes.
+     */
+    static final long BOOKMARK_WAIT_MS = 120_000;
+
+    static final long REVISION_PERIOD_MS = 20_000;
 
     private static final long CONFIRM_PERIOD_MS = 5_000;
-    private static final long REVISION_PERIOD_MS = 30_000;
     private static final Logger LOG = LoggerFactory.getLogger(CacheMonitor.class);
 
     /** A revision that a cache has yet to reach. */

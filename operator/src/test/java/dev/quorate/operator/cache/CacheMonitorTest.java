@@ -161,7 +161,7 @@ class CacheMonitorTest {
     /** Runs both checks at their periods. */
     private void pass(int seconds) {
         for (int i = 0; i < seconds; i += 5) {
-            if (nowMs.addAndGet(5_000) % 30_000 == 0) {
+            if (nowMs.addAndGet(5_000) % CacheMonitor.REVISION_PERIOD_MS == 0) {
                 monitor.checkRevisions();
             }
             monitor.confirmDiscrepancies();
@@ -198,11 +198,22 @@ class CacheMonitorTest {
         assertThat(lists).isEmpty();
     }
 
+    /** fabric8 reopens a watch every few minutes, and the API server's minute until the next bookmark then starts again. */
+    @Test
+    void bookmarkThatAReopenedWatchDelaysCausesNoList() throws IOException {
+        revision = 101;
+        pass((int) (CacheMonitor.REVISION_PERIOD_MS / 1000) + 115);
+        sendEvent("a", "BOOKMARK");
+        sendEvent("b", "BOOKMARK");
+        pass(600);
+        assertThat(lists).isEmpty();
+    }
+
     @Test
     void missedChangeThatNoReadShowsIsFoundWithinThreeMinutes() {
         revision = 101;
         stored = 101;
-        pass(150);
+        pass(170);
         assertThat(stale).containsExactly("ConfigMap");
         awaitCached("101");
     }
