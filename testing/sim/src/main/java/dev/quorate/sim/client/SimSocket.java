@@ -43,6 +43,9 @@ final class SimSocket implements ClientSocket, FlowCheck.Holdings {
         private int arrivedBytes;
         private int readBytes;
 
+        /** What had arrived when the member last read the socket, or asked the kernel about it. */
+        private int noticedBytes;
+
         Incoming(ClientRequest request, int bytes) {
             this.request = request;
             this.bytes = bytes;
@@ -140,6 +143,7 @@ final class SimSocket implements ClientSocket, FlowCheck.Holdings {
             int upTo = isLarge && next.readBytes == 0 ? 1 : next.arrivedBytes;
             left -= upTo - next.readBytes;
             next.readBytes = upTo;
+            next.noticedBytes = next.arrivedBytes;
             moved |= upTo < next.bytes || flow.pause() != Pause.UNREAD_OUTPUT;
             if (upTo < next.bytes) {
                 flow.onPartialRequest(next.bytes);
@@ -161,7 +165,7 @@ final class SimSocket implements ClientSocket, FlowCheck.Holdings {
             unansweredPings += each.request() instanceof Request.Ping ? 1 : 0;
         }
         Incoming next = received.peek();
-        boolean owesRest = next != null && next.readBytes == next.arrivedBytes;
+        boolean owesRest = next != null && next.readBytes > 0 && next.readBytes == next.noticedBytes;
         progress.onPolled(
                 context.scheduler().nowNs(),
                 moved,
@@ -323,6 +327,9 @@ final class SimSocket implements ClientSocket, FlowCheck.Holdings {
     public void pollLater() {
         process.post("poll", 0, null, () -> {
             Incoming next = received.peek();
+            if (next != null) {
+                next.noticedBytes = next.arrivedBytes;
+            }
             flow.onPausedSocket(
                     true, flow.pause() == Pause.NONE || (next != null && next.readBytes < next.arrivedBytes));
             read();
