@@ -1,5 +1,6 @@
 package dev.quorate.sim.inject;
 
+import dev.quorate.ensemble.settings.SettingValues;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.sim.check.InvariantViolation;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /**
  * Gives a healthy ensemble one fault that does not heal. While it lasts, a majority that can exchange messages must
@@ -125,7 +127,7 @@ public final class LastingFaultScenario {
                 }
             }
             case PARTIAL -> {
-                return cutAroundAMajority(voters);
+                return cutAroundAMajority(leader, voters);
             }
             case HICCUPS -> beginHiccups();
             case UNSTEADY_CATCH_UP -> {
@@ -146,7 +148,7 @@ public final class LastingFaultScenario {
     }
 
     /** The leader may stay outside of that majority, so only one of its members need reach the leader. */
-    private List<SimMember> cutAroundAMajority(List<SimMember> voters) {
+    private List<SimMember> cutAroundAMajority(SimMember leader, List<SimMember> voters) {
         List<Integer> spared =
                 new ArrayList<>(voters.stream().map(SimMember::id).toList());
         while (spared.size() > voters.size() / 2 + 1) {
@@ -161,7 +163,22 @@ public final class LastingFaultScenario {
                 }
             }
         });
+        if (hearsOnlyADeafQuorum(leader, voters)) {
+            ensemble.runFor(SettingValues.DEFAULTS.linkTimeoutMs() * 1_000_000L);
+        }
         return voters.stream().filter(voter -> spared.contains(voter.id())).toList();
+    }
+
+    /**
+     * Whether the leader hears a quorum that does not hear it, and is heard by another. No voter can tell that from a
+     * slow link, so the leader stays until the link timeout.
+     */
+    private boolean hearsOnlyADeafQuorum(SimMember leader, List<SimMember> voters) {
+        Predicate<SimMember> isHeard = voter -> !network.isBlocked(voter.id(), leader.id());
+        Predicate<SimMember> hears = voter -> !network.isBlocked(leader.id(), voter.id());
+        Predicate<Predicate<SimMember>> isQuorum =
+                those -> voters.stream().filter(those).count() > voters.size() / 2;
+        return isQuorum.test(isHeard) && isQuorum.test(hears) && !isQuorum.test(isHeard.and(hears));
     }
 
     private void beginHiccups() {

@@ -166,7 +166,7 @@ public final class SimNetwork {
         return random;
     }
 
-    boolean isBlocked(int from, int to) {
+    public boolean isBlocked(int from, int to) {
         return blocked[index(from, to)] || separated.contains(from) != separated.contains(to);
     }
 
