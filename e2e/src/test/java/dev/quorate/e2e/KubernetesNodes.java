@@ -387,6 +387,11 @@ public final class KubernetesNodes {
         return agent;
     }
 
+    /** Copies a file of this machine to a spare node. */
+    void copy(Path file, String node, String path) {
+        agent(node).copyFileToContainer(MountableFile.forHostPath(file), path);
+    }
+
     /** Creates a world-writable directory on a spare node. */
     void makeFolder(String node, String path) {
         run(agent(node), "mkdir", "-m", "777", path);

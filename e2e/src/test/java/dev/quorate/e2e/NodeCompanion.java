@@ -20,11 +20,7 @@ final class NodeCompanion implements AutoCloseable {
 
     /** Starts a Bash script in the node's folder, with its output in {@code PROGRAM.log} there. */
     NodeCompanion(OneNode node, String program, String script) throws IOException, InterruptedException {
-        String cache = System.getenv().getOrDefault("XDG_CACHE_HOME", System.getenv("HOME") + "/.cache");
-        String tools = cache + "/quorate/tools/." + program;
-        assertThat(Path.of(tools, "bin", program))
-                .as("run .ci/install-tools kubernetes kubernetes-%s", program)
-                .isExecutable();
+        String tools = tools(program).toString();
         Path folder = node.folder();
         Files.writeString(
                 folder.resolve(KUBECONFIG),
@@ -44,6 +40,16 @@ final class NodeCompanion implements AutoCloseable {
                         command -> command.withUser(user).withEntrypoint("bash"))
                 .withCommand("-ec", "exec &>" + program + ".log\n" + script);
         container.start();
+    }
+
+    /** Returns the folder into which {@code .ci/install-tools} has installed the program. */
+    static Path tools(String program) {
+        String cache = System.getenv().getOrDefault("XDG_CACHE_HOME", System.getenv("HOME") + "/.cache");
+        Path tools = Path.of(cache, "quorate/tools/." + program);
+        assertThat(tools.resolve("bin").resolve(program))
+                .as("run .ci/install-tools kubernetes kubernetes-%s", program)
+                .isExecutable();
+        return tools;
     }
 
     @Override

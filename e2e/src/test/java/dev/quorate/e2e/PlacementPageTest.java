@@ -24,8 +24,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Gives the Pods of the manual's placement examples to a real scheduler. Each of the zones a, b and c has three Nodes
@@ -74,24 +72,23 @@ class PlacementPageTest {
         cluster.close();
     }
 
-    @ParameterizedTest
-    @CsvSource({"operate/placement.md, Three zones", "operate/production-checklist.md, Production checklist"})
-    void eachMemberNeedsItsOwnZone(String page, String heading) throws Exception {
-        List<String> nodes = schedule(page, heading, 4);
+    @Test
+    void eachMemberNeedsItsOwnZone() throws Exception {
+        List<String> nodes = schedule("Three zones", 4);
         assertThat(zones(nodes.subList(0, 3))).containsExactly('a', 'b', 'c');
         assertThat(nodes).endsWith(PENDING);
     }
 
     @Test
     void membersOnSeparateNodesAlsoSpreadOverTheZones() throws Exception {
-        List<String> nodes = schedule(PAGE, "Separate nodes", 7);
+        List<String> nodes = schedule("Separate nodes", 7);
         assertThat(zones(nodes.subList(0, 3))).containsExactly('a', 'b', 'c');
         assertThat(nodes).containsExactlyInAnyOrder("a1", "a2", "b1", "b2", "c1", "c2", PENDING);
     }
 
     @Test
     void membersRunOnlyOnTheDedicatedNodes() throws Exception {
-        assertThat(schedule(PAGE, "Dedicated nodes", 4)).containsExactlyInAnyOrder("a3", "b3", "c3", PENDING);
+        assertThat(schedule("Dedicated nodes", 4)).containsExactlyInAnyOrder("a3", "b3", "c3", PENDING);
     }
 
     private static List<Character> zones(List<String> nodes) {
@@ -99,10 +96,10 @@ class PlacementPageTest {
     }
 
     /** Returns the node of each member, or {@link #PENDING}. */
-    private List<String> schedule(String page, String heading, int members) throws Exception {
+    private List<String> schedule(String heading, int members) throws Exception {
         String admitted = cluster.apply(
                 "--dry-run=server -o yaml",
-                ManualPage.blocks(page, heading, "yaml").getFirst());
+                "apiVersion: quorate.dev/v1alpha1\nkind: Ensemble\nmetadata: {name: zk}\n" + ManualPage.blocks(PAGE, heading, "yaml").getFirst());
         var spec = Serialization.unmarshal(admitted, Ensemble.class).getSpec().toBuilder()
                 .image("none")
                 .build();

@@ -10,6 +10,7 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import dev.quorate.testkit.HttpEndpoint;
 import java.io.IOException;
 import java.net.URLEncoder;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,25 +25,7 @@ final class PrometheusServer implements AutoCloseable {
     private final HttpEndpoint api;
 
     PrometheusServer(OneNode node, String manifests) throws Exception {
-        var jobs = new ArrayList<Map<String, ?>>();
-        for (JsonNode object :
-                YAML.readerFor(JsonNode.class).<JsonNode>readValues(manifests).readAll()) {
-            switch (object.path("kind").asText()) {
-                case "PodMonitor" -> jobs.add(job(object));
-                case "PrometheusRule" ->
-                    YAML.writeValue(node.folder().resolve("rules.yml").toFile(), object.path("spec"));
-                default -> throw new IllegalArgumentException("Not for Prometheus: " + object);
-            }
-        }
-        YAML.writeValue(
-                node.folder().resolve("prometheus.yml").toFile(),
-                Map.of(
-                        "global",
-                        Map.of("evaluation_interval", "10s"),
-                        "rule_files",
-                        List.of("rules.yml"),
-                        "scrape_configs",
-                        jobs));
+        writeConfiguration(node.folder(), manifests, Map.of("role", "pod", "kubeconfig_file", NodeCompanion.KUBECONFIG));
         process = new NodeCompanion(node, "prometheus", "exec prometheus");
         api = new HttpEndpoint("http://" + node.address() + ":9090", Duration.ofMinutes(1));
         await().atMost(Duration.ofMinutes(2))
@@ -50,7 +33,30 @@ final class PrometheusServer implements AutoCloseable {
                 .until(() -> api.send("GET", "/-/ready", "").statusCode() == 200);
     }
 
-    private static Map<String, ?> job(JsonNode monitor) {
+    /** Writes {@code prometheus.yml} and {@code rules.yml}. {@code discovery} is an entry of kubernetes_sd_configs. */
+    static void writeConfiguration(Path folder, String manifests, Map<String, String> discovery) throws IOException {
+        var jobs = new ArrayList<Map<String, ?>>();
+        for (JsonNode object :
+                YAML.readerFor(JsonNode.class).<JsonNode>readValues(manifests).readAll()) {
+            switch (object.path("kind").asText()) {
+                case "PodMonitor" -> jobs.add(job(object, discovery));
+                case "PrometheusRule" ->
+                    YAML.writeValue(folder.resolve("rules.yml").toFile(), object.path("spec"));
+                default -> throw new IllegalArgumentException("Not for Prometheus: " + object);
+            }
+        }
+        YAML.writeValue(
+                folder.resolve("prometheus.yml").toFile(),
+                Map.of(
+                        "global",
+                        Map.of("evaluation_interval", "10s"),
+                        "rule_files",
+                        List.of("rules.yml"),
+                        "scrape_configs",
+                        jobs));
+    }
+
+    private static Map<String, ?> job(JsonNode monitor, Map<String, String> discovery) {
         JsonNode endpoint = monitor.at("/spec/podMetricsEndpoints/0");
         var relabelings = new ArrayList<>(List.of(
                 keep("pod_container_port_name", endpoint.path("port")),
@@ -67,7 +73,7 @@ final class PrometheusServer implements AutoCloseable {
                 "scrape_interval", endpoint.path("interval"),
                 "metrics_path", endpoint.path("path"),
                 "honor_labels", endpoint.path("honorLabels").asBoolean(),
-                "kubernetes_sd_configs", List.of(Map.of("role", "pod", "kubeconfig_file", NodeCompanion.KUBECONFIG)),
+                "kubernetes_sd_configs", List.of(discovery),
                 "relabel_configs", relabelings);
     }
 
