@@ -99,7 +99,8 @@ class PlacementPageTest {
     private List<String> schedule(String heading, int members) throws Exception {
         String admitted = cluster.apply(
                 "--dry-run=server -o yaml",
-                "apiVersion: quorate.dev/v1alpha1\nkind: Ensemble\nmetadata: {name: zk}\n" + ManualPage.blocks(PAGE, heading, "yaml").getFirst());
+                "apiVersion: quorate.dev/v1alpha1\nkind: Ensemble\nmetadata: {name: zk}\n"
+                        + ManualPage.blocks(PAGE, heading, "yaml").getFirst());
         var spec = Serialization.unmarshal(admitted, Ensemble.class).getSpec().toBuilder()
                 .image("none")
                 .build();

@@ -20,13 +20,14 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the production checklist's commands with the release's chart on three zones, and then restores its backup as the
- * manual says. {@link #copyExamples} and {@link #withS3Credentials} hold all that differs from the manual.
+ * Runs the production checklist's commands with the release's chart on three zones, and then those of the pages
+ * that it leads to. Only the StorageClass, the CPU request, the registry and the S3 server differ from the manual.
  */
 @Tag("cluster")
 @Tag("full")
 @EnabledIfSystemProperty(named = "quorate.cluster", matches = "kubernetes")
 class ProductionChecklistTest {
+    private static final String BACKUPS = "operate/kubernetes-backups.md";
     private static final String MANIFEST = "docs/examples/production.yaml";
     private static final String CHECK = "docs/examples/production-check.yaml";
     private static final String PRIORITY_CLASS = "docs/examples/priority-class.yaml";
@@ -78,9 +79,14 @@ class ProductionChecklistTest {
             shell.run("kubectl config set-context --current --namespace=quorate-system");
             assertManifestTookEffect();
             assertThat(shell.run("kubectl logs -n shop job/zk-check")).containsIgnoringCase("czxid");
+            runWithPlugin(ManualPage.blocks("operate/security.md", "Protect the root", "sh")
+                    .getFirst());
+            assertThat(runWithPlugin("kubectl quorate acl zk /")).doesNotContain("cdrwa");
+
             String file = get("ensemblebackup/zk-check", "{.status.file}");
             assertThat(s3.bucket().resolve("zk").resolve(file)).isNotEmptyFile();
-            assertBackupRestores(file, s3);
+            assertBackupRestoresBesideTheOriginal(file, s3);
+            assertBackupReplacesTheOriginal(file, s3);
         }
     }
 
@@ -95,27 +101,37 @@ class ProductionChecklistTest {
         shell.run("kubectl get networkpolicy/zk-members cronjob/zk-backup");
     }
 
+    private void assertBackupRestoresBesideTheOriginal(String file, TestS3 s3) throws Exception {
+        String commands = withEndpoint(
+                        ManualPage.blocks(BACKUPS, "Test a backup", "sh").getFirst(), s3)
+                .replace("FILE", file)
+                .replace("className: fast", "className: local-path");
+        assertThat(runWithPlugin(commands)).contains("/tenants");
+    }
+
     /** The application's login must also work on the restored Ensemble, which has a new CA. */
-    private void assertBackupRestores(String file, TestS3 s3) throws Exception {
-        String page = "operate/kubernetes-backups.md";
+    private void assertBackupReplacesTheOriginal(String file, TestS3 s3) throws Exception {
         String heading = "Restore as a new Ensemble";
         String czxid = "kubectl logs -n shop job/zk-check | grep -i czxid";
         String before = shell.run(czxid);
-        String bootstrap = ManualPage.blocks(page, heading, "yaml")
-                .getFirst()
-                .replaceFirst("scheduled/\\S+", file)
-                .replace("region:", "endpoint: '" + s3.endpoint() + "', pathStyle: true, region:");
-        assertThat(bootstrap).startsWith("spec:\n").contains(s3.endpoint());
+        String bootstrap = withEndpoint(
+                        ManualPage.blocks(BACKUPS, heading, "yaml").getFirst(), s3)
+                .replaceFirst("scheduled/\\S+", file);
         Files.writeString(
                 folder.resolve("production.yaml"),
                 Files.readString(folder.resolve(MANIFEST)).replaceFirst("(?m)^spec:\n", bootstrap));
 
-        List<String> steps = ManualPage.blocks(page, heading, "sh");
+        List<String> steps = ManualPage.blocks(BACKUPS, heading, "sh");
         shell.run(steps.get(1));
         shell.run(steps.get(2));
         shell.run("kubectl replace --force -f " + CHECK);
         shell.run("kubectl wait -n shop job/zk-check --for=condition=Complete --timeout=5m");
         assertThat(shell.run(czxid)).contains(before);
+    }
+
+    private String runWithPlugin(String commands) throws Exception {
+        return shell.run(
+                "export PATH='%s':$PATH\n%s".formatted(Path.of("../bin").toAbsolutePath(), commands));
     }
 
     private String get(String objects, String jsonPath) throws Exception {
@@ -146,6 +162,11 @@ class ProductionChecklistTest {
             text = text.replace(edit.getKey(), edit.getValue());
         }
         Files.writeString(folder.resolve(example), text);
+    }
+
+    private static String withEndpoint(String manifest, TestS3 s3) {
+        assertThat(manifest).containsOnlyOnce("region:");
+        return manifest.replace("region:", "endpoint: '" + s3.endpoint() + "', pathStyle: true, region:");
     }
 
     private static String withS3Credentials(String commands) {

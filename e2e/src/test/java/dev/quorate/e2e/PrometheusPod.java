@@ -35,7 +35,8 @@ final class PrometheusPod {
     /** Starts it with the PodMonitors and the PrometheusRule that the cluster has now. */
     static void start(KubernetesNodes nodes, NamespaceShell shell, Path folder)
             throws IOException, InterruptedException {
-        String objects = shell.run("kubectl get podmonitors,prometheusrules -A -o json | jq -r '.items[] | \"---\", .'");
+        String objects =
+                shell.run("kubectl get podmonitors,prometheusrules -A -o json | jq -r '.items[] | \"---\", .'");
         PrometheusServer.writeConfiguration(folder, objects, Map.of("role", "pod"));
         String node = nodes.spare().getFirst();
         nodes.copy(NodeCompanion.tools("prometheus").resolve("bin/prometheus"), node, "/prometheus");

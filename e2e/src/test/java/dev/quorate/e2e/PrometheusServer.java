@@ -25,7 +25,8 @@ final class PrometheusServer implements AutoCloseable {
     private final HttpEndpoint api;
 
     PrometheusServer(OneNode node, String manifests) throws Exception {
-        writeConfiguration(node.folder(), manifests, Map.of("role", "pod", "kubeconfig_file", NodeCompanion.KUBECONFIG));
+        writeConfiguration(
+                node.folder(), manifests, Map.of("role", "pod", "kubeconfig_file", NodeCompanion.KUBECONFIG));
         process = new NodeCompanion(node, "prometheus", "exec prometheus");
         api = new HttpEndpoint("http://" + node.address() + ":9090", Duration.ofMinutes(1));
         await().atMost(Duration.ofMinutes(2))

@@ -46,7 +46,7 @@ class WriteLatencyTest {
         }
     }
 
-    /** Prints the figures of {@code docs/operate/zones.md}. */
+    /** Prints the figures of {@code docs/internals/replication.md}. */
     @Test
     void readOfABusyZnodeWaitsAtMostOneRoundTrip(@TempDir Path folder) throws Exception {
         var options = new EnsembleProcesses.Options(ServerKind.QUORATE, folder, 3);
