@@ -220,7 +220,7 @@ final class DeclaredSurface {
 
     private void addCommandLines() throws IOException {
         files("bin").stream()
-                .filter(file -> !file.startsWith(ROOT.resolve("bin/lib")))
+                .filter(file -> !file.startsWith(ROOT.resolve("bin/lib")) && !file.endsWith("README.md"))
                 .forEach(script -> add("command", script.getFileName().toString()));
         addMatches("command-environment", "\\$\\{(QUORATE_[A-Z_]+)", "bin");
         lines.addAll(new CliReference().publicNames());
