@@ -99,17 +99,18 @@ final class FixedScenarios {
         };
     }
 
-    /** The member loses its peers, and 9 s later an idle and a busy lock holder of each library. */
+    /** The member loses its peers, and 9 s later an idle, a busy and a timed lock holder of each library. */
     private static Scenario cutOffInTwoSteps(int position) {
         Scenario scenario = Scenario.of(
                 3,
-                32,
+                38,
                 List.of(),
                 new LinkFault(Links.between(position, ALL), Link.CUT, Window.from(2_000)),
                 new ClientsCutOff(position, Window.from(11_000)));
         for (Library library : List.of(JAVA, KAZOO, GO)) {
             scenario = scenario.with(new LiveLockHolder(library, position, 18, false))
-                    .with(new LiveLockHolder(library, position, 18, true));
+                    .with(new LiveLockHolder(library, position, 18, true))
+                    .with(new TimedLockHolder(library, position, 18));
         }
         return scenario;
     }

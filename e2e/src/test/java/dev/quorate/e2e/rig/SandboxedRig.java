@@ -81,8 +81,9 @@ public final class SandboxedRig {
 
     /** Each build has the majority once. The guarantee for locks excludes older members. */
     private void playMixed(String name, Scenario scenario) throws Exception {
-        Scenario checked =
-                scenario.without(LiveLockHolder.class).with(new CheckedHistory(new Porcupine(stage.programs())));
+        Scenario checked = scenario.without(LiveLockHolder.class)
+                .without(TimedLockHolder.class)
+                .with(new CheckedHistory(new Porcupine(stage.programs())));
         var swapped = ZooKeeperApiServer.ofQuorate(
                 quorate.name(), options.classPaths().reversed());
         stage.check(name + "/other-build-has-odd-ids", checked, quorate);
