@@ -285,7 +285,7 @@ public final class Benchmark implements Callable<Integer> {
         if (comparison.isSelected()) {
             return names == null && ComparisonOptions.DEFAULT_ROWS.contains(row.name());
         }
-        return names == null && (!quick || QUICK_ROWS.contains(row.name()));
+        return names == null && row.stage() != Stage.AGING && (!quick || QUICK_ROWS.contains(row.name()));
     }
 
     private CommandLine.ParameterException usage(String message) {

@@ -75,8 +75,9 @@ final class BenchmarkSession {
             }
             Instant prepared = Instant.now();
             var order = new ArrayList<>(sides);
-            for (int run = 1; run <= runs; run++) {
-                progress(stage.title() + ": run " + run + " of " + runs);
+            int stageRuns = stage == Stage.AGING ? 1 : runs;
+            for (int run = 1; run <= stageRuns; run++) {
+                progress(stage.title() + ": run " + run + " of " + stageRuns);
                 runOnce(rows, order, running);
                 Collections.rotate(order, -1);
             }

@@ -46,6 +46,7 @@ final class Contenders {
             case ORDINARY -> new LoadContender(side, settings, plan, null);
             case SLOW_ORDINARY ->
                 new LoadContender(side, settings.withLauncher(Build.compile("slow-fsync")), plan, null);
+            case AGING -> new AgingContender(new LoadContender(side, settings, plan, null));
             case PLAIN -> warm(side, settings);
             case SLOW_FSYNC -> warm(side, settings.withLauncher(Build.compile("slow-fsync")));
             case ZONES ->

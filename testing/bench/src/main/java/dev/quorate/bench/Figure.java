@@ -31,7 +31,7 @@ enum Figure {
     double of(Sample sample) {
         return switch (this) {
             case RATE, TIME, SIZE, ZNODES, MEMORY -> sample.value();
-            case CPU -> sample.idleMillicores();
+            case CPU -> sample.millicores();
             case CPU_PER_WRITE -> sample.memberCpuMicros();
             case FSYNCS_PER_WRITE -> sample.fsyncs();
             case P50 -> sample.latencies().p50Ms();

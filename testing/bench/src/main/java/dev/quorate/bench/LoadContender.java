@@ -29,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A three-member ensemble with a small tree, which is warmed up once and then serves the workloads of clients. */
 final class LoadContender implements Contender {
+    static final int MEMBERS = 3;
+
     /** With one request in flight, the JIT compiler sees few requests and needs this many warm-up periods. */
     private static final int SEQUENTIAL_WARM_UPS = 3;
 
@@ -46,7 +48,7 @@ final class LoadContender implements Contender {
             throws IOException, InterruptedException {
         Credential certificate = settings.certificate();
         boolean etcd = side.product() == Product.ETCD;
-        this.members = Members.start(side, 3, settings);
+        this.members = Members.start(side, MEMBERS, settings);
         this.plan = plan;
         this.ensembleWarmUp =
                 etcd && ensembleWarmUp != null ? plan.warmUp() : ensembleWarmUp; // etcd has no JIT compiler
@@ -64,8 +66,7 @@ final class LoadContender implements Contender {
         return Optional.of(members);
     }
 
-    @Override
-    public void prepare() throws IOException {
+    void createZnodes() throws IOException {
         if (target.protocol() == Protocol.ZOOKEEPER) {
             Znodes.prepare(members.clients(), Workload.SMALL, Workload.LARGE);
         } else {
@@ -74,6 +75,11 @@ final class LoadContender implements Contender {
                     Load.pipelined(Mix.WRITES, Workload.SMALL).withMinRequests(10_000),
                     target.lasting(Duration.ZERO, Duration.ZERO));
         }
+    }
+
+    @Override
+    public void prepare() throws IOException {
+        createZnodes();
         if (ensembleWarmUp == null) {
             Generator.run(
                     Load.oneInFlight(Mix.WRITES, Workload.SMALL).withMinRequests(ORDINARY_WARM_UP_WRITES),

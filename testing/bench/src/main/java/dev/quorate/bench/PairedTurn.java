@@ -22,7 +22,7 @@ final class PairedTurn {
         List<Measurement> measurements = PairedWrites.run(targets, Workload.SMALL, workload.writesPerSecond());
         var samples = new LinkedHashMap<Side, Sample>();
         for (Side side : running.keySet()) {
-            samples.put(side, Sample.ofPaired(measurements.get(samples.size())));
+            samples.put(side, Sample.ofPaired(measurements.get(samples.size()), LoadContender.MEMBERS));
         }
         return samples;
     }

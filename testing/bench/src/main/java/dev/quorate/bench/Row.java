@@ -12,6 +12,7 @@ import dev.quorate.bench.client.PairedWrites;
 import dev.quorate.bench.server.Product;
 import dev.quorate.bench.server.Side;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
@@ -55,7 +56,16 @@ record Row(String name, String title, Stage stage, Workload workload, Figure fig
 
     /** Returns all rows in the order of the table, for a tree of this many znodes. */
     static List<Row> all(int znodes) {
-        return Stream.concat(ordinaryRates(), others(znodes).stream()).toList();
+        return Stream.of(ordinaryRates(), Stream.of(atAge("young-cpu", 0), atAge("old-cpu", 56)), others(znodes).stream())
+                .flatMap(rows -> rows)
+                .toList();
+    }
+
+    private static Row atAge(String name, int fromMinute) {
+        int toMinute = fromMinute + 4;
+        var ages = new Workload.Ages(Duration.ofMinutes(fromMinute), Duration.ofMinutes(toMinute));
+        String title = "1 write a second, CPU of a member in minutes " + fromMinute + " to " + toMinute;
+        return new Row(name, title, Stage.AGING, new Workload.SingleWrites(Through.ONE_FOLLOWER, 1, ages), Figure.CPU);
     }
 
     private static Stream<Row> ordinaryRates() {

@@ -16,7 +16,7 @@ import dev.quorate.bench.client.StaleReads;
  * @param fsyncs the fsyncs of all members per operation
  * @param generatorShare the generator's share, from 0 to 1, of the CPU time that it and the members used
  * @param disconnects the number of established connections to followers that broke during leader changes
- * @param idleMillicores the CPU use of an idle member, in thousandths of a CPU
+ * @param millicores the CPU use of one member, in thousandths of a CPU
  */
 record Sample(
         double value,
@@ -26,7 +26,7 @@ record Sample(
         double fsyncs,
         double generatorShare,
         double disconnects,
-        double idleMillicores,
+        double millicores,
         StaleReads staleReads) {
     static Sample of(double value) {
         return of(value, Latencies.NONE);
@@ -56,7 +56,7 @@ record Sample(
     }
 
     /** The ensembles of a paired measurement share its time and its generator, so one has no rate and no share. */
-    static Sample ofPaired(Measurement measurement) {
+    static Sample ofPaired(Measurement measurement, int memberCount) {
         return new Sample(
                 NaN,
                 Latencies.of(measurement.latencies()),
@@ -65,7 +65,7 @@ record Sample(
                 measurement.fsyncs(),
                 NaN,
                 NaN,
-                NaN,
+                measurement.memberMillicores() / memberCount,
                 NOT_MEASURED);
     }
 

@@ -10,6 +10,8 @@ enum Stage {
     /** Ensembles that have never been under load, so that little of their code is optimized. */
     ORDINARY,
     SLOW_ORDINARY,
+    /** Ensembles that get only the measured writes, from their start on. They are young only once, so there is one run. */
+    AGING,
     PLAIN,
     SLOW_FSYNC,
     /** Slow fsync, and a delay between the members. */

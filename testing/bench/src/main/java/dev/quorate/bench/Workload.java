@@ -3,6 +3,8 @@ package dev.quorate.bench;
 import dev.quorate.bench.client.Load;
 import dev.quorate.bench.client.PairedWrites;
 import dev.quorate.bench.server.Product;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a benchmark row measures, such as a request load, a leader change or a restart. Rows of one stage with equal
@@ -38,8 +40,13 @@ sealed interface Workload {
      * One write at a time, measured on all sides at once by a {@link PairedTurn}.
      *
      * @param writesPerSecond the rate, or {@link PairedWrites#UNPACED}
+     * @param ages when to measure, or null for now. The writes also go on until then.
      */
-    record SingleWrites(Through through, int writesPerSecond) implements Workload {
+    record SingleWrites(Through through, int writesPerSecond, @Nullable Ages ages) implements Workload {
+        SingleWrites(Through through, int writesPerSecond) {
+            this(through, writesPerSecond, null);
+        }
+
         boolean isPaced() {
             return writesPerSecond != PairedWrites.UNPACED;
         }
@@ -49,6 +56,9 @@ sealed interface Workload {
             return true;
         }
     }
+
+    /** A span of an ensemble's life, counted from the first measurement. */
+    record Ages(Duration from, Duration to) {}
 
     /** A load that saturates the members, and one other client whose latency is measured. */
     record Flooded(Load load) implements Workload {}

@@ -27,6 +27,11 @@ public record Measurement(
         return members.cpuNanos() / NANOS_PER_MICRO / operations;
     }
 
+    /** Returns the CPU use of all members, in thousandths of a CPU. */
+    public double memberMillicores() {
+        return 1000.0 * members.cpuNanos() / windowNanos;
+    }
+
     /** Returns the bytes that all members allocated per request, or NaN. */
     public double allocatedBytes() {
         return members.allocatedBytes() / operations;
