@@ -17,7 +17,9 @@ ARG REGISTRY=localhost/quorate
 ARG BASE OTHER_BASE DROP_IN_BASE OTHER_DROP_IN_BASE JMODS REPRODUCIBLE
 # The context has no .git.
 ARG COMMIT
-RUN echo "-Dgit.head=$COMMIT" >>.mvn/maven.config \
+# bin/trial has no use for the tarball with a Java runtime.
+ARG SKIP_RUNTIME_TARBALL=false
+RUN printf '%s\n' "-Dgit.head=$COMMIT" "-Dquorate.runtime.skip=$SKIP_RUNTIME_TARBALL" >>.mvn/maven.config \
     && bin/release --no-docker --registry "$REGISTRY" \
       ${BASE:+--base "$BASE"} ${OTHER_BASE:+--other-base "$OTHER_BASE"} \
       ${DROP_IN_BASE:+--drop-in-base "$DROP_IN_BASE"} ${OTHER_DROP_IN_BASE:+--other-drop-in-base "$OTHER_DROP_IN_BASE"} \

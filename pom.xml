@@ -81,6 +81,7 @@
     <!-- -Pimages builds the images. BASE is any base image with glibc, preferably without a shell:
          a name in a registry, or docker://NAME for the local Docker engine. -->
     <quorate.images.skip>true</quorate.images.skip>
+    <quorate.runtime.skip>true</quorate.runtime.skip>
     <BASE>gcr.io/distroless/base-nossl-debian13:nonroot</BASE>
     <!-- The base of the drop-in image needs glibc, bash, coreutils and util-linux, and users' health checks call curl
          and wget. dist/images/pom.xml has the default. Without a registry, dist/images/build-test-base builds one. -->
@@ -783,6 +784,13 @@
       <id>images</id>
       <properties>
         <quorate.images.skip>false</quorate.images.skip>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Builds the tarball with a Java runtime, into dist/target/runtime. -->
+      <id>runtime</id>
+      <properties>
+        <quorate.runtime.skip>false</quorate.runtime.skip>
       </properties>
     </profile>
     <profile>

@@ -9,7 +9,7 @@
     <version>0.8.0</version>
   </parent>
   <artifactId>dist</artifactId>
-  <description>The tarball, and with -Pimages the other files of a release.</description>
+  <description>The tarball, with -Pruntime the one that has a Java runtime, and with -Pimages the other files of a release.</description>
 
   <dependencies>
     <dependency>
@@ -25,7 +25,7 @@
       <artifactId>json-schema-validator</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- These dependencies only make Maven build the contents first. -->
+    <!-- These dependencies make Maven build the contents first. The second also adds the runtime to the tarball. -->
     <dependency>
       <groupId>dev.quorate</groupId>
       <artifactId>cli</artifactId>
@@ -79,6 +79,25 @@
                 <argument>generate-completion</argument>
               </arguments>
               <outputFile>${project.build.directory}/quorate.bash</outputFile>
+            </configuration>
+          </execution>
+          <execution>
+            <id>runtime</id>
+            <phase>package</phase>
+            <goals><goal>exec</goal></goals>
+            <configuration>
+              <skip>${quorate.runtime.skip}</skip>
+              <classpathScope>compile</classpathScope>
+              <arguments>
+                <argument>-classpath</argument>
+                <classpath/>
+                <argument>dev.quorate.images.RuntimeTarball</argument>
+                <argument>${project.build.directory}/quorate-${project.version}.tar.gz</argument>
+                <argument>${project.build.directory}/runtime</argument>
+                <argument>${project.build.outputTimestamp}</argument>
+                <argument>${REPRODUCIBLE}</argument>
+                <argument>--other-jmods=${OTHER_JMODS}</argument>
+              </arguments>
             </configuration>
           </execution>
           <execution>

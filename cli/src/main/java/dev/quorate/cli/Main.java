@@ -24,6 +24,11 @@ public final class Main {
     private Main() {}
 
     public static void main(String[] args) {
+        System.exit(run(setUpProcess(args), Boolean.getBoolean("quorate.cli.plugin"), args));
+    }
+
+    /** Configures the libraries and the logging, and returns the terminal of this process. */
+    static Terminal setUpProcess(String... args) {
         // ZooKeeper's decoder, which its client uses too, reads this once. By default it refuses a field above 2 MB.
         System.setProperty("zookeeper.jute.maxbuffer.extrasize", Integer.toString(Transactions.MAX_RECORD_BYTES));
         // picocli looks up these converters for each command. No option uses them.
@@ -45,7 +50,7 @@ public final class Main {
                 printStackTrace(terminal, failure);
             }
         });
-        System.exit(run(terminal, Boolean.getBoolean("quorate.cli.plugin"), args));
+        return terminal;
     }
 
     /** Runs one command line, and returns its exit code. */

@@ -31,7 +31,8 @@ class PluginScriptTest {
     @BeforeEach
     void install() throws IOException {
         Files.createDirectories(root.resolve("bin/lib"));
-        for (String script : List.of("quorate", "kubectl-quorate", "lib/find-java", "lib/class-path")) {
+        for (String script :
+                List.of("quorate", "kubectl-quorate", "lib/find-java", "lib/class-path", "lib/start-cache")) {
             Files.copy(
                     Path.of("../bin", script), root.resolve("bin").resolve(script), StandardCopyOption.COPY_ATTRIBUTES);
         }

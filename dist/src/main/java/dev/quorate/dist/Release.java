@@ -12,7 +12,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Collects the images, the charts, {@code install.yaml}, JSON schemas, the tarball, SBOMs and checksums in one folder. */
+/** Collects the images, the charts, {@code install.yaml}, JSON schemas, the tarballs, SBOMs and checksums in one folder. */
 public final class Release {
     private static final List<String> IMAGES = List.of("ensemble", "drop-in", "operator", "tools");
 
@@ -33,7 +33,7 @@ public final class Release {
         release.addImages();
         release.addCharts(args[1]);
         JsonSchemas.write(release.root.resolve("charts/quorate-operator/files"), release.folder.resolve("schemas"));
-        release.addTarball();
+        release.addTarballs();
         release.addChecksums();
     }
 
@@ -73,9 +73,16 @@ public final class Release {
         return chart;
     }
 
-    private void addTarball() throws IOException {
+    private void addTarballs() throws IOException {
         String name = "quorate-" + version + ".tar.gz";
         Files.copy(root.resolve("dist/target").resolve(name), folder.resolve(name));
+        for (String architecture : List.of("amd64", "arm64")) {
+            String withRuntime = "quorate-" + version + "-linux-" + architecture + ".tar.gz";
+            Path built = root.resolve("dist/target/runtime").resolve(withRuntime);
+            if (Files.exists(built)) {
+                Files.copy(built, folder.resolve(withRuntime));
+            }
+        }
     }
 
     /** Uses the format that {@code sha256sum --check} reads. */

@@ -24,23 +24,21 @@ final class ClassArchive {
 
     private ClassArchive() {}
 
-    /** Returns the JDK's default class list, followed by the classes in the jars if the product archives those. */
-    private static List<String> classList(Staged staged, Product product) throws IOException {
-        var classes = new ArrayList<>(Files.readAllLines(staged.javaHome().resolve("lib/classlist")));
-        classes.add(collisionHandling(staged));
-        if (product.archiveJars()) {
-            for (var jar : staged.jars()) {
-                if (SKIPPED_JARS.stream().anyMatch(String.valueOf(jar.getFileName())::startsWith)) {
-                    continue;
-                }
-                try (var contents = new JarFile(jar.toFile())) {
-                    contents.stream()
-                            .map(JarEntry::getName)
-                            .filter(name -> name.endsWith(".class") && !name.contains("-")) // no META-INF, no *-info
-                            .map(name -> name.substring(0, name.lastIndexOf('.')))
-                            .sorted()
-                            .forEach(classes::add);
-                }
+    /** Returns the JDK's default class list, followed by the classes in the jars. */
+    private static List<String> classList(Path javaHome, List<Path> jars) throws IOException {
+        var classes = new ArrayList<>(Files.readAllLines(javaHome.resolve("lib/classlist")));
+        classes.add(collisionHandling(javaHome));
+        for (var jar : jars) {
+            if (SKIPPED_JARS.stream().anyMatch(String.valueOf(jar.getFileName())::startsWith)) {
+                continue;
+            }
+            try (var contents = new JarFile(jar.toFile())) {
+                contents.stream()
+                        .map(JarEntry::getName)
+                        .filter(name -> name.endsWith(".class") && !name.contains("-")) // no META-INF, no *-info
+                        .map(name -> name.substring(0, name.lastIndexOf('.')))
+                        .sorted()
+                        .forEach(classes::add);
             }
         }
         return classes;
@@ -50,8 +48,8 @@ final class ClassArchive {
      * Returns a line that makes the JVM resolve the call with which a {@code HashMap} handles many collisions. The archive
      * records each resolved call, and whether the dump itself makes this one differs between staging directories.
      */
-    private static String collisionHandling(Staged staged) throws IOException {
-        var home = Map.of("java.home", staged.javaHome().toString());
+    private static String collisionHandling(Path javaHome) throws IOException {
+        var home = Map.of("java.home", javaHome.toString());
         try (var runtime = FileSystems.newFileSystem(URI.create("jrt:/"), home)) {
             byte[] hashMap = Files.readAllBytes(runtime.getPath("/modules/java.base/java/util/HashMap.class"));
             var line = new StringBuilder("@cp java/util/HashMap");
@@ -66,30 +64,39 @@ final class ClassArchive {
 
     /** Writes the archive into the staged image. The same JDK and jars produce the same bytes. */
     static void write(Staged staged, Product product, Path work) throws IOException, InterruptedException {
-        var list = Files.write(work.resolve("classes"), classList(staged, product));
+        var jars = product.archiveJars() ? staged.jars() : List.<Path>of();
+        write(staged.javaHome(), jars, List.of("-cp", staged.classPathHere()), staged.root(), work);
+    }
+
+    /** Writes an archive of only the JDK's classes, which fits any class path, into a runtime without built-in flags. */
+    static void writeForJdk(Path javaHome, Path work) throws IOException, InterruptedException {
+        write(javaHome, List.of(), List.of("-XX:+UseCompactObjectHeaders", "-XX:+UseG1GC"), javaHome, work);
+    }
+
+    private static void write(Path javaHome, List<Path> jars, List<String> flags, Path directory, Path work)
+            throws IOException, InterruptedException {
+        var archive = JavaRuntime.defaultArchive(javaHome);
+        var list = Files.write(work.resolve("classes"), classList(javaHome, jars));
         var log = work.resolve("dump.log");
         var command = new ArrayList<>(List.of(
-                java(staged),
+                javaHome.resolve("bin/java").toString(),
                 "-Xshare:dump",
                 "-XX:SharedClassListFile=" + list,
-                "-XX:SharedArchiveFile=" + staged.archive(),
+                "-XX:SharedArchiveFile=" + archive,
                 "-Xmx256m",
                 "-Xms256m"));
         // A collection clears weak references, which changes the code that runs and thus the archive. Its timing
         // varies, so the heap must be large enough to load all classes without one.
         command.addAll(List.of("-Xmn192m", "-XX:MetaspaceSize=256m", "-Xlog:gc"));
-        command.addAll(List.of("-Xlog:cds*=off", "-Xlog:aot*=off", "-cp", staged.classPathHere()));
+        command.addAll(List.of("-Xlog:cds*=off", "-Xlog:aot*=off"));
+        command.addAll(flags);
         var dump = new ProcessBuilder(command)
-                .directory(staged.root().toFile())
+                .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();
-        if (dump.waitFor() != 0 || !Files.exists(staged.archive())) {
+        if (dump.waitFor() != 0 || !Files.exists(archive)) {
             throw new IllegalStateException("The JVM did not create the class archive:\n" + Files.readString(log));
         }
-    }
-
-    static String java(Staged staged) {
-        return staged.javaHome().resolve("bin/java").toString();
     }
 }

@@ -33,10 +33,7 @@ public record ImageFiles(
         Staged.delete(work);
         Files.createDirectories(work);
         var staged = Staged.of(work.resolve("root"), jars, architecture, time);
-        JavaRuntime.link(staged.javaHome(), product.modules(), product.allOptions(sources), jmods);
-        if (JavaRuntime.architectureOf(staged.javaHome()) != architecture) {
-            throw new IllegalArgumentException("The modules in " + jmods + " are not for " + architecture.ociName());
-        }
+        JavaRuntime.link(staged.javaHome(), product.modules(), product.allOptions(sources), architecture, jmods);
         // Only the image's own JVM can write the archive. Without one it starts more slowly.
         if (jmods == null && (reproducible || !train(product, staged, work))) {
             ClassArchive.write(staged, product, work);

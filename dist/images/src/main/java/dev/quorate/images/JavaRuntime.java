@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.spi.ToolProvider;
 import org.jspecify.annotations.Nullable;
 
-/** Creates the Java runtime of an image with jlink, with only the required modules and with built-in JVM flags. */
+/** Creates the Java runtime of an image or a tarball with jlink, with only the required modules. */
 final class JavaRuntime {
     private static final int ELF_MACHINE_OFFSET = 18;
     private static final byte ELF_AARCH64 = (byte) 0xb7;
@@ -22,7 +22,9 @@ final class JavaRuntime {
      * @param options default JVM flags, which the environment or the command line can override
      * @param jmods the modules of a JDK for another architecture, or null for those of the running JDK
      */
-    static void link(Path folder, List<String> modules, List<String> options, @Nullable Path jmods) {
+    static void link(
+            Path folder, List<String> modules, List<String> options, Architecture architecture, @Nullable Path jmods)
+            throws IOException {
         var jlink = ToolProvider.findFirst("jlink")
                 .orElseThrow(() -> new IllegalStateException("jlink is missing: build with a JDK, not with a JRE"));
         warnIfNotTemurin();
@@ -38,10 +40,11 @@ final class JavaRuntime {
                 "generate-jli-classes",
                 "--compress",
                 "zip-6",
-                "--add-options",
-                String.join(" ", options),
                 "--output",
                 folder.toString()));
+        if (!options.isEmpty()) {
+            arguments.addAll(List.of("--add-options", String.join(" ", options)));
+        }
         if (jmods != null) {
             arguments.addAll(List.of("--module-path", jmods.toString()));
         }
@@ -49,23 +52,33 @@ final class JavaRuntime {
         if (code != 0) {
             throw new IllegalStateException("jlink exited with code " + code + "; see its output above");
         }
+        if (architectureOf(folder) != architecture) {
+            throw new IllegalArgumentException("The modules in " + jmods + " are not for " + architecture.ociName());
+        }
     }
 
-    /** Says which runtime an image holds, and where its license and its source are. */
-    static String notice() {
+    /** The JVM maps this file by default if it has compact object headers. A flag would conflict with a user's flags. */
+    static Path defaultArchive(Path runtime) {
+        return runtime.resolve("lib/server/classes_coh.jsa");
+    }
+
+    /** Says which runtime is in the folder, and where its license and its source are. */
+    static String notice(String folder) {
         return """
-                The Java runtime in /opt/java is made from OpenJDK %s, as built by %s (%s).
-                It is under the GNU General Public License, version 2, with the Classpath Exception. The texts are in /opt/java/legal.
+                The Java runtime in %s is made from OpenJDK %s, as built by %s (%s).
+                It is under the GNU General Public License, version 2, with the Classpath Exception. The texts are in %s/legal.
                 Its source is available from that vendor, and at https://github.com/openjdk/jdk%du.
                 """.formatted(
+                        folder,
                         Runtime.version(),
                         System.getProperty("java.vendor"),
                         System.getProperty("java.vendor.url"),
+                        folder,
                         Runtime.version().feature());
     }
 
     /** Reads the field {@code e_machine} of the launcher's ELF header. */
-    static Architecture architectureOf(Path runtime) throws IOException {
+    private static Architecture architectureOf(Path runtime) throws IOException {
         try (var launcher = Files.newInputStream(runtime.resolve("bin/java"))) {
             return launcher.readNBytes(ELF_MACHINE_OFFSET + 1)[ELF_MACHINE_OFFSET] == ELF_AARCH64
                     ? Architecture.ARM64

@@ -33,9 +33,7 @@ public final class Main {
             throw new IllegalStateException("The images hold this JDK, so they need Linux: run bin/release --docker");
         }
         BaseImage.useProxy(System.getenv());
-        // ZooKeeper's client would log every session of a training run.
-        System.setProperty("slf4j.provider", "org.slf4j.helpers.NOP_FallbackServiceProvider");
-        System.setProperty("slf4j.internal.verbosity", "WARN");
+        ServerTraining.silenceClients();
         var options = new HashMap<String, String>();
         for (var arg : args) {
             int equals = arg.indexOf('=');
@@ -89,7 +87,8 @@ public final class Main {
         addLicenses(staged.root(), licenses(product));
         addLicenses(staged.root(), path("root").resolve("LICENSE"));
         addLicenses(staged.root(), path("root").resolve("NOTICE"));
-        Files.writeString(staged.root().resolve(Staged.QUORATE + "/licenses/java.txt"), JavaRuntime.notice());
+        Files.writeString(
+                staged.root().resolve(Staged.QUORATE + "/licenses/java.txt"), JavaRuntime.notice("/" + Staged.JAVA));
         if (product.equals(Product.SERVER)) {
             ContainerFiles.addTo(staged);
         }

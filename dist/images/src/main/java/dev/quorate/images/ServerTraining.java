@@ -18,6 +18,12 @@ final class ServerTraining {
 
     private ServerTraining() {}
 
+    /** ZooKeeper's client would log every session of a training run. Call this before anything logs. */
+    static void silenceClients() {
+        System.setProperty("slf4j.provider", "org.slf4j.helpers.NOP_FallbackServiceProvider");
+        System.setProperty("slf4j.internal.verbosity", "WARN");
+    }
+
     static void writeCache(Program server, Path cache, Path work) throws Exception {
         AotCache.write(server, (recorded, folder) -> run(server, recorded, folder), cache, work);
     }

@@ -70,9 +70,8 @@ record Staged(Path root, List<Path> jars) {
         return root.resolve(JAVA);
     }
 
-    /** The JVM maps this file by default if it has compact object headers. A flag would conflict with a user's flags. */
     Path archive() {
-        return javaHome().resolve("lib/server/classes_coh.jsa");
+        return JavaRuntime.defaultArchive(javaHome());
     }
 
     /** The cache that the server's launcher passes to the member's JVM. */

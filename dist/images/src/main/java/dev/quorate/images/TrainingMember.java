@@ -89,6 +89,10 @@ final class TrainingMember implements AutoCloseable {
         return HOST + ":" + ports.client();
     }
 
+    String adminAddress() {
+        return HOST + ":" + ports.admin();
+    }
+
     /** Sends a request to the admin port, and discards the response. */
     void request(String method, String route) throws IOException {
         ask(

@@ -194,7 +194,8 @@ final class BenchmarkSession {
                 || contender == null
                 || side.product() == Product.ETCD
                 || stage == Stage.LEADER_CHANGES
-                || stage == Stage.FULL_RESTART) {
+                || stage == Stage.FULL_RESTART
+                || stage == Stage.RUNTIME_RESTART) {
             return;
         }
         for (MemberProcess member : contender.members().map(Members::processes).orElse(List.of())) {

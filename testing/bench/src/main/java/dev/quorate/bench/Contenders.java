@@ -12,6 +12,8 @@ import dev.quorate.bench.server.Side;
 import dev.quorate.bench.server.Tarball;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Creates the {@link Contender} for a product and a stage, with the process settings that the stage needs. */
@@ -28,6 +30,7 @@ final class Contenders {
     private final @Nullable Pod pod;
     private final @Nullable AllocationAgent agent;
     private final ClassArchives archives = new ClassArchives();
+    private final Map<Side, ProcessSettings> runtimes = new HashMap<>();
 
     /**
      * @param pod may be null if no stage needs it
@@ -56,6 +59,8 @@ final class Contenders {
             case NEW_TARBALL -> new StartContender(side, Tarball.unpacked(side, settings.withoutRecordings()));
             case USED_TARBALL -> new StartContender(side, Tarball.used(side, settings.withoutRecordings()));
             case FULL_RESTART -> new RestartContender(Members.start(side, 3, settings.withoutRecordings()));
+            case RUNTIME_START -> new StartContender(side, withRuntime(side));
+            case RUNTIME_RESTART -> new RestartContender(Members.start(side, 3, withRuntime(side)));
             case START -> new StartContender(side, inPod(side, requireNonNull(pod)));
             case COLD -> new PodContender(side, inPod(side, requireNonNull(pod)), plan);
             case CAPACITY ->
@@ -63,6 +68,16 @@ final class Contenders {
             case TREE -> new TreeContender(side, archives.addTo(settings, side), znodes);
             case LARGE_TREE -> new TreeContender(side, archives.addTo(settings, side), znodes * Row.LARGE_TREE_FACTOR);
         };
+    }
+
+    /** Each side trains its cache once. Its members write nothing into the tarball, so every start is like the first. */
+    private ProcessSettings withRuntime(Side side) throws IOException {
+        ProcessSettings known = runtimes.get(side);
+        if (known == null) {
+            known = Tarball.withRuntime(side, settings.withoutRecordings());
+            runtimes.put(side, known);
+        }
+        return known;
     }
 
     private ProcessSettings inPod(Side side, Pod limits) throws IOException, InterruptedException {

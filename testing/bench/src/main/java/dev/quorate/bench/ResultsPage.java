@@ -27,6 +27,8 @@ record ResultsPage(Path file) {
             "leader-kill",
             "tarball-start",
             "restart-all",
+            "runtime-first",
+            "runtime-restart-all",
             "start",
             "capacity",
             "restart",

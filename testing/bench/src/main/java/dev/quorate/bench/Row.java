@@ -56,7 +56,10 @@ record Row(String name, String title, Stage stage, Workload workload, Figure fig
 
     /** Returns all rows in the order of the table, for a tree of this many znodes. */
     static List<Row> all(int znodes) {
-        return Stream.of(ordinaryRates(), Stream.of(atAge("young-cpu", 0), atAge("old-cpu", 56)), others(znodes).stream())
+        return Stream.of(
+                        ordinaryRates(),
+                        Stream.of(atAge("young-cpu", 0), atAge("old-cpu", 56)),
+                        others(znodes).stream())
                 .flatMap(rows -> rows)
                 .toList();
     }
@@ -182,6 +185,18 @@ record Row(String name, String title, Stage stage, Workload workload, Figure fig
                         "restart-all",
                         "all members restart, without a start cache",
                         Stage.FULL_RESTART,
+                        OnMember.RESTART,
+                        Figure.TIME),
+                new Row(
+                        "runtime-first",
+                        "tarball with a runtime: first start to first read",
+                        Stage.RUNTIME_START,
+                        OnMember.START,
+                        Figure.TIME),
+                new Row(
+                        "runtime-restart-all",
+                        "tarball with a runtime: all members restart",
+                        Stage.RUNTIME_RESTART,
                         OnMember.RESTART,
                         Figure.TIME),
                 new Row("start", "Pod: process start to first read", Stage.START, OnMember.START, Figure.TIME),

@@ -25,6 +25,10 @@ enum Stage {
     USED_TARBALL,
     /** Three members without a start cache or a class archive. */
     FULL_RESTART,
+    /** Like {@link #NEW_TARBALL}, from the tarball with a runtime. */
+    RUNTIME_START,
+    /** Three members from the tarball with a runtime. */
+    RUNTIME_RESTART,
     /** A new standalone member for each measurement. */
     START,
     /** A new ensemble for each measurement. */

@@ -42,7 +42,8 @@ sealed interface Workload {
      * @param writesPerSecond the rate, or {@link PairedWrites#UNPACED}
      * @param ages when to measure, or null for now. The writes also go on until then.
      */
-    record SingleWrites(Through through, int writesPerSecond, @Nullable Ages ages) implements Workload {
+    record SingleWrites(
+            Through through, int writesPerSecond, @Nullable Ages ages) implements Workload {
         SingleWrites(Through through, int writesPerSecond) {
             this(through, writesPerSecond, null);
         }

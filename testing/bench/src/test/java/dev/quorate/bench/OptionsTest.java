@@ -62,6 +62,12 @@ class OptionsTest {
     }
 
     @Test
+    void rowsThatTakeAnHourRunOnlyByName() {
+        assertThat(rows(true, "--large")).doesNotContain("young-cpu", "old-cpu");
+        assertThat(rows(true, "--rows", "old-cpu,young-cpu")).containsExactly("young-cpu", "old-cpu");
+    }
+
+    @Test
     void largeTreeIsRefusedIfItsHeapsExceedTheMemory() {
         Benchmark benchmark = CommandLine.populateCommand(new Benchmark(), "--large");
         List<Row> rows = benchmark.rows(true);
@@ -97,7 +103,7 @@ class OptionsTest {
         assertThat(new ResultsPage(page).hasMarkers()).isTrue();
         String text = Files.readString(Path.of("../../docs/internals/benchmark.md"));
         String method = text.substring(text.indexOf("\n## Rows"));
-        assertThat(rows(true, "--large"))
+        assertThat(Row.all(1).stream().map(Row::name))
                 .doesNotHaveDuplicates()
                 .allSatisfy(name -> assertThat(method).contains("`" + name + "`"));
     }

@@ -3,6 +3,7 @@ package dev.quorate.bench.server;
 import static java.nio.file.StandardCopyOption.COPY_ATTRIBUTES;
 import static java.util.Objects.requireNonNull;
 
+import dev.quorate.images.HostRuntime;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,6 +42,20 @@ public final class Tarball {
             """.formatted(System.getProperty("java.home"), Members.HOST));
         return settings.withLauncher(
                 Files.setPosixFilePermissions(launcher, PosixFilePermissions.fromString("rwx------")));
+    }
+
+    /** Returns the settings for the tarball with a runtime. ZooKeeper's stay as they are. */
+    public static ProcessSettings withRuntime(Side side, ProcessSettings settings) throws IOException {
+        ProcessSettings unpacked = unpacked(side, settings);
+        if (side.product() == Product.QUORATE) {
+            Path root = requireNonNull(requireNonNull(unpacked.launcher()).getParent());
+            try {
+                new HostRuntime(root, root.resolve("work")).addForServer();
+            } catch (Exception e) {
+                throw new IOException("Cannot add the runtime to the tarball: " + e.getMessage(), e);
+            }
+        }
+        return unpacked;
     }
 
     /** Returns the settings for later starts: a member has run until it wrote its cache. Releases before 0.4.0 write none. */
