@@ -19,6 +19,7 @@ class ScriptHelpTest {
         try (var files = Files.list(Path.of("../bin"))) {
             return files.filter(Files::isRegularFile)
                     .map(file -> file.getFileName().toString())
+                    .filter(name -> !name.equals("README.md"))
                     .toList();
         }
     }
