@@ -120,7 +120,7 @@ public final class FaultInjector {
     public void endFaultPhase() {
         on = false;
         jointFaults.disarm();
-        network.heal();
+        partitions.heal();
         clients.forEach(SimClient::endSilence);
         for (SimMember member : members) {
             member.disk().slowDown(1);

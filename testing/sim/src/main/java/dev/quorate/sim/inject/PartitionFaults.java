@@ -61,6 +61,12 @@ final class PartitionFaults {
         healAfter(forMs);
     }
 
+    /** Heals the network now. A partition's later end must not undo the cut of a scenario that follows. */
+    void heal() {
+        cuts++;
+        context.network().heal();
+    }
+
     private void cut(int one, int other, boolean oneWay, SimRandom random) {
         boolean forward = !oneWay || random.chance(0.5);
         if (forward) {
