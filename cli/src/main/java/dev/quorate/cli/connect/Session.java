@@ -288,14 +288,26 @@ public final class Session implements AutoCloseable {
         return zooKeeper;
     }
 
+    /** Returns once the server has ended the session. ZooKeeper's client then sleeps for 100 ms, which no command awaits. */
     @Override
     public void close() {
+        Thread closing = Thread.ofPlatform().daemon().name("session-close").start(this::closeClient);
         try {
-            zooKeeper.close();
+            while (!isOver() && closing.isAlive()) {
+                closing.join(1);
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
             temporaryFiles.forEach(file -> file.toFile().delete());
+        }
+    }
+
+    private void closeClient() {
+        try {
+            zooKeeper.close();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 }

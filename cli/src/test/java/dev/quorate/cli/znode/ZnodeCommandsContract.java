@@ -103,6 +103,16 @@ abstract class ZnodeCommandsContract {
                 .isEqualTo("[\"/shape\",\"/shape/a\",\"/shape/a-b\",\"/shape/b\"]\n");
     }
 
+    @Test
+    void closeReturnsOnlyOnceTheServerHasEndedTheSession() throws Exception {
+        try (var reader = Session.open(address(), null, new Login.Anonymous(), Duration.ofSeconds(60))) {
+            try (var owner = Session.open(address(), null, new Login.Anonymous(), Duration.ofSeconds(60))) {
+                owner.zooKeeper().create("/owned", new byte[0], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
+            }
+            assertThat(reader.zooKeeper().exists("/owned", false)).isNull();
+        }
+    }
+
     /** The names of the wide znode's children exceed the 1 MiB that ZooKeeper's client accepts by default. */
     @Test
     void largeTreeIsMeasuredAndDeleted() throws Exception {
