@@ -252,7 +252,7 @@ class RenderingTest {
                 .doesNotContain("image:");
         assertThat(Path.of("..", "docs", "get-started", "plain-hosts.md"))
                 .content()
-                .contains("-" + version + ".tar");
+                .contains("quorate-" + version + "-linux-amd64.tar");
     }
 
     /**
