@@ -416,6 +416,10 @@ final class Endpoint {
 
     private void onClosed() {
         if (!closed) {
+            // Until the peer learns of the close, it knows only that this link was alive a moment ago.
+            if (link != 0) {
+                remote().transport.hearKeepalives(member());
+            }
             closed = true;
             if (link != 0) {
                 transport.remove(this);
