@@ -146,6 +146,7 @@ public final class Invariants {
     public void afterBatch(int member, Status status) {
         PeerView view = status.peer();
         ProcessState process = processes[member];
+        recovery.onView(member, view);
         if (recovery.isGivenUp(member)) {
             answered.clear();
             return;

@@ -5,8 +5,10 @@ import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.PeerView;
 import dev.quorate.ensemble.zab.Zxid;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +35,8 @@ public final class RecoveryCheck {
     private final List<Entry> committed;
     /** For each transaction, the epoch of its first commit. An activation commits those of earlier epochs. */
     private final Map<Long, Long> commitEpochs = new HashMap<>();
+
+    private final Set<Integer> misled = new HashSet<>();
 
     private List<Integer> survivors = List.of();
     private List<Integer> unreachable = List.of();
@@ -61,7 +65,16 @@ public final class RecoveryCheck {
 
     /** Whether a recovery has left this member out, so that its commits are no part of the ensemble's history. */
     boolean isGivenUp(int member) {
-        return recovered != 0 && unreachable.contains(member);
+        return recovered != 0 && (unreachable.contains(member) || misled.contains(member));
+    }
+
+    /** A survivor that has yet to learn of the recovery can follow a member that was wrongly declared lost. */
+    void onView(int member, PeerView view) {
+        if (view.committedZxid() >= recoverZxid) {
+            misled.remove(member);
+        } else if (unreachable.contains(view.leader())) {
+            misled.add(member);
+        }
     }
 
     /** Whether this zxid was committed, even if a recovery has given it up since. */
