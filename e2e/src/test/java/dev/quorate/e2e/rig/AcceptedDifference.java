@@ -69,6 +69,15 @@ enum AcceptedDifference {
             return isAlwaysLate || rejoinsLate ? new Bound(probe.timeoutMs() + reconnectMs(probe), 1, 0) : Bound.NONE;
         }
     },
+    AIOZK_RESUMES_OVER_SLOW_LINKS(Reference.ZOOKEEPER) {
+        @Override
+        Bound bound(FaultSummary faults, Probe probe) {
+            boolean resumesLate = faults.roundTripMs(probe.position()) > probe.timeoutMs() / 5;
+            return probe.library() == Library.AIOZK && resumesLate
+                    ? new Bound(faults.delayLengthMs() + reconnectMs(probe), 2, 1)
+                    : Bound.NONE;
+        }
+    },
     CLIENT_MOVES_TO_SLOW_MEMBER(Reference.ZOOKEEPER) {
         @Override
         Bound bound(FaultSummary faults, Probe probe) {

@@ -194,6 +194,24 @@ class JudgeTest {
                 .isFalse();
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "AIOZK,1200,ZOOKEEPER,true",
+        "AIOZK,1000,ZOOKEEPER,false",
+        "AIOZK,1200,RELEASE,false",
+        "RUST,1200,ZOOKEEPER,false"
+    })
+    void onlyAiozkMayLoseItsSessionWhenItResumesOverSlowLinks(
+            Library library, int delayMs, Reference reference, boolean isAccepted) throws Exception {
+        Probe probe = Probe.of(library, Operation.WRITE, 100).withTimeoutSeconds(10);
+        scenario = Scenario.of(3, 35, List.of(probe, PROBES.getLast()), delayed(Links.among(ALL), delayMs));
+        Experience twice = DISCONNECTED.plus(DISCONNECTED);
+        assertThat(passes(reference, outcome(EXPIRED, FINE), CLEAN)).isEqualTo(isAccepted);
+        assertThat(passes(reference, outcome(twice, FINE), CLEAN)).isEqualTo(isAccepted);
+        assertThat(passes(reference, outcome(twice.plus(DISCONNECTED), FINE), CLEAN))
+                .isFalse();
+    }
+
     @Test
     void onlyALargeWriteMayWaitOnTheSlowMemberToWhichItMoves() throws Exception {
         Event[] faults = {delayed(Links.between(1, ALL), 400), new Restart(0, 10_000)};
