@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import dev.quorate.e2e.rig.net.Sandbox;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -15,12 +17,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code bin/rig} from a test. {@code -Dquorate.test.build=DIR} judges another build than this one. */
 @Tag("timed")
 abstract class RigTestBase {
-    @TempDir
+    /** JUnit would delete it although one of a factory's tests has failed. */
+    @TempDir(cleanup = CleanupMode.NEVER)
     Path folder;
 
     /** Returns a test for each scenario. All run in one command, which builds the programs and the start cache once. */
@@ -31,8 +35,18 @@ abstract class RigTestBase {
         Optional.ofNullable(System.getProperty("quorate.test.build")).ifPresent(build -> all.add("--quorate=" + build));
         List<String> lines = new ArrayList<>();
         Consumer<String> print = System.out::println;
-        Rig.run(Path.of(".."), print.andThen(lines::add), all.toArray(String[]::new));
+        if (Rig.run(Path.of(".."), print.andThen(lines::add), all.toArray(String[]::new)) == 0) {
+            deleteLogs();
+        }
         return verdicts(RigOptions.parse(arguments).scenarios().keySet(), String.join("\n", lines));
+    }
+
+    private void deleteLogs() throws IOException {
+        try (Stream<Path> paths = Files.walk(folder)) {
+            for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(path);
+            }
+        }
     }
 
     /** A scenario without a verdict fails, so the command's exit code adds nothing. */
