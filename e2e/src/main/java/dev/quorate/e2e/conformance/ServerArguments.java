@@ -34,6 +34,8 @@ final class ServerArguments {
                 "-XX:-UsePerfData",
                 "-Dio.netty.jfr.enabled=false",
                 "-Dzookeeper.admin.enableServer=false",
+                // Curator's tests expect a stop to return before their client reports it, which takes 100 ms.
+                "-D" + Tether.UNTIL_SHUTDOWN_PROPERTY + "=true",
                 server == ServerKind.QUORATE
                         ? "-Dquorate.bind=127.0.0.1"
                         : "-Dlogback.configurationFile=" + checkout.sources().resolve("logback.xml"),

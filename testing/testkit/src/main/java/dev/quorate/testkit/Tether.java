@@ -1,8 +1,12 @@
 package dev.quorate.testkit;
 
+import java.io.FileDescriptor;
+import java.io.FileInputStream;
 import java.io.IOException;
-import java.io.OutputStream;
+import java.io.InputStream;
 import java.lang.reflect.InvocationTargetException;
+import java.nio.channels.Channels;
+import java.nio.channels.ClosedByInterruptException;
 import java.util.Arrays;
 
 /**
@@ -13,6 +17,12 @@ import java.util.Arrays;
  * <p>It uses only the JDK, so that it also loads beside the jars of a released server.
  */
 public final class Tether {
+    /**
+     * Set this property to true to end the tether when the child's shutdown begins, which must then end by itself.
+     * Otherwise the JVM waits 300 ms for the tether's blocked read before it exits.
+     */
+    public static final String UNTIL_SHUTDOWN_PROPERTY = "tether.untilShutdown";
+
     /** The exit code of a process whose parent went away. */
     static final int PARENT_GONE = 99;
 
@@ -24,7 +34,13 @@ public final class Tether {
      * @throws Throwable what that main class throws
      */
     public static void main(String[] args) throws Throwable {
-        Thread.ofPlatform().daemon().name("tether").start(Tether::haltAtEndOfInput);
+        if (Boolean.getBoolean(UNTIL_SHUTDOWN_PROPERTY)) {
+            // Only the read of a channel can be interrupted.
+            var tether = watch(Channels.newInputStream(new FileInputStream(FileDescriptor.in).getChannel()));
+            Runtime.getRuntime().addShutdownHook(new Thread(tether::interrupt));
+        } else {
+            watch(System.in);
+        }
         var main = Class.forName(args[0]).getMethod("main", String[].class);
         try {
             main.invoke(null, (Object) Arrays.copyOfRange(args, 1, args.length));
@@ -33,10 +49,17 @@ public final class Tether {
         }
     }
 
-    private static void haltAtEndOfInput() {
+    private static Thread watch(InputStream input) {
+        return Thread.ofPlatform().daemon().name("tether").start(() -> haltAtEnd(input));
+    }
+
+    private static void haltAtEnd(InputStream input) {
         try {
-            // The parent never writes; only the end of the stream matters.
-            System.in.transferTo(OutputStream.nullOutputStream());
+            while (input.read() >= 0) {
+                // The parent never writes; only the end of the stream matters.
+            }
+        } catch (ClosedByInterruptException shuttingDown) {
+            return;
         } catch (IOException broken) {
             // A broken pipe also means that the parent is gone.
         }
