@@ -6,14 +6,17 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.spi.ToolProvider;
 
 /** Most of a scenario's CPU time goes into starting JVMs. A class data sharing archive saves much of that. */
 final class StartCache {
     private static final String CLASS_LIST = "classes.list";
+    private static final int MEMBERS = 3;
     private static final Scenario TRAINING =
-            new Scenario(3, 0, true, 1, List.of(Probe.of(Library.JAVA, Operation.READ, 100)), List.of());
+            new Scenario(MEMBERS, 0, true, 1, List.of(Probe.of(Library.JAVA, Operation.READ, 100)), List.of());
 
     private StartCache() {}
 
@@ -28,9 +31,20 @@ final class StartCache {
                 List.of(new ZooKeeperApiServer(
                         server.name(), server.kind(), jars, List.of("-XX:DumpLoadedClassList=" + CLASS_LIST))));
         String archive = "-XX:SharedArchiveFile=" + folder.resolve("classes.jsa");
-        String list = "-XX:SharedClassListFile=" + folder.resolve("3").resolve(CLASS_LIST);
+        String list = "-XX:SharedClassListFile=" + Files.write(folder.resolve(CLASS_LIST), loadedClasses(folder));
         Programs.succeed(new ProcessBuilder(Jvm.command("-Xshare:dump", list, archive, "-cp", jars.getFirst())));
         return new ZooKeeperApiServer(server.name(), server.kind(), jars, List.of(archive));
+    }
+
+    /** Returns those of all members. Any of them may have led, and a role's missing classes would delay a hand-over. */
+    static Set<String> loadedClasses(Path folder) throws IOException {
+        Set<String> lines = new LinkedHashSet<>();
+        for (int id = 1; id <= MEMBERS; id++) {
+            for (String line : Files.readAllLines(folder.resolve(id + "/" + CLASS_LIST))) {
+                lines.add(line.replaceFirst(" id: \\d+$", "")); // each list numbers its classes from 0
+            }
+        }
+        return lines;
     }
 
     /** An archive covers only jars. */
