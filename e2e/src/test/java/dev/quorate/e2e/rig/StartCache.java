@@ -36,7 +36,7 @@ final class StartCache {
         return new ZooKeeperApiServer(server.name(), server.kind(), jars, List.of(archive));
     }
 
-    /** Returns those of all members. Any of them may have led, and a role's missing classes would delay a hand-over. */
+    /** Merges the members' class lists. Without both the leader's and a follower's classes, a hand-over is slower. */
     static Set<String> loadedClasses(Path folder) throws IOException {
         Set<String> lines = new LinkedHashSet<>();
         for (int id = 1; id <= MEMBERS; id++) {
