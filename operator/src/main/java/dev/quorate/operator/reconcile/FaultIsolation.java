@@ -46,6 +46,7 @@ public final class FaultIsolation<P extends QuorateResource<?, ?>> {
     private static final Duration REVISIT = Duration.ofSeconds(30);
 
     private static final Duration CACHE_DELAY = Duration.ofMillis(100);
+    private static final long RECHECK_MS = 1_000;
     private static final Logger LOG = LoggerFactory.getLogger(FaultIsolation.class);
 
     private final KubernetesClient client;
@@ -88,7 +89,8 @@ public final class FaultIsolation<P extends QuorateResource<?, ?>> {
                                 + resource.specError().orElse("spec is missing"));
                 return UpdateControl.<P>noUpdate().rescheduleAfter(REVISIT);
             }
-            return reconciliation.get();
+            UpdateControl<P> result = reconciliation.get();
+            return context.getRetryInfo().isPresent() ? recheckSoon(result) : result;
         } catch (RuntimeException e) {
             metrics.onReconciliationFailed();
             // The first failure may come from a stale cache.
@@ -101,6 +103,16 @@ public final class FaultIsolation<P extends QuorateResource<?, ?>> {
             }
             throw e;
         }
+    }
+
+    /**
+     * The failed attempt may have written a status and lost the response. A retry whose cache lacks that status leaves
+     * it in place, and its event triggers no reconciliation.
+     */
+    private UpdateControl<P> recheckSoon(UpdateControl<P> result) {
+        return result.getScheduleDelay()
+                .map(delayMs -> result.rescheduleAfter(Math.min(delayMs, RECHECK_MS)))
+                .orElse(result);
     }
 
     /**
