@@ -29,6 +29,7 @@ final class Client implements Requester, SessionReporter.LocalSession {
     private int identityBytes;
     private @Nullable TenantShare tenant;
     private boolean closed;
+    private boolean sessionLeft;
     private boolean readOnly;
     private boolean resuming;
     private AuthGate.@Nullable Negotiation negotiation;
@@ -125,6 +126,15 @@ final class Client implements Requester, SessionReporter.LocalSession {
 
     boolean isClosed() {
         return closed;
+    }
+
+    /** Whether the session has ended or moved to another member, although this connection is open. */
+    boolean hasSessionLeft() {
+        return sessionLeft;
+    }
+
+    void markSessionLeft() {
+        sessionLeft = true;
     }
 
     boolean usesKeeperDialect() {

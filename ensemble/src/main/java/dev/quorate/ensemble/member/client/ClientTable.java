@@ -259,6 +259,7 @@ public final class ClientTable implements ClientListener {
             return;
         }
         if (client.pipeline().awaitsOwnClose()) {
+            client.markSessionLeft();
             replica.tree().removeWatches(sessionId);
             return;
         }

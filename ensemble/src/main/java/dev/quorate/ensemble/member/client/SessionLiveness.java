@@ -33,7 +33,7 @@ final class SessionLiveness {
     }
 
     void onPing(Client client) {
-        if (client.pipeline().isClosingSession() && replica.tree().session(client.sessionId()) == null) {
+        if (client.hasSessionLeft()) {
             return; // The connection outlives its session only for the reply to the close.
         }
         if (hasLapsed(client)) {

@@ -404,6 +404,17 @@ class ClientTableTest extends ClientRig {
     }
 
     @Test
+    void pingIsAnsweredOnlyUntilTheClosingSessionMoves() {
+        RecordedConnection connection = connect();
+        send(connection, new Request.CloseSession());
+        send(connection, new Request.Ping());
+        assertThat(connection.replies()).hasSize(1);
+        moveAway(connection);
+        send(connection, new Request.Ping());
+        assertThat(connection.replies()).hasSize(1);
+    }
+
+    @Test
     void closingAMovedSessionFails() {
         RecordedConnection connection = connect();
         send(connection, new Request.CloseSession());

@@ -327,15 +327,9 @@ public final class RequestPipeline {
 
     // State
 
-    /** Whether the newest unanswered request is a CloseSession. */
-    public boolean isClosingSession() {
-        Pending last = queue.peekLast();
-        return last != null && last.request() instanceof Request.CloseSession;
-    }
-
     /** Whether a CloseSession is the only unanswered request. Any other would be answered after the session has left. */
     public boolean awaitsOwnClose() {
-        return isClosingSession() && queue.size() == 1;
+        return queue.size() == 1 && queue.getFirst().request() instanceof Request.CloseSession;
     }
 
     /** Returns the number of unanswered requests. */
