@@ -92,6 +92,14 @@ enum AcceptedDifference {
             return faults.hasTlsCrowd() ? new Bound(3_000, 0, 0) : Bound.NONE;
         }
     },
+    LARGE_READS_BESIDE_TLS_CROWD(Reference.ZOOKEEPER) {
+        @Override
+        Bound bound(FaultSummary faults, Probe probe) {
+            boolean readsMuch =
+                    probe.operation() == Operation.READ && probe.bytes() >= Probe.LARGE_BYTES && probe.sessions() > 1;
+            return readsMuch && faults.tlsCrowdConnectsTo(probe.position()) ? new Bound(10_000, 0, 0) : Bound.NONE;
+        }
+    },
     OUTAGE_BEFORE_EXPIRY(Reference.ZOOKEEPER) {
         @Override
         int lockDelayMs(FaultSummary faults, DeadLockHolder holder) {

@@ -1,5 +1,6 @@
 package dev.quorate.e2e.rig;
 
+import dev.quorate.e2e.rig.ClientEvents.StalledCrowd;
 import dev.quorate.e2e.rig.MemberEvents.Congestion;
 import dev.quorate.e2e.rig.MemberEvents.CpuLimit;
 import dev.quorate.e2e.rig.MemberEvents.CreepingDelay;
@@ -83,6 +84,11 @@ record FaultSummary(Scenario scenario) {
 
     boolean hasTlsCrowd() {
         return scenario.tls() && scenario.probes().stream().anyMatch(probe -> probe.sessions() >= 80);
+    }
+
+    boolean tlsCrowdConnectsTo(int position) {
+        return scenario.tls()
+                && events(StalledCrowd.class).anyMatch(crowd -> crowd.position() == position && crowd.size() >= 100);
     }
 
     <T extends Event> Stream<T> events(Class<T> kind) {

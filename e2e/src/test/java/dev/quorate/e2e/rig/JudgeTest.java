@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.quorate.e2e.rig.ClientEvents.DeadLockHolder;
 import dev.quorate.e2e.rig.ClientEvents.Fate;
+import dev.quorate.e2e.rig.ClientEvents.StalledCrowd;
 import dev.quorate.e2e.rig.MemberEvents.Congestion;
 import dev.quorate.e2e.rig.MemberEvents.CpuLimit;
 import dev.quorate.e2e.rig.MemberEvents.LinkFault;
@@ -221,6 +222,26 @@ class JudgeTest {
         assertThat(passes(ZOOKEEPER, outcome(DISCONNECTED, FINE), CLEAN)).isFalse();
         given(faults);
         assertWaitBound(ZOOKEEPER, 1_200);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "true,100,0,READ,250000,30,10000",
+        "false,100,0,READ,250000,30,1200",
+        "true,99,0,READ,250000,30,1200",
+        "true,100,1,READ,250000,30,1200",
+        "true,100,0,WRITE,250000,30,1200",
+        "true,100,0,READ,5000,30,1200",
+        "true,100,0,READ,250000,1,1200"
+    })
+    void onlyManyLargeReadsMayWaitBesideATlsCrowd(
+            boolean tls, int crowdSize, int crowdPosition, Operation operation, int bytes, int sessions, int boundMs)
+            throws Exception {
+        Probe probe = Probe.of(Library.JAVA, operation, bytes).asCrowd(sessions, 8_000);
+        var crowd = new StalledCrowd(crowdSize, 1, Operation.WRITE, 1, 1_000_000, crowdPosition, 30, Fate.FREEZES);
+        scenario = new Scenario(3, 0, tls, 35, List.of(probe, PROBES.getLast()), List.of(crowd));
+        assertWaitBound(ZOOKEEPER, boundMs);
+        assertWaitBound(RELEASE, 1_200);
     }
 
     @Test
