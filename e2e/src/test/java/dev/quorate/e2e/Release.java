@@ -43,7 +43,7 @@ public record Release(String version) {
         return switch (version) {
             case "0.1.0" -> 1;
             case "0.2.0" -> 2;
-            case "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0" -> 3;
+            case "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0" -> 3;
             default -> throw new IllegalStateException("Add the feature level of release " + version);
         };
     }
