@@ -41,12 +41,12 @@
     <jdk.reuse>Never</jdk.reuse>
     <jdk.java>java</jdk.java>
     <!-- Runtime libraries -->
-    <netty.version>4.2.21.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <simpleclient.version>0.16.0</simpleclient.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.8</logback.version>
-    <jackson.version>2.23.0</jackson.version>
-    <fabric8.version>7.9.0</fabric8.version>
+    <jackson.version>2.23.1</jackson.version>
+    <fabric8.version>7.9.1</fabric8.version>
     <certmanager-model.version>7.9.0</certmanager-model.version>
     <josdk.version>5.3.2</josdk.version>
     <picocli.version>4.7.7</picocli.version>
@@ -96,6 +96,7 @@
     <jib.commons-compress.version>1.26.0</jib.commons-compress.version>
     <cyclonedx.version>2.9.3</cyclonedx.version>
     <!-- Build tools -->
+    <crd-generator.version>7.9.0</crd-generator.version>
     <jilt.version>1.9.1</jilt.version>
     <errorprone.version>2.50.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
@@ -387,6 +388,16 @@
         <groupId>io.fabric8</groupId>
         <artifactId>certmanager-model</artifactId>
         <version>${certmanager-model.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.fabric8</groupId>
+        <artifactId>generator-annotations</artifactId>
+        <version>${crd-generator.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.fabric8</groupId>
+        <artifactId>crd-generator-api-v2</artifactId>
+        <version>${crd-generator.version}</version>
       </dependency>
       <dependency>
         <groupId>org.bouncycastle</groupId>

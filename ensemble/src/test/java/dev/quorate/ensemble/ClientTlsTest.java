@@ -8,6 +8,7 @@ import static dev.quorate.ensemble.TlsTests.plain;
 import static dev.quorate.ensemble.TlsTests.secure;
 import static dev.quorate.ensemble.TlsTests.stallHandshake;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Level;
@@ -36,6 +37,7 @@ import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
 import org.apache.zookeeper.ClientCnxnSocketNetty;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooDefs;
@@ -334,6 +336,25 @@ class ClientTlsTest {
         start("quorate.handshakeTimeoutMs=60000");
         assertThat(ruokInFragments(alice.context())).isEqualTo("imok");
         assertThat(ruokInFragments(ca.anonymousContext())).isEmpty();
+    }
+
+    /** Netty queued an answer to every key update, each in a large buffer that flow control did not see. */
+    @Test
+    void cve_2026_147405_clientThatUpdatesItsKeysWithoutReadingIsDisconnected() throws Exception {
+        var member = start();
+        var socket = (SSLSocket) alice.context().getSocketFactory().createSocket();
+        socket.setReceiveBufferSize(4096);
+        socket.setSendBufferSize(4096);
+        try (var session = new RawClient(socket, member.config().ports().client(), (int) LIMIT.toMillis())) {
+            assertThat(session.handshake()).isNotZero();
+
+            assertThatIOException().isThrownBy(() -> {
+                for (int update = 0; update < 40_000; update++) {
+                    socket.startHandshake();
+                }
+            });
+        }
+        assertThat(ruok(alice.context(), securePort)).isEqualTo("imok");
     }
 
     private String ruokInFragments(SSLContext context) throws IOException {

@@ -4,12 +4,9 @@ import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.IoEventLoop;
-import io.netty.channel.IoEventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
-import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.epoll.EpollIoHandler;
@@ -20,7 +17,6 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
-import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
@@ -44,12 +40,7 @@ public final class Network implements AutoCloseable {
 
     private EventLoopGroup group(int threads, String name) {
         IoHandlerFactory handlers = epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
-        return new MultiThreadIoEventLoopGroup(threads, new DefaultThreadFactory(name), handlers) {
-            @Override
-            protected IoEventLoop newChild(Executor executor, IoHandlerFactory factory, Object... args) {
-                return new ClosingEventLoop(this, executor, factory);
-            }
-        };
+        return new MultiThreadIoEventLoopGroup(threads, new DefaultThreadFactory(name), handlers);
     }
 
     /** Returns the thread that the loop shares with the peer links. */
@@ -89,24 +80,5 @@ public final class Network implements AutoCloseable {
         var clientsStopped = clients.shutdownGracefully(0, 500, TimeUnit.MILLISECONDS);
         loopGroup.shutdownGracefully(0, 500, TimeUnit.MILLISECONDS).awaitUninterruptibly(1, TimeUnit.SECONDS);
         clientsStopped.awaitUninterruptibly(1, TimeUnit.SECONDS);
-    }
-
-    /**
-     * Closes its channels before it ends. Netty skips that if the shutdown begins during a task, and a member that
-     * restarts inside its process would then leave connections open that nothing reads.
-     */
-    private static final class ClosingEventLoop extends SingleThreadIoEventLoop {
-        ClosingEventLoop(IoEventLoopGroup parent, Executor executor, IoHandlerFactory handlers) {
-            super(parent, executor, handlers);
-        }
-
-        @Override
-        protected boolean confirmShutdown() {
-            boolean confirmed = super.confirmShutdown();
-            if (confirmed) {
-                ioHandler().prepareToDestroy();
-            }
-            return confirmed;
-        }
     }
 }
