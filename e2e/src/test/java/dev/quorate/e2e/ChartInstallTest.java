@@ -89,7 +89,7 @@ class ChartInstallTest {
     @Test
     @Order(3)
     void accountWithoutRightsToPoliciesUpgradesWithoutThem() throws Exception {
-        // The release then has no policy, as one of 0.4.0.
+        // The release then has no policy.
         cluster.run(UPGRADE + " --set crds.admissionPolicies=false,replicaCount=0");
         cluster.apply("", """
                 apiVersion: rbac.authorization.k8s.io/v1

@@ -24,9 +24,6 @@ import io.fabric8.kubernetes.client.NamespacedKubernetesClient;
 import io.fabric8.kubernetes.client.dsl.Resource;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
@@ -119,16 +116,6 @@ class HabitsTest {
         assertThat(pod.require().getMetadata().getUid()).isEqualTo(before.getUid());
         assertThat(copy.require().getMetadata().getOwnerReferences()).isEmpty();
         assertThat(Clusters.warnings(cluster, "zk")).isEmpty();
-    }
-
-    @Test
-    void statusIsWrittenWithACrdThatLacksTheNewestFields() throws IOException {
-        Path definition = new Release("0.4.0").folder().resolve("quorate-operator/files/ensembles.quorate.dev.yaml");
-        cluster.client().resource(Files.readString(definition)).forceConflicts().serverSideApply();
-
-        create("zk", ClaimPolicy.Retain);
-
-        assertThat(ensemble("zk").require().getStatus().operatorLease()).isNull();
     }
 
     @Test

@@ -295,7 +295,7 @@ final class KubernetesCluster implements Cluster {
         }
         upgrade(chart)
                 .set("replicaCount", REPLICAS)
-                .set("image.tag", version) // The charts of 0.1.0 and 0.2.0 default to 0.1.0-SNAPSHOT.
+                .set("image.tag", version)
                 .waitReady()
                 .withTimeout((int) LIMIT.toSeconds())
                 .call();

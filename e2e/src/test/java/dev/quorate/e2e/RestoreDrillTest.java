@@ -55,9 +55,6 @@ class RestoreDrillTest extends ClusterTestBase {
     private static final Duration LIMIT = Duration.ofMinutes(4);
     private static final List<String> MEMBERS = List.of("zk-1", "zk-2", "zk-3");
 
-    /** The last release whose objects and volumes know nothing of copies. */
-    private static final String OLD_RELEASE = "0.5.0";
-
     private final KubernetesNodes nodes = KubernetesNodes.running();
     private final Path folder;
     private final List<String> drills = new ArrayList<>();
@@ -82,7 +79,7 @@ class RestoreDrillTest extends ClusterTestBase {
         assumeTrue(nodes.gateway().isPresent(), "skipped: the Pods cannot reach this machine");
         s3 = new TestS3(folder, nodes.gateway().orElseThrow(), null);
         ZooKeeperImage.load(nodes);
-        cluster.startOlderOperator(OLD_RELEASE);
+        cluster.startOlderOperator(Release.last().version());
         client.resourceList(original()).inNamespace(namespace).create();
         shell(namespace, "kubectl wait --for=condition=Ready ens/zk ensembletenant/zk-app --timeout=4m");
         mark("old");
@@ -158,7 +155,7 @@ class RestoreDrillTest extends ClusterTestBase {
 
     @Test
     @Order(1)
-    void veleroRestoresTheObjectsAndVolumesOfAnOldRelease() throws Exception {
+    void veleroRestoresTheObjectsAndVolumesOfTheLastRelease() throws Exception {
         String drill = drills.removeFirst();
         var application = startApplication(drill);
         old.restoreAsVelero(drill, NamespaceSnapshot.excludedByTheManual(), application);
@@ -167,7 +164,7 @@ class RestoreDrillTest extends ClusterTestBase {
 
     @Test
     @Order(2)
-    void oneVolumeOfAnOldReleaseIsRestoredByHand() throws Exception {
+    void oneVolumeOfTheLastReleaseIsRestoredByHand() throws Exception {
         String drill = drills.removeFirst();
         var application = startApplication(drill);
         restoreByHand(old, drill, List.of("zk-1"));

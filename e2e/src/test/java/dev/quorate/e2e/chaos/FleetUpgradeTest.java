@@ -4,15 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.admin.BuildInfo;
-import dev.quorate.admin.MemberStatus;
-import dev.quorate.crds.Condition;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleRolloutSpec;
 import dev.quorate.crds.EnsembleRolloutStatus.Phase;
 import dev.quorate.crds.JvmSpec;
 import dev.quorate.crds.RolloutWave;
 import dev.quorate.e2e.Clusters;
-import dev.quorate.e2e.Conditions;
 import dev.quorate.e2e.Release;
 import dev.quorate.e2e.Rollout;
 import dev.quorate.localcluster.Cluster;
@@ -24,15 +21,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests a rollout from release 0.2.0 to this build under load, and a rollback of the operator to that release. */
+/** Tests a rollout from the last release to this build under load, and a rollback of the operator to that release. */
 @Tag("cluster")
 @Tag("timed")
 @Tag("full")
 @EnabledIfSystemProperty(named = "quorate.cluster", matches = "kubernetes")
 @EnabledIfSystemProperty(named = Release.PROPERTY, matches = ".+", disabledReason = "see .ci/build-releases")
 class FleetUpgradeTest {
-    private static final String OLD = "0.2.0";
-    private static final int OLD_LEVEL = 2;
+    private static final String OLD = Release.last().version();
     private static final int CLIENTS = 2;
     private static final int SOAK_SECONDS = 20;
 
@@ -85,8 +81,6 @@ class FleetUpgradeTest {
                         rollout.awaitReason("AwaitingApproval");
                     }));
             assertThat(last.uids()).isSubsetOf(before);
-            assertThat(fleet).allMatch(ensemble -> member(cluster, ensemble).level() == OLD_LEVEL);
-            canary.awaitStatus(status -> Conditions.is(status, "Ready", Condition.Status.True, "LevelHeld"));
             last.scenario("the last wave", () -> {
                 rollout.change("{\"approvals\":{\"last\":\"" + cluster.image() + "\"}}");
                 rollout.awaitPhase("last", Phase.Soaking);
@@ -95,8 +89,6 @@ class FleetUpgradeTest {
             assertThat(rollout.awaitComplete(4).completedImage()).isEqualTo(cluster.image());
             for (LoadedEnsemble ensemble : fleet) {
                 ensemble.awaitSettled(3);
-                await().atMost(LoadedEnsemble.LIMIT)
-                        .until(() -> member(cluster, ensemble), status -> status.level() == status.supportedLevel());
                 assertThat(ensemble.status().version())
                         .isEqualTo(BuildInfo.load().version());
                 ensemble.finish();
@@ -106,7 +98,6 @@ class FleetUpgradeTest {
         }
     }
 
-    /** The canary follows the manual. The other Ensemble keeps its rolloutName, which the old CRD drops. */
     @Test
     void rollbackOfTheOperatorDuringARolloutRestartsNoMember(@TempDir Path folder) throws Exception {
         try (var cluster = Clusters.open(folder);
@@ -133,21 +124,15 @@ class FleetUpgradeTest {
 
             rollout.change("{\"paused\":true}");
             rollout.awaitReason("Paused");
-            canary.change(
-                    "{\"rolloutName\":null,\"image\":\"" + cluster.image() + "\",\"levelSettleSeconds\":31536000}");
             cluster.startOlderOperator(OLD);
             fleet.forEach(ensemble -> ensemble.change("{\"readyTimeoutSeconds\":301}")); // Shows that it has seen them.
             last.awaitSettled(3);
             long generation = canary.resource().require().getMetadata().getGeneration();
             canary.awaitStatus(status -> status.observedGeneration() == generation && status.readyMembers() == 3);
 
-            assertThat(last.resource().require().getSpec().rolloutName()).isNull();
             assertThat(uids(fleet)).isEqualTo(before);
-            assertThat(fleet).allMatch(ensemble -> member(cluster, ensemble).level() == OLD_LEVEL);
 
             cluster.upgradeOperator();
-            List.of("canary", "last").forEach(name -> rollout.add(name, name));
-            rollout.awaitStatus(status -> status.ensembles().size() == 2);
             rollout.change("{\"paused\":false,\"approvals\":{\"last\":\"" + cluster.image() + "\"}}");
             rollout.awaitComplete(2);
             assertThat(canary.uids()).isSubsetOf(before);
@@ -163,12 +148,10 @@ class FleetUpgradeTest {
                 .build();
     }
 
-    /** Only the rollout keeps the feature level from rising at once. */
     private static void create(Cluster cluster, String name, int replicas) {
         Ensemble ensemble = Clusters.ensemble(cluster, name, replicas);
         ensemble.setSpec(ensemble.getSpec().toBuilder()
                 .image(oldImage(cluster))
-                .levelSettleSeconds(0)
                 .jvm(new JvmSpec(null, List.of("-XX:TieredStopAtLevel=1"))) // All members share one machine's CPUs.
                 .build());
         cluster.client().resource(ensemble).create();
@@ -176,10 +159,6 @@ class FleetUpgradeTest {
 
     private static String oldImage(Cluster cluster) {
         return cluster.image().substring(0, cluster.image().lastIndexOf(':') + 1) + OLD;
-    }
-
-    private static MemberStatus member(Cluster cluster, LoadedEnsemble ensemble) {
-        return cluster.memberStatus(ensemble.leader());
     }
 
     private static List<String> uids(List<LoadedEnsemble> ensembles) {

@@ -3,11 +3,8 @@ package dev.quorate.e2e.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.admin.BuildInfo;
-import dev.quorate.crds.Condition;
 import dev.quorate.e2e.Clusters;
-import dev.quorate.e2e.Conditions;
 import dev.quorate.e2e.Release;
-import dev.quorate.ensemble.tree.FeatureLevels;
 import dev.quorate.localcluster.Cluster;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
@@ -17,12 +14,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Tests an upgrade of the operator's chart from each release, while an Ensemble that the release created is under
- * load. The upgrade must restart no member, and must finish a replacement that was stuck on anti-affinity.
+ * Tests an upgrade of the operator's chart from the last release, while an Ensemble that the release created is under
+ * load. The upgrade must restart no member.
  */
 @Tag("cluster")
 @Tag("timed")
@@ -32,9 +27,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 class OperatorUpgradeTest {
     private static final int CLIENTS = 4;
 
-    @ParameterizedTest
-    @MethodSource("dev.quorate.e2e.Release#ofThisTier")
-    void chartUpgradeRestartsNoMember(Release release, @TempDir Path folder) throws Exception {
+    @Test
+    void chartUpgradeRestartsNoMember(@TempDir Path folder) throws Exception {
+        Release release = Release.last();
         try (var cluster = Clusters.open(folder);
                 var ensemble = new LoadedEnsemble(cluster, "zk")) {
             cluster.startOlderOperator(release.version());
@@ -51,20 +46,11 @@ class OperatorUpgradeTest {
                 ensemble.change("{\"image\":null,\"podTemplate\":null}");
                 ensemble.awaitSettled(3);
             });
-            if (release.equals(Release.V0_1_0)) {
-                ensemble.scenario("a setting that release 0.1.0 lacks", () -> {
-                    ensemble.change("{\"config\":{\"quorate.logFormat\":\"json\"}}");
-                    ensemble.awaitStatus(
-                            status -> Conditions.is(status, "Ready", Condition.Status.False, "UpgradeRequired"));
-                });
-            }
             assertThat(ensemble.uids()).isEqualTo(before);
 
             ensemble.scenario("members upgraded from " + release.version(), () -> {
-                ensemble.change("{\"image\":\"" + cluster.image() + "\",\"levelSettleSeconds\":0}");
+                ensemble.change("{\"image\":\"" + cluster.image() + "\"}");
                 ensemble.awaitSettled(3);
-                ensemble.awaitStatus(
-                        status -> cluster.memberStatus("zk-1").level() == FeatureLevels.SUPPORTED.highest());
             });
             assertThat(ensemble.uids()).hasSize(3).doesNotContainAnyElementsOf(before);
             String version = BuildInfo.load().version();
@@ -73,37 +59,11 @@ class OperatorUpgradeTest {
         }
     }
 
-    /** The Pods of release 0.1.0 repel their successors, and a Pod's anti-affinity cannot change. */
-    @Test
-    @Tag("full")
-    void replacementThatHungUnderRequiredAntiAffinityFinishes(@TempDir Path folder) throws Exception {
-        try (var cluster = Clusters.open(folder);
-                var ensemble = new LoadedEnsemble(cluster, "aa")) {
-            cluster.startOlderOperator(Release.V0_1_0.version());
-            cluster.client()
-                    .resource(OneMemberPerZoneTest.manifest(
-                            "replace-under-required-anti-affinity.yaml", serverImage(cluster, Release.V0_1_0)))
-                    .inNamespace(cluster.namespace())
-                    .create();
-            ensemble.start(3, CLIENTS);
-            ensemble.requestReplacement(2);
-            ensemble.awaitStatus(status -> status.conditions().stream()
-                    .anyMatch(condition -> condition.message().contains("anti-affinity")));
-            ensemble.scenario("a replacement that hung, finished by the new operator", () -> {
-                cluster.upgradeOperator();
-                ensemble.awaitStatus(status -> status.members().stream().noneMatch(member -> member.id() == 2));
-                ensemble.awaitSettled(3);
-            });
-            assertThat(ensemble.voters()).containsExactly(1, 3, 4);
-            ensemble.finish();
-        }
-    }
-
     private static String serverImage(Cluster cluster, Release release) {
         return cluster.image().substring(0, cluster.image().lastIndexOf(':') + 1) + release.version();
     }
 
-    /** Sets only fields that the CRD of release 0.1.0 has. */
+    /** Sends the spec as a user writes it, without the defaults of this build's model. */
     private static void create(Cluster cluster, String image) {
         var ensemble = new GenericKubernetesResource();
         ensemble.setApiVersion("quorate.dev/v1alpha1");

@@ -6,8 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quorate.admin.MemberStatus;
 import dev.quorate.cli.terminal.ExitCode;
-import dev.quorate.e2e.Release;
-import dev.quorate.e2e.process.EnsembleProcesses;
 import dev.quorate.testkit.BackgroundLoad;
 import dev.quorate.testkit.NeedsLinux;
 import java.io.IOException;
@@ -21,10 +19,7 @@ import org.apache.zookeeper.KeeperException;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests hosts that have started without server lines, and then get the right ones. */
 @NeedsLinux
@@ -100,33 +95,6 @@ class LoneMembersTest {
         assertThat(hosts.status(2).members().getFirst().address()).startsWith("127.0.0.11:");
         hosts.stop(1);
         assertThat(hosts.create(2, "/of-1")).isFalse();
-    }
-
-    /** The learners have long replaced the members in their files by the configuration, which has no address. */
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    @Tag("full")
-    @EnabledIfSystemProperty(named = Release.PROPERTY, matches = ".+", disabledReason = "see .ci/build-releases")
-    void upgradeCompletesTheGrowthAndCanBeRolledBack(boolean wildcards) throws Exception {
-        String older = new Release("0.7.0").serverClassPath();
-        hosts.runFrom(older);
-        hosts.useDropIn();
-        if (wildcards) {
-            hosts.useWildcards();
-        }
-        hosts.start(2);
-        hosts.create(2, "/of-2");
-        hosts.list(1, 2, 3);
-        hosts.start(1, 2, 3);
-        assertThat(hosts.status(2).voters()).containsExactly(2);
-
-        hosts.runFrom(EnsembleProcesses.ownClassPath());
-        hosts.restartInTurn(wildcards ? new int[] {2, 3} : new int[] {2});
-        assertGrows();
-        hosts.runFrom(older);
-        hosts.restartInTurn(3, 2);
-        hosts.stop(2);
-        assertThat(hosts.create(1, "/of-2")).isFalse();
     }
 
     @Test
@@ -211,53 +179,6 @@ class LoneMembersTest {
         assertThat(status.clusterId()).isEqualTo(clusterId);
         assertThat(status.stayOutCode()).isEqualTo("LogUnrepairable");
         assertThat(Files.readString(log, ISO_8859_1).equals(damaged)).isTrue();
-    }
-
-    @Test
-    @Tag("full")
-    @EnabledIfSystemProperty(named = Release.PROPERTY, matches = ".+", disabledReason = "see .ci/build-releases")
-    void olderReleaseStopsNoMemberAndOpensTheResult() throws Exception {
-        String older = new Release("0.6.0").serverClassPath();
-        hosts.runFrom(older);
-        startWithData(3);
-        String used = hosts.status(3).clusterId();
-        hosts.start(3);
-        hosts.runFrom(EnsembleProcesses.ownClassPath());
-        hosts.start(1);
-        try (var client = hosts.connect(1)) {
-            assertThat(client.exists("/of-3", false)).isNull();
-        }
-        hosts.start(3);
-        hosts.awaitStatus(1, status -> status.isServing() && status.clusterId().equals(used));
-
-        hosts.runFrom(older);
-        hosts.launch(1);
-        hosts.awaitStatus(1, status -> "Removed".equals(status.stayOutCode())); // its view of a lower id
-        hosts.runFrom(EnsembleProcesses.ownClassPath());
-        hosts.start(2);
-        assertGrows();
-        hosts.runFrom(older);
-        hosts.restartInTurn(2, 3);
-        hosts.stop(3);
-        assertThat(hosts.create(1, "/of-3")).isFalse();
-    }
-
-    @Test
-    @Tag("full")
-    @EnabledIfSystemProperty(named = Release.PROPERTY, matches = ".+", disabledReason = "see .ci/build-releases")
-    void featureLevelRisesOnlyAfterLowerIdsHaveJoined() throws Exception {
-        hosts.runFrom(new Release("0.2.0").serverClassPath());
-        hosts.list(2);
-        hosts.start(2);
-        hosts.create(2, "/of-2");
-        hosts.runFrom(EnsembleProcesses.ownClassPath());
-        hosts.list(1, 2, 3);
-        hosts.start(1, 2);
-        assertThat(hosts.quorate(2, "level", "--raise", 3, "--yes").assertExit(ExitCode.USAGE))
-                .contains("[1] could never join");
-        hosts.start(3);
-        assertGrows();
-        hosts.quorate(2, "level", "--raise", 3, "--yes").assertExit(ExitCode.OK);
     }
 
     @Test

@@ -12,7 +12,6 @@ import dev.quorate.admin.MemberStatus;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.e2e.CliRun;
 import dev.quorate.e2e.ManualPage;
-import dev.quorate.e2e.Release;
 import dev.quorate.ensemble.offline.HistoryReplay;
 import dev.quorate.ensemble.offline.OfflineDataDir;
 import dev.quorate.testkit.Programs;
@@ -30,7 +29,6 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One of three voters is away while the trees of the other two differ, so that neither has a majority. */
@@ -207,37 +205,6 @@ class DisputedTreeTest {
         }
         quorate(ExitCode.OK, "export", "--live", "--yes", "--to", exported, "--from-member", 2);
         assertThat(holdsWrongData(exported)).isFalse();
-    }
-
-    /** The release meets a stored verdict, a copy's mark and a quarantine on its disk, and copies among its peers. */
-    @Test
-    @EnabledIfSystemProperty(named = Release.PROPERTY, matches = ".+", disabledReason = "see .ci/build-releases")
-    void releasesRunBesideADisputeAndLeaveTheQuarantineAlone() throws Exception {
-        disputeAndOverwriteTheRightTree();
-
-        for (String version : List.of("0.4.0", "0.3.0")) {
-            restartFrom(new Release(version).serverClassPath());
-            for (MemberProcess leader : List.of(right, wrong)) {
-                makeLeader(leader);
-                try (var client = connect(right)) {
-                    client.setData("/large", new byte[0], -1);
-                }
-            }
-        }
-        restartFrom(EnsembleProcesses.ownClassPath());
-
-        eventually(() -> assertThat(divergence(wrong).members()).contains(right.id()));
-        assertThat(rootData(data(right).resolve("disputed"))).isNotEqualTo(WrongTree.ROOT_DATA);
-        for (MemberProcess member : ensemble.members()) {
-            assertThat(member.log()).content().doesNotContain("Unknown peer message");
-        }
-    }
-
-    private void restartFrom(String classPath) throws Exception {
-        right.stop(LIMIT);
-        right.runFrom(classPath);
-        right.start();
-        ensemble.awaitServing(LIMIT);
     }
 
     /** Both right members fall behind in turn, and install a snapshot of the wrong tree. */

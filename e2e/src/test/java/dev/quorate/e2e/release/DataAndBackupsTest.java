@@ -2,7 +2,6 @@ package dev.quorate.e2e.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -31,7 +30,6 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -128,11 +126,10 @@ class DataAndBackupsTest {
     }
 
     /** The release's server opens the fixture. Each version of the tool restores the other's backup of it. */
-    @ParameterizedTest
-    @MethodSource("dev.quorate.e2e.Release#ofThisTier")
+    @Test
     @EnabledIfSystemProperty(named = Release.PROPERTY, matches = ".+", disabledReason = "see .ci/build-releases")
-    void releaseAndThisBuildRestoreEachOthersBackups(Release release) throws Exception {
-        assumeTrue(release.featureLevel() >= level, "the release lacks this feature level");
+    void releaseAndThisBuildRestoreEachOthersBackups() throws Exception {
+        Release release = Release.last();
         try (var fixture = FileSystems.newFileSystem(zip);
                 var source = EnsembleProcesses.prepare(options("source").runFrom(release.serverClassPath()));
                 var upgraded = EnsembleProcesses.prepare(options("upgraded"));

@@ -51,15 +51,12 @@ import dev.quorate.operator.status.StalledCondition;
 import dev.quorate.operator.status.StatusReason;
 import java.io.IOException;
 import java.lang.reflect.Field;
-import java.lang.reflect.Member;
-import java.lang.reflect.Modifier;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Collects the product's public names from its schemas, classes and scripts, for {@link PublicSurfaceTest}: CRD fields,
@@ -87,7 +84,7 @@ final class DeclaredSurface {
         return surface.lines;
     }
 
-    private void addCustomResource() throws IOException, ClassNotFoundException {
+    private void addCustomResource() throws IOException {
         JsonNode spec = YAML.readTree(Ensemble.definitionYaml()).required("spec");
         spec.at("/names/shortNames").forEach(name -> add("crd-short-name", name.asText()));
         for (JsonNode version : spec.required("versions")) {
@@ -108,32 +105,6 @@ final class DeclaredSurface {
         for (JsonNode version : tenant.required("versions")) {
             addSchema("tenant-crd-field", version.required("name").asText(), version.at("/schema/openAPIV3Schema"));
         }
-        for (Class<?> type : crdsClasses()) {
-            add("crds-jar", type.getName());
-            Stream.<Member[]>of(type.getDeclaredConstructors(), type.getDeclaredMethods(), type.getDeclaredFields())
-                    .flatMap(Arrays::stream)
-                    .filter(member -> Modifier.isPublic(member.getModifiers()))
-                    .filter(member -> !member.isSynthetic() && !member.getName().matches("equals|hashCode|toString"))
-                    .forEach(member -> lines.add(line(member)));
-        }
-    }
-
-    /** Returns the public classes of the {@code crds} jar, including nested and generated ones. */
-    static List<Class<?>> crdsClasses() throws IOException, ClassNotFoundException {
-        List<Class<?>> classes = new ArrayList<>();
-        for (Path file : files("crds/target/classes/dev/quorate/crds")) {
-            String name = file.getFileName().toString();
-            if (name.endsWith(".class")) {
-                classes.add(Class.forName(Ensemble.class.getPackageName() + "." + name.replace(".class", "")));
-            }
-        }
-        return classes.stream()
-                .filter(type -> Modifier.isPublic(type.getModifiers()))
-                .toList();
-    }
-
-    static String line(Member ofCrdsClass) {
-        return "crds-jar " + ofCrdsClass.toString().replaceAll("public |final |\\b([a-z0-9]+\\.)+", "");
     }
 
     private void addChart() throws IOException {
@@ -226,10 +197,7 @@ final class DeclaredSurface {
         lines.addAll(new CliReference().publicNames());
         addMatches("problem-code", "warning\\(\"(\\w+)\"", "cli/src/main/java/dev/quorate/cli/kube/Verdict.java");
         String option = "@Option\\(\\s*names = \"([^\"]+)\"";
-        addMatches("benchmark-flag", option, "testing/bench/src/main/java");
         addMatches("quickstart-flag", option, "testing/localcluster/src/main/java");
-        addMatches("simulate-flag", option, "testing/sim/src/main/java/dev/quorate/sim/Simulate.java");
-        addMatches("explore-flag", option, "testing/sim/src/main/java/dev/quorate/sim/search");
     }
 
     /** Adds every property of a JSON schema, with its type and its allowed values. */

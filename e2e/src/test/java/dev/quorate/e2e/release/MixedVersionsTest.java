@@ -27,16 +27,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * A release and this build run in one ensemble under load: a rolling upgrade, then a rollback. Each
+ * The last release and this build run in one ensemble under load: a rolling upgrade, then a rollback. Each
  * version leads the other, sends it a snapshot, and opens the data that the other wrote.
  */
 @EnabledIfSystemProperty(named = Release.PROPERTY, matches = ".+", disabledReason = "see .ci/build-releases")
-@ParameterizedClass
-@MethodSource("dev.quorate.e2e.Release#ofThisTier")
 class MixedVersionsTest {
     private static final Duration LIMIT = Duration.ofSeconds(90);
     private static final int CLIENTS = 4;
@@ -45,7 +41,7 @@ class MixedVersionsTest {
     @TempDir
     Path folder;
 
-    private final Release release;
+    private final Release release = Release.last();
     private final HistoryClients clients = new HistoryClients();
     /** The dump of each sample subtree, taken when it was written. */
     private final Map<String, List<String>> samples = new LinkedHashMap<>();
@@ -54,10 +50,6 @@ class MixedVersionsTest {
 
     private EnsembleProcesses ensemble;
     private ZooKeeper sampleOwner;
-
-    MixedVersionsTest(Release release) {
-        this.release = release;
-    }
 
     @BeforeEach
     void startRelease() throws Exception {
@@ -136,15 +128,11 @@ class MixedVersionsTest {
             sampleOwner.setData(root, new byte[i], i);
         }
         samples.put(root, SampleData.dump(sampleOwner, root));
-        if (release.featureLevel() >= 3) {
-            tenants.add("tenant-" + samples.size());
-            SampleTenants.write(ensemble.member(1), tenants.getLast());
-        }
+        tenants.add("tenant-" + samples.size());
+        SampleTenants.write(ensemble.member(1), tenants.getLast());
         for (MemberProcess member : ensemble.members()) {
-            if (!tenants.isEmpty()) {
-                SampleTenants.assertEnforced(member, tenants.getFirst());
-                SampleTenants.assertEnforced(member, tenants.getLast());
-            }
+            SampleTenants.assertEnforced(member, tenants.getFirst());
+            SampleTenants.assertEnforced(member, tenants.getLast());
             try (ZooKeeper reader = SampleData.connect(member.clientAddress())) {
                 reader.sync("/");
                 for (var sample : samples.entrySet()) {

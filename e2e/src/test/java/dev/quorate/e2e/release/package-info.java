@@ -1,6 +1,6 @@
 /**
- * Compatibility tests: this build must open released data, run in one ensemble with each release, and keep the
- * released public names.
+ * Compatibility tests: this build must open released data, run in one ensemble with the last release, and
+ * behave as that does.
  */
 @org.jspecify.annotations.NullMarked
 package dev.quorate.e2e.release;

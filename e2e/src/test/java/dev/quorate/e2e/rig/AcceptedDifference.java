@@ -54,7 +54,7 @@ enum AcceptedDifference {
             return outlastsLease(silenceMs, probe) ? new Bound(waitMs, 1, 0) : Bound.NONE;
         }
     },
-    DELAY_OUTLASTS_LEASE(Reference.ZOOKEEPER, Reference.RELEASE_0_6, Reference.RELEASE_BEFORE_0_6) {
+    DELAY_OUTLASTS_LEASE(Reference.ZOOKEEPER) {
         @Override
         Bound bound(FaultSummary faults, Probe probe) {
             int roundTripMs = faults.roundTripMs(probe.position());
@@ -110,13 +110,6 @@ enum AcceptedDifference {
         @Override
         int lockDelayMs(FaultSummary faults, DeadLockHolder holder) {
             return faults.cutOffMs(holder.position()) > 0 ? holder.timeoutSeconds() * 1_000 / 3 : 0;
-        }
-    },
-    CUT_OFF_MEMBER_KEEPS_CLIENTS(Reference.RELEASE_BEFORE_0_6) {
-        @Override
-        Bound bound(FaultSummary faults, Probe probe) {
-            int keptMs = Math.min(faults.cutOffMs(probe.position()), ZooKeeperApiServer.LINK_TIMEOUT_MS);
-            return keptMs > 0 ? new Bound(keptMs + 3_000, 0, 0) : Bound.NONE;
         }
     };
 

@@ -1,7 +1,6 @@
 package dev.quorate.e2e.rig;
 
 import static dev.quorate.e2e.rig.Reference.RELEASE;
-import static dev.quorate.e2e.rig.Reference.RELEASE_BEFORE_0_6;
 import static dev.quorate.e2e.rig.Reference.ZOOKEEPER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -128,12 +127,10 @@ class JudgeTest {
     void releaseRevealsWhatZooKeeperHides() throws Exception {
         given(new LostConnection(0, 1, 3_000));
         assertThat(passes(ZOOKEEPER, bothWaited(15_100), bothWaited(18_500))).isTrue();
-        assertThat(passes(RELEASE_BEFORE_0_6, bothWaited(15_100), bothWaited(1_300)))
-                .isFalse();
+        assertThat(passes(RELEASE, bothWaited(15_100), bothWaited(1_300))).isFalse();
 
         given(new LinkFault(Links.among(ALL), Link.CUT, Window.once(3_000, 7_500)));
-        assertThat(passes(RELEASE_BEFORE_0_6, bothWaited(13_600), bothWaited(7_800)))
-                .isFalse();
+        assertThat(passes(RELEASE, bothWaited(13_600), bothWaited(7_800))).isFalse();
     }
 
     @Test
@@ -170,7 +167,6 @@ class JudgeTest {
         assertWaitBound(ZOOKEEPER, 11_000);
         given(cutOff(0, 16_000));
         assertWaitBound(ZOOKEEPER, 15_000);
-        assertWaitBound(RELEASE_BEFORE_0_6, 13_000);
         assertWaitBound(RELEASE, 1_200);
         scenario = new Scenario(
                 3, 0, true, 35, List.of(PROBES.getFirst(), PROBES.getLast().asCrowd(80, 8_000)), List.of());
@@ -182,7 +178,6 @@ class JudgeTest {
         Outcome twice = outcome(DISCONNECTED.plus(DISCONNECTED), FINE);
         given(delayed(Links.among(ALL), 1_200), new Pause(0, Window.once(3_000, 1_000)));
         assertWaitBound(ZOOKEEPER, 15_000);
-        assertWaitBound(Reference.RELEASE_0_6, 15_000);
         assertWaitBound(RELEASE, 1_200);
         assertThat(passes(ZOOKEEPER, twice, CLEAN)).isFalse();
 

@@ -3,12 +3,8 @@ package dev.quorate.e2e.rig;
 /** The product with which the rig compares Quorate. */
 enum Reference {
     ZOOKEEPER,
-    /** A release from 0.7.0 on, or any other build. */
-    RELEASE,
-    /** The last release that answers a client after its lease. */
-    RELEASE_0_6,
-    /** A release before 0.6.0, which closes a link after one peer timeout of silence. */
-    RELEASE_BEFORE_0_6;
+    /** The last release, or any other build. */
+    RELEASE;
 
     /** Another build is held closer, because twice the wait in a long outage would hide a regression of many seconds. */
     long waitLimitMs(long otherWaitMs) {

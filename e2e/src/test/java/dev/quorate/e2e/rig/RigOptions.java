@@ -130,14 +130,7 @@ final class RigOptions {
     }
 
     Reference reference() {
-        if (against == null) {
-            return Reference.ZOOKEEPER;
-        }
-        String name = referenceServer().name();
-        if (name.matches("0[.][1-5][.].*")) {
-            return Reference.RELEASE_BEFORE_0_6;
-        }
-        return name.startsWith("0.6.") ? Reference.RELEASE_0_6 : Reference.RELEASE;
+        return against == null ? Reference.ZOOKEEPER : Reference.RELEASE;
     }
 
     private static String classPath(Path build) {

@@ -45,12 +45,7 @@ class RoutinesTest {
     private static final boolean PLAINTEXT = false;
 
     /** @param idle the idle sessions on each member, beside the writers */
-    record Row(Routine routine, int idle, boolean tls) {
-        /** With a crowd, release 0.7.0 closes its port 7 s before it exits, and expires such a session itself. */
-        boolean hasOneAddressClients(int timeoutSeconds) {
-            return routine != ROLLING_UPGRADE || idle == FEW || timeoutSeconds > 10;
-        }
-    }
+    record Row(Routine routine, int idle, boolean tls) {}
 
     private static final List<Row> SHORT_TABLE = List.of(
             new Row(RESTART_ALL, CROWD, PLAINTEXT),
@@ -99,7 +94,7 @@ class RoutinesTest {
                 sessions.addIdle(row.idle(), beginningWith(member, ensemble));
             }
             MemberProcess subject = row.routine().subject(ensemble);
-            addWriters(row, ensemble, subject, sessions);
+            addWriters(ensemble, subject, sessions);
             sessions.awaitAll();
 
             List<MemberProcess> members = row.routine().perform(ensemble, subject);
@@ -113,7 +108,7 @@ class RoutinesTest {
     }
 
     /** The subject gets each kind of client, and the other members get Java clients with all addresses. */
-    private static void addWriters(Row row, EnsembleProcesses ensemble, MemberProcess subject, Sessions sessions)
+    private static void addWriters(EnsembleProcesses ensemble, MemberProcess subject, Sessions sessions)
             throws Exception {
         for (int timeoutSeconds : List.of(30, 10, 6)) {
             if (ensemble.members().size() > 1) {
@@ -122,10 +117,8 @@ class RoutinesTest {
                 }
                 sessions.addKazoo(timeoutSeconds, beginningWith(subject, ensemble));
             }
-            if (row.hasOneAddressClients(timeoutSeconds)) {
-                sessions.addJava(timeoutSeconds, List.of(subject));
-                sessions.addKazoo(timeoutSeconds, List.of(subject));
-            }
+            sessions.addJava(timeoutSeconds, List.of(subject));
+            sessions.addKazoo(timeoutSeconds, List.of(subject));
         }
     }
 

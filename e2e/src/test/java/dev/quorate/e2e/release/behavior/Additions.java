@@ -1,21 +1,20 @@
 package dev.quorate.e2e.release.behavior;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Recognizes the differences that only show a name from the unreleased section of {@code public-surface.txt}. */
+/** Recognizes the differences that only show a public name that the last release lacks. */
 final class Additions {
     private final List<String> lines;
     private final List<Pattern> names = new ArrayList<>();
 
-    Additions(String publicSurface) {
-        lines = publicSurface
-                .split("(?m)^\\[.*$", -1)[1]
-                .lines()
-                .filter(line -> !line.isBlank())
-                .toList();
+    /** Takes the lines of {@code public-surface.txt} in the release and in this build. */
+    Additions(List<String> released, List<String> current) {
+        lines = new ArrayList<>(current);
+        lines.removeAll(new HashSet<>(released));
         for (String line : lines) {
             List<String> words = List.of(line.split(" "));
             String kind = words.getFirst();

@@ -74,7 +74,9 @@ class BehaviorTest {
         var comparison = new Comparison(
                 script,
                 Files.readAllLines(Case.FOLDER.resolve(Comparison.LIST)),
-                new Additions(Files.readString(PUBLIC_SURFACE)));
+                new Additions(
+                        Files.readAllLines(Release.last().folder().resolve(PUBLIC_SURFACE)),
+                        Files.readAllLines(PUBLIC_SURFACE)));
         Build release = Build.of(Release.last());
         Build current = Build.own();
         try (Stage old = stages.create(release, folderOf(release));

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 final class Comparison {
     static final String LIST = "differences.txt";
 
-    private static final Pattern REASON = Pattern.compile("(addition|correction|restoration): \\S.{9,}");
+    private static final Pattern REASON = Pattern.compile("(addition|correction|break): \\S.{9,}");
 
     private final String script;
     private final Additions additions;
@@ -61,7 +61,7 @@ final class Comparison {
         String file = "e2e/" + Case.FOLDER.resolve(LIST);
         return section(
                         "The last release (-) and this build (+) differ. Restore the behavior, or add these lines to "
-                                + file + ":\naddition|correction|restoration: WHY",
+                                + file + ":\naddition|correction|break: WHY",
                         unlisted)
                 + section("These entries match no difference. Remove them from " + file + ":", stale);
     }

@@ -11,14 +11,12 @@ import org.junit.jupiter.api.Test;
 /** Tests which differences the behavior guard lets pass. */
 @Tag("smoke")
 class ComparisonTest {
-    private static final Additions ADDITIONS = new Additions("""
-            [2.0.0]
-            admin-field /v1/status response heap.size
-            cli-flag quorate ls -a --all
-
-            [1.0.0] 0123
-            admin-field /v1/status response role
-            """);
+    private static final Additions ADDITIONS = new Additions(
+            List.of("admin-field /v1/status response role"),
+            List.of(
+                    "admin-field /v1/status response heap.size",
+                    "admin-field /v1/status response role",
+                    "cli-flag quorate ls -a --all"));
 
     private static String problems(String command, String before, String after, String... list) {
         var each = new Case(command, command, "");
