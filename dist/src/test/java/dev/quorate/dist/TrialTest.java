@@ -78,6 +78,7 @@ class TrialTest {
                 git clone --quiet origin.git quorate && mkdir quorate/.trial && mv release quorate/.trial
                 docker run --detach --name $CONTAINER --hostname node --privileged --cgroupns private --tmpfs /run \\
                   --tmpfs /var/run --publish 127.0.0.1::6443 --label io.x-k8s.kind.cluster=test \\
+                  --label dev.quorate.test.pid=$PPID --memory 6g --pids-limit 8192 \\
                   --label io.x-k8s.kind.role=control-plane "${K3S_IMAGE:-rancher/k3s:v1.36.5-k3s1}" \\
                   server --disable=traefik,servicelb,metrics-server --kubelet-arg=image-gc-high-threshold=100 \\
                   '--kubelet-arg=eviction-hard=imagefs.available<100Mi,nodefs.available<100Mi' --kubelet-arg=fail-cgroupv1=false

@@ -1,7 +1,6 @@
 package dev.quorate.e2e;
 
 import com.github.dockerjava.api.DockerClient;
-import com.github.dockerjava.api.command.CreateContainerCmd;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -91,12 +90,11 @@ public final class KubernetesNodes {
         }
         var image = image();
         var token = UUID.randomUUID().toString();
-        var network = Network.newNetwork();
+        var network = NodeContainers.newNetwork();
         var server = newServer()
                 .withStartupTimeout(Duration.ofMinutes(5))
                 .withNetwork(network)
-                .withEnv("K3S_TOKEN", token)
-                .withCreateContainerCmdModifier(command -> shareCpu(command, SERVER_CPU_SHARES));
+                .withEnv("K3S_TOKEN", token);
         start(server);
         var nodes = new KubernetesNodes(
                 Files.writeString(Path.of("target", "kubeconfig"), server.getKubeConfigYaml()), server);
@@ -118,24 +116,14 @@ public final class KubernetesNodes {
 
     /** Returns a control plane's container. With a local engine, only this machine can reach its ports. */
     public static K3sContainer newServer() {
-        var server = new K3sContainer(image());
+        var server = new K3sContainer(image())
+                .withCreateContainerCmdModifier(command -> NodeContainers.confine(command, SERVER_CPU_SHARES));
         if (server.getHost().equals("localhost")) {
             server.setPortBindings(server.getExposedPorts().stream()
                     .map(port -> "127.0.0.1::" + port)
                     .toList());
         }
         return server;
-    }
-
-    /**
-     * Keeps a node's Pods within its container's cgroup, so that each node gets its share of a busy machine.
-     * Removes all binds: K3sContainer mounts the host's cgroups, where its Pods would outweigh all other nodes.
-     */
-    private static void shareCpu(CreateContainerCmd command, int shares) {
-        Objects.requireNonNull(command.getHostConfig())
-                .withCgroupnsMode("private")
-                .withBinds(List.of())
-                .withCpuShares(shares);
     }
 
     /** An agent node, privileged like K3sContainer. */
@@ -146,7 +134,7 @@ public final class KubernetesNodes {
                 .withNetwork(network)
                 .withEnv("K3S_TOKEN", token)
                 .withTmpFs(Map.of("/run", "", "/var/run", ""))
-                .withCreateContainerCmdModifier(command -> shareCpu(command, AGENT_CPU_SHARES))
+                .withCreateContainerCmdModifier(command -> NodeContainers.confine(command, AGENT_CPU_SHARES))
                 .withCommand("agent", "--server", "https://" + serverAddress + ":" + API_PORT, "--node-name", name);
     }
 
