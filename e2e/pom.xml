@@ -168,8 +168,7 @@
     <profile>
       <id>ci</id>
       <properties>
-        <!-- CI runs the life cycle on Kubernetes instead, and the routines in a phase of their own. -->
-        <e2e.tier>!lifecycle &amp; !routines</e2e.tier>
+        <e2e.tier>smoke | lifecycle</e2e.tier>
       </properties>
     </profile>
     <profile>
@@ -186,6 +185,7 @@
       <id>full</id>
       <properties>
         <e2e.tier>!timed</e2e.tier>
+        <e2e.timed.tier>timed</e2e.timed.tier>
         <e2e.kubernetes.tier>cluster</e2e.kubernetes.tier>
         <!-- The failpoint tests kill hundreds of operators, whose leftover threads would disturb later tests. -->
         <reuseForks>false</reuseForks>
@@ -201,7 +201,7 @@
                 <id>timed</id>
                 <goals><goal>test</goal></goals>
                 <configuration>
-                  <groups>timed</groups>
+                  <groups>${e2e.timed.tier}</groups>
                   <skipTests>${e2e.local.skip}</skipTests>
                   <forkCount>1</forkCount>
                 </configuration>

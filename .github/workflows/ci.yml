@@ -14,35 +14,27 @@ jobs:
   test:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
-    strategy:
-      fail-fast: false
-      matrix:
-        phase: [lint, site, modules, e2e, routines, kubernetes]
     steps:
       - uses: actions/checkout@v5
         with:
-          fetch-depth: 0 # the release guard builds earlier commits
           persist-credentials: false
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
           java-version: 25
           cache: maven
-      - uses: actions/cache@v4
-        with:
-          path: ~/.cache/quorate
-          key: releases-${{ matrix.phase }}-${{ hashFiles('.ci/build-releases') }}
       - name: Allow the user namespaces without which some tests are skipped
         run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0 && unshare --map-root-user --net true
-      - run: .ci/run --phase ${{ matrix.phase }}
+      - run: .ci/run
       - name: Collect the logs of failed tests
         if: failure() || cancelled()
         run: sudo .ci/pack-logs
       - if: failure() || cancelled()
         uses: actions/upload-artifact@v4
         with:
-          name: reports-${{ matrix.phase }}
+          name: reports
           path: |
             **/target/surefire-reports
-            /tmp/quorate-ci.*
+            .ci/logs
             target/logs.tar.gz
+          include-hidden-files: true

@@ -5,32 +5,23 @@ on:
   workflow_dispatch:
 permissions:
   contents: read
+concurrency: nightly
 env:
   QUORATE_ALLOW_SUDO: true
 jobs:
-  parts:
-    runs-on: ubuntu-24.04
-    outputs:
-      names: ${{ steps.list.outputs.names }}
-    steps:
-      - uses: actions/checkout@v5
-      - id: list
-        run: echo "names=$(.ci/run --parts | jq -cRn '[inputs]')" >>"$GITHUB_OUTPUT"
-  full:
-    needs: parts
+  test:
     runs-on: ${{ matrix.runner }}
-    timeout-minutes: 180
+    timeout-minutes: 330
     strategy:
       fail-fast: false
       matrix:
-        part: ${{ fromJSON(needs.parts.outputs.names) }}
-        runner: [ubuntu-24.04]
         include:
-          - {part: trial, runner: ubuntu-24.04-arm}
+          - {runner: ubuntu-24.04, command: .ci/sample --minutes 300}
+          - {runner: ubuntu-24.04-arm, command: .ci/run --full trial}
     steps:
       - uses: actions/checkout@v5
         with:
-          fetch-depth: 0 # the release guard builds earlier commits
+          fetch-depth: 0 # the release guard builds an earlier commit
           persist-credentials: false
       - uses: actions/setup-java@v5
         with:
@@ -42,37 +33,38 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2 # the arm64 runner has no conda
         with:
           init-shell: none
-      - name: Run the part
-        run: |
-          .ci/run --full "$PART" && exit
-          [ $? = 3 ] || exit 1
-          echo "::warning title=$PART::A duration was missed, which a shared runner can cause. All results were right."
-        env:
-          PART: ${{ matrix.part }}
+      - run: ${{ matrix.command }}
       - name: Collect the logs of failed tests
         if: failure() || cancelled()
         run: sudo .ci/pack-logs
-      - if: failure() || cancelled()
+      - if: always()
         uses: actions/upload-artifact@v4
         with:
-          name: reports-${{ matrix.part }}-${{ matrix.runner }}
+          name: reports-${{ matrix.runner }}
+          include-hidden-files: true
           path: |
-            **/target/surefire-reports
-            **/target/durations.txt
+            .ci/results.tsv
+            .ci/logs
             target/logs.tar.gz
-  seeds:
+  # The next night chooses its parts by these results. The tests themselves get no right to write.
+  record:
+    needs: test
+    if: ${{ !cancelled() }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 180
+    permissions:
+      contents: write
     steps:
       - uses: actions/checkout@v5
         with:
-          persist-credentials: false
-      - uses: actions/setup-java@v5
+          fetch-depth: 0
+      - uses: actions/download-artifact@v4
         with:
-          distribution: temurin
-          java-version: 25
-          cache: maven
-      - name: Simulate 1,000 seeds that no earlier night has run
-        run: |
-          first=$((1000000000 + GITHUB_RUN_NUMBER * 1000))
-          bin/simulate --seeds "$first..$((first + 999))" --threads 3 --keep-going --report
+          name: reports-ubuntu-24.04
+          path: ${{ runner.temp }}/reports
+      - run: |
+          cp "$RUNNER_TEMP/reports/.ci/results.tsv" .ci
+          git config user.name 'github-actions[bot]'
+          git config user.email '41898282+github-actions[bot]@users.noreply.github.com'
+          git commit --message 'Record the nightly results' .ci/results.tsv
+          git pull --rebase
+          git push

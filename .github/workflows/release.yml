@@ -10,7 +10,7 @@ env:
 jobs:
   release:
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    timeout-minutes: 240
     env:
       REGISTRY: ${{ vars.REGISTRY }}
     steps:
@@ -35,7 +35,7 @@ jobs:
           download_from_adoptium aarch64 jmods "$RUNNER_TEMP/jmods"
       - name: Allow the user namespaces without which some tests are skipped
         run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0 && unshare --map-root-user --net true
-      - run: .ci/run
+      - run: .ci/run --release
       - name: Build, sign and push
         env:
           REGISTRY_USERNAME: ${{ secrets.REGISTRY_USERNAME }}

@@ -4,32 +4,65 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the scripts that report on tests, in a copy whose Maven only pretends. */
 @EnabledOnOs(OS.LINUX)
+@Tag("integration")
 class TestScriptsTest {
     private final Shell shell;
 
     TestScriptsTest(@TempDir Path folder) {
-        shell = new Shell(folder, Map.of("TMPDIR", folder.toString()));
+        // These tests themselves run under .ci/run, whose lock, build and settings the copy must not share.
+        shell = new Shell(
+                folder,
+                Map.of(
+                        "TMPDIR", folder.toString(),
+                        "XDG_CACHE_HOME", folder.resolve("target/cache").toString(),
+                        "PATH", folder.resolve("programs") + ":" + System.getenv("PATH"),
+                        "QUORATE_TEST_CLUSTER", "cluster",
+                        "CI_DEADLINE", "",
+                        "CI_IMAGE_OPTIONS", "",
+                        "CI_LOGS", ""));
     }
 
     @BeforeEach
     void copyScripts() throws Exception {
         shell.run("""
-                mkdir .ci && cp -R "$CHECKOUT/bin" .
-                for name in run run-parts phases install-tools build-releases; do cp "$CHECKOUT/.ci/$name" .ci; done
-                printf '%s local %s\\n' one OneTest two TwoTest three ThreeTest >.ci/parts""");
-        replace(".ci/install-tools", "");
-        replace(".ci/build-releases", "");
+                mkdir -p .ci cluster dist/images programs target && cp -R "$CHECKOUT/bin" .
+                for name in run sample steps lib; do cp -R "$CHECKOUT/.ci/$name" .ci; done
+                echo 'select_temurin() { :; }' >>bin/lib/build-tools
+                for name in .ci/install-tools .ci/build-releases cluster/up cluster/env dist/images/build-test-base programs/docker; do
+                  echo '#!/bin/sh' >$name && chmod +x $name
+                done
+                printf '%s\\n' 'first step local 1 FirstTest' 'second step local 1 SecondTest' 'one long local 0 OneTest' \\
+                  'two long local 0 TwoTest' 'slow long local 60 SlowTest' 'old long kubernetes/1.30 0 OneTest' >.ci/parts
+                echo '*' >.gitignore
+                git init --quiet && git -c user.name=test -c user.email= commit --quiet --allow-empty --message Start""");
+        pretendTests("", "<system-out/>");
+    }
+
+    /** Maven notes each build and selection of tests in target/calls, runs the script, and reports one test. */
+    private void pretendTests(String script, String result) throws Exception {
+        replace("bin/maven", """
+                case "$*" in *--version* | *spotless:check* | *test@timed*) exit ;; *install) echo build >>target/calls && exit ;; esac
+                test=$(echo "$*" | sed -E 's/.*-Dtest=([^ ]*).*/\\1/') && echo "$test" >>target/calls
+                %s
+                mkdir -p module/target/surefire-reports && cd module/target/surefire-reports
+                printf '<testcase name="a">\\n  %s\\n</testcase>\\n' >TEST-OneTest.xml
+                touch -d 2100-01-01 ./*""".formatted(script, result));
     }
 
     @ParameterizedTest
@@ -53,72 +86,172 @@ class TestScriptsTest {
 
     @ParameterizedTest
     @CsvSource({"<skipped/>, 1", "<system-out/>, 0"})
-    void partFailsIfAllItsTestsWereSkipped(String secondResult, int exitCode) throws Exception {
-        replace("bin/maven", """
-                mkdir -p target module/target/surefire-reports && cd module/target/surefire-reports
-                echo 'Tests run: 2' >OneTest.txt
-                echo '<testcase name="a">
-                  <skipped message="no cluster"/>
-                </testcase>
-                <testcase name="b">
-                  %s
-                </testcase>' >TEST-OneTest.xml
-                touch -d 2100-01-01 ./*""".formatted(secondResult));
+    void partFailsIfAllItsTestsWereSkipped(String result, int exitCode) throws Exception {
+        pretendTests("", result);
 
-        var result = shell.attempt(".ci/run --full one");
+        var run = shell.attempt(".ci/run --full one");
 
-        assertThat(result.exitCode()).as(result.output()).isEqualTo(exitCode);
-        assertThat(result.output().contains("all were skipped")).isEqualTo(exitCode != 0);
+        assertThat(run.exitCode()).as(run.output()).isEqualTo(exitCode);
+        assertThat(run.output().contains("all were skipped")).isEqualTo(exitCode != 0);
     }
 
     @Test
     void partForAnotherKubernetesNamesWhatTheClusterLacks() throws Exception {
-        shell.run("""
-                echo 'old kubernetes/1.30 OneTest' >>.ci/parts
-                mkdir -p cluster dist/images && touch cluster/env
-                cp .ci/install-tools cluster/up && cp .ci/install-tools dist/images/build-test-base""");
-
-        var result = shell.attempt("QUORATE_TEST_CLUSTER=cluster .ci/run --full old");
+        var result = shell.attempt(".ci/run --full old");
 
         assertThat(result.output()).contains("cluster has no program node-image", "Kubernetes 1.30");
         assertThat(result.exitCode()).isOne();
     }
 
-    @Test
-    void partsResumeAfterAnInterruptionAndKeepTheirFirstResults() throws Exception {
-        replace(".ci/run", """
-                [ "$1" = --full ] || exec cut -d' ' -f1 .ci/parts
-                echo "$2" >>started
-                [ "$2" != "$INTERRUPTS" ] || { kill "$PPID"; exit 1; }
-                [ "$2" != "$SLOW" ] || exit 3
-                [ "$2" != "$FAILS" ]""");
-
-        assertThat(shell.attempt("FAILS=one INTERRUPTS=two .ci/run-parts").exitCode())
-                .isEqualTo(130);
-        assertThat(shell.attempt("SLOW=three .ci/run-parts").exitCode()).isOne();
-        shell.run(".ci/run-parts one");
-        var summary = shell.attempt(".ci/run-parts");
-
-        assertThat(shell.run("xargs <started")).isEqualTo("one two two three one");
-        assertThat(summary.exitCode()).isEqualTo(3);
-        assertThat(summary.output())
-                .containsPattern("one +FAILED +\\d+ s on \\S+, then passed")
-                .endsWith("1 of 3 parts passed at the first try. Last results: 2 passed, 1 slow, 0 failed\n");
-        assertThat(shell.run("ls .ci/results")).contains("two-1-interrupted");
-        assertThat(shell.attempt("INTERRUPTS=two .ci/run-parts --fresh one two three")
-                        .output())
-                .endsWith("To resume, run: .ci/run-parts two three\n");
-        assertThat(shell.attempt(".ci/run-parts 'one\ntwo'").exitCode()).isEqualTo(2);
-        assertThat(shell.attempt(".ci/run-parts --fresh four").exitCode()).isEqualTo(2);
-        assertThat(shell.run(".ci/run-parts --fresh")).contains("3 of 3 parts passed at the first try");
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "run --full four",
+                "run --full NoSuchTest",
+                "run --release one",
+                "run --full",
+                "sample",
+                "sample --minutes 0"
+            })
+    void wrongArgumentsRunNothing(String command) throws Exception {
+        assertThat(shell.attempt(".ci/" + command).exitCode()).isEqualTo(2);
+        assertThat(shell.folder().resolve("target/calls")).doesNotExist();
     }
 
     @Test
-    void contributorsGuideNamesEveryPart() throws Exception {
-        String guide = Files.readString(Path.of("../CONTRIBUTING.md"));
-        assertThat(shell.run("\"$CHECKOUT/.ci/run\" --parts").lines())
+    void releaseBuildsOnceAndARepeatedStepReplacesItsRow() throws Exception {
+        pretendTests("[ \"$test\" != \"$FAILS\" ] || exit 1", "<system-out/>");
+
+        assertThat(shell.attempt("FAILS=FirstTest .ci/run --release").exitCode())
+                .isOne();
+        assertThat(verdicts()).isEqualTo("first FAILED second passed");
+        shell.run(".ci/run --release first");
+
+        assertThat(verdicts()).isEqualTo("first passed second passed");
+        assertThat(shell.run("xargs <target/calls")).isEqualTo("build FirstTest SecondTest FirstTest");
+        assertThat(shell.run("ls .ci/logs")).contains("first-failed-");
+    }
+
+    @Test
+    void changedSourceIsBuiltAgainButAChangedPageIsNot() throws Exception {
+        shell.run("""
+                touch A.java a.md && git add --force A.java a.md && .ci/run --full one
+                echo text >a.md && .ci/run --full one
+                echo code >A.java && .ci/run --full one""");
+
+        assertThat(shell.run("xargs <target/calls")).isEqualTo("build OneTest OneTest build OneTest");
+    }
+
+    @Test
+    void sampleTakesThePartsThatHaveWaitedLongestAndFit() throws Exception {
+        shell.run("""
+                printf 'name\\n' >.ci/results.tsv
+                printf '%s\\t%s\\tabc\\t-\\t%s\\tpassed\\n' one 2001-01-02T00:00Z 1 first 2001-01-01T00:00Z 1 \\
+                  second 2000-01-01T00:00Z 999 >>.ci/results.tsv
+                .ci/sample --minutes 1""");
+
+        assertThat(shell.run("cat target/calls").lines())
+                .containsExactly(
+                        "build",
+                        "*PropertyTest,BalanceRulesTest",
+                        "SimulationTest#newSeedsPass",
+                        "TwoTest",
+                        "FirstTest",
+                        "OneTest");
+    }
+
+    @Test
+    void partThatIsLateEndsWithItsProcessesAndHidesNoFailure() throws Exception {
+        pretendTests("exit 1", "");
+        shell.attempt(".ci/run --full two");
+        // timeout leads the process group, and takes SIGALRM for the end of its time.
+        pretendTests("sleep 600 & echo $! >target/child; kill -ALRM $(cut -d' ' -f5 /proc/$$/stat); wait", "");
+
+        shell.run(
+                "bash -c '. .ci/lib/all; for part in one two; do CI_DEADLINE=$((EPOCHSECONDS + 600)) record $part 0; done'");
+
+        assertThat(verdicts()).isEqualTo("one unfinished two FAILED");
+        assertThat(shell.attempt("grep -s 'State:.[^Z]' /proc/$(cat target/child)/status")
+                        .output())
+                .isEmpty();
+    }
+
+    @Test
+    void secondRunWaitsForTheFirst() throws Exception {
+        pretendTests(
+                "[ $test != OneTest ] || { echo >target/started; cat target/release; echo done >>target/calls; }",
+                "<system-out/>");
+
+        shell.run("""
+                mkfifo target/started target/release target/output
+                .ci/run --full one >/dev/null &
+                cat target/started
+                .ci/run --full two >target/output &
+                { read -r line && echo "$line" >target/line && echo >target/release && cat; } <target/output
+                wait""");
+
+        assertThat(shell.run("cat target/line")).startsWith("Waiting for another run");
+        assertThat(shell.run("xargs <target/calls")).isEqualTo("build OneTest done TwoTest");
+    }
+
+    @Test
+    void runRemovesOnlyTheNodesWhoseTestIsGone() throws Exception {
+        replace("programs/docker", """
+                case $1 in ps) printf 'left 0\\nused %d\\n' ;; rm) echo "$3" >>target/removed ;; esac""".formatted(ProcessHandle.current().pid()));
+
+        shell.run(".ci/run --full one");
+
+        assertThat(shell.run("sort -u target/removed")).isEqualTo("left");
+    }
+
+    @Test
+    void patternWithAStarLeavesOutWhatOtherRowsTake() throws Exception {
+        Files.writeString(shell.folder().resolve(".ci/parts"), """
+                gate    step local      1 ATest#a+b \\
+                  BTest
+                some    long local      1 BTest some/*
+                rest    long local      1 *Test
+                named   long local      1 CTest
+                both    long imitation  1 DTest
+                cluster long kubernetes 1 e2e/**
+                """);
+
+        assertThat(shell.run(". .ci/lib/parts; for part in $(names_of step long); do patterns_of $part; done")
+                        .lines())
+                .containsExactly(
+                        "ATest#a+b,BTest",
+                        "BTest,some/*,!ATest#a+b,!CTest",
+                        "*Test,!ATest#a+b,!BTest,!BTest,!some/*,!CTest",
+                        "CTest",
+                        "DTest",
+                        "e2e/**,!ATest#a+b,!BTest,!BTest,!CTest");
+    }
+
+    /** Surefire ignores a pattern that matches nothing, so a renamed test would silently leave the release. */
+    @Test
+    void everyTestThatARowNamesExists() throws Exception {
+        Map<String, Path> classes = new HashMap<>();
+        shell.run("find \"$CHECKOUT\" -name target -prune -o -name '*Test.java' -print")
+                .lines()
+                .map(Path::of)
+                .forEach(file -> classes.put(file.getFileName().toString().replace(".java", ""), file));
+        String rows = shell.run("cd \"$CHECKOUT\" && . .ci/lib/parts && rows");
+
+        assertThat(Pattern.compile(" (\\w+Test)(?:#(\\S+))?").matcher(rows).results())
                 .isNotEmpty()
-                .allMatch(part -> guide.contains("`" + part + "`") || guide.contains("`" + part.split("-")[0] + "*`"));
+                .allSatisfy(name -> {
+                    assertThat(classes.get(name.group(1))).as(name.group()).isNotNull();
+                    if (name.group(2) != null) {
+                        assertThat(Files.readString(classes.get(name.group(1))))
+                                .contains(Stream.of(name.group(2).split("\\+"))
+                                        .map(method -> " " + method + "(")
+                                        .toList());
+                    }
+                });
+    }
+
+    private String verdicts() throws Exception {
+        return shell.run("tail -n +2 .ci/results.tsv | cut -f 1,6 | xargs");
     }
 
     private void replace(String script, String body) throws Exception {

@@ -34,6 +34,7 @@ class AuthUnderLoadTest {
         try (var cluster = Clusters.open(folder);
                 var ensemble = new LoadedEnsemble(cluster, "zk")) {
             cluster.startOperator();
+            ensemble.createWithoutSleep(3);
             ensemble.start(3, 2);
             ensemble.quietScenario("the credentials rotated", () -> rotate(cluster, ensemble));
             ensemble.finish();

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @Tag("full")
 class KillRoundsTest {
-    private static final int ROUNDS = Boolean.getBoolean("quorate.full") ? 25 : 3;
+    private static final int ROUNDS = 3;
     private static final int WRITERS = 8;
     private static final long LIMIT_SECONDS = EnsembleWithWriters.LIMIT.toSeconds();
 

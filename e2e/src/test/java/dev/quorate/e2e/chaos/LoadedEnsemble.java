@@ -91,6 +91,15 @@ public final class LoadedEnsemble implements AutoCloseable {
                 .serverSideApply();
     }
 
+    /** Creates the resource with Pods that stop without their preStop sleep, which only {@link SlowProxyTest} needs. */
+    void createWithoutSleep(int replicas) {
+        var ensemble = Clusters.ensemble(cluster, name, replicas);
+        ensemble.setSpec(ensemble.getSpec().toBuilder()
+                .config(Map.of("quorate.drainMs", "500"))
+                .build());
+        client.resource(ensemble).fieldManager("scenario").serverSideApply();
+    }
+
     /** Creates the resource if needed, waits until it is settled, and starts the clients. */
     void start(int replicas, int load) {
         scenarios.add("bootstrap", LIMIT, () -> {

@@ -23,7 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("timed")
 @EnabledIfSystemProperty(named = "quorate.cluster", matches = "kubernetes")
 @EnabledIfSystemProperty(named = Release.PROPERTY, matches = ".+", disabledReason = "see .ci/build-releases")
-@Tag("lifecycle")
 class OperatorUpgradeTest {
     private static final int CLIENTS = 4;
 

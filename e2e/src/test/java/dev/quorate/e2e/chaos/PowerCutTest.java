@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @SuppressWarnings("NullAway.Init") // Each test calls prepare with its setup.
 class PowerCutTest {
     /** Any three of the four traits occur in all their combinations. */
-    static final List<Setup> SETUPS = List.of(
+    private static final List<Setup> ALL_SETUPS = List.of(
             new Setup(EXT4, LOST, 3, false),
             new Setup(EXT4, COMMITTED, 3, true),
             new Setup(EXT4, LOST, 1, true),
@@ -45,6 +45,10 @@ class PowerCutTest {
             new Setup(XFS, COMMITTED, 3, false),
             new Setup(XFS, LOST, 1, false),
             new Setup(XFS, COMMITTED, 1, true));
+
+    /** The first and the last differ in every trait. */
+    static final List<Setup> SETUPS =
+            Boolean.getBoolean("quorate.full") ? ALL_SETUPS : List.of(ALL_SETUPS.getFirst(), ALL_SETUPS.getLast());
 
     @TempDir
     Path folder;

@@ -33,6 +33,7 @@ class TlsUnderLoadTest {
                 var ensemble = new LoadedEnsemble(cluster, "zk")) {
             var tls = new EnsembleTls(cluster, ensemble);
             cluster.startOperator();
+            ensemble.createWithoutSleep(MEMBERS);
             ensemble.start(MEMBERS, CLIENTS);
 
             ensemble.scenario("TLS switched on", () -> {

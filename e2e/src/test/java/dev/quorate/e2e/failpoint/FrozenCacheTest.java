@@ -40,10 +40,12 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("full")
 class FrozenCacheTest {
-    /** {@code -Dquorate.test.kinds=pods,services} selects some. */
+    /** The long form has those that the short one leaves out. {@code -Dquorate.test.kinds=pods,services} selects any. */
     private static final List<String> KINDS = List.of(System.getProperty(
                     "quorate.test.kinds",
-                    "ensembles,pods,persistentvolumeclaims,configmaps,services,serviceaccounts,poddisruptionbudgets")
+                    Boolean.getBoolean("quorate.full")
+                            ? "ensembles,configmaps,services,serviceaccounts,poddisruptionbudgets"
+                            : "pods,persistentvolumeclaims")
             .split(","));
 
     /** How many changes an operator makes in a stage before its cache freezes midway. */

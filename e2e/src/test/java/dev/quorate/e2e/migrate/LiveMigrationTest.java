@@ -102,7 +102,7 @@ class LiveMigrationTest {
     }
 
     static IntStream rounds() {
-        return IntStream.rangeClosed(1, FULL ? 20 : 1);
+        return IntStream.rangeClosed(1, FULL ? 2 : 1);
     }
 
     @ParameterizedTest

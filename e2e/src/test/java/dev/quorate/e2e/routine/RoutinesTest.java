@@ -35,7 +35,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Runs a fixed table of routines. In each row no session may expire, no write may be lost, and every member must come
  * back. See "Routines" in docs/internals/testing.md.
  */
-@Tag("routines")
+@Tag("full")
+@Tag("timed")
 class RoutinesTest {
     static final Duration LIMIT = Duration.ofMinutes(2);
 
@@ -47,14 +48,12 @@ class RoutinesTest {
     /** @param idle the idle sessions on each member, beside the writers */
     record Row(Routine routine, int idle, boolean tls) {}
 
-    private static final List<Row> SHORT_TABLE = List.of(
+    private static final List<Row> TABLE = List.of(
             new Row(RESTART_ALL, CROWD, PLAINTEXT),
             new Row(RESTART_FOLLOWER, CROWD, PLAINTEXT),
             new Row(RESTART_LEADER, CROWD, TLS),
             new Row(RESTART_LONE_SERVER, FEW, TLS),
-            new Row(ROLLING_UPGRADE, FEW, TLS));
-
-    private static final List<Row> FURTHER_ROWS = List.of(
+            new Row(ROLLING_UPGRADE, FEW, TLS),
             new Row(RESTART_ALL, FEW, TLS),
             new Row(RESTART_ALL, CROWD, TLS),
             new Row(RESTART_FOLLOWER, FEW, TLS),
@@ -75,9 +74,7 @@ class RoutinesTest {
 
     static Stream<Row> rows() {
         String only = System.getProperty("quorate.test.routine", "");
-        return Stream.concat(
-                        SHORT_TABLE.stream(), Boolean.getBoolean("quorate.full") ? FURTHER_ROWS.stream() : Stream.of())
-                .filter(row -> row.routine().name().startsWith(only));
+        return TABLE.stream().filter(row -> row.routine().name().startsWith(only));
     }
 
     @ParameterizedTest

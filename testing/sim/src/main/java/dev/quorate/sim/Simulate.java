@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
@@ -45,6 +46,9 @@ public final class Simulate implements Callable<Integer> {
             paramLabel = "VIRTUAL",
             description = "virtual seconds of each seed (default: " + DEFAULT_SECONDS + ", or those of the profile)")
     private @Nullable Integer seconds;
+
+    @Option(names = "--minutes", paramLabel = "REAL", description = "start no further seed after this time")
+    private double minutes = Double.POSITIVE_INFINITY;
 
     @Option(names = "--profile", paramLabel = "NAME", description = "use this profile's faults instead of the seed's")
     private @Nullable String profileName;
@@ -136,9 +140,10 @@ public final class Simulate implements Callable<Integer> {
         AtomicLong next = new AtomicLong(seeds.from());
         AtomicBoolean stopped = new AtomicBoolean();
         List<Thread> running = new ArrayList<>();
+        long startNs = System.nanoTime();
         for (int i = 0; i < Math.max(1, threads); i++) {
             running.add(Thread.ofPlatform().name("seeds-" + i).start(() -> {
-                while (!stopped.get()) {
+                while (!stopped.get() && System.nanoTime() - startNs < minutes * TimeUnit.MINUTES.toNanos(1)) {
                     long seed = next.getAndIncrement();
                     boolean done = seed > seeds.to();
                     if (done || (!passes(progress, new Schedule(seed, length, restriction, profile)) && !keepGoing)) {
@@ -150,7 +155,8 @@ public final class Simulate implements Callable<Integer> {
         for (Thread each : running) {
             each.join();
         }
-        out.println(report ? progress.report(seeds.from() + ".." + seeds.to()) : progress.text());
+        long last = Math.min(next.get() - 1, seeds.to());
+        out.println(report ? progress.report(seeds.from() + ".." + last) : progress.text());
         if (progress.failed() == 0) {
             return 0;
         }

@@ -36,14 +36,13 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
- * Runs complete simulations, which must violate no invariant: a fixed range of seeds, which is larger with {@code
- * -Pfull}, and seeds with single kinds of faults. Also tests that a seed is reproducible, and the command line.
+ * Runs complete simulations, which must violate no invariant: a few fixed seeds, new ones, and seeds with single kinds of faults. Also tests that a seed is reproducible, and the command line.
  */
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 class SimulationTest {
-    private static final boolean FULL = Boolean.getBoolean("quorate.full");
     private static final int SECONDS = 120;
     private static final Duration SEED_LIMIT = Duration.ofMinutes(10);
     /** A test that searches for a state gives up after this seed, or after {@link #MAX_RUNS}. */
@@ -59,18 +58,34 @@ class SimulationTest {
     @Test
     @Tag("integration")
     void firstSeedsPass() {
-        assertThat(assertSeedsPass(1, 20).followerCommitShare()).isGreaterThan(0.1);
+        RunStatistics statistics = assertSeedsPass(1, 20);
+        assertThat(statistics.followerCommitShare()).isGreaterThan(0.1);
+        assertThat(statistics.voters()).contains(1, 2, 3, 4, 5);
     }
 
-    /** The total time depends on the machine, so {@link #SEED_LIMIT} detects a hang. */
+    /** {@code .ci/run --release} and {@code .ci/sample} choose the seeds and the time. */
     @Test
-    @Tag("integration")
-    @Timeout(value = 2, unit = TimeUnit.HOURS)
-    void allSeedsPass() {
-        assertThat(assertSeedsPass(21, FULL ? 150 : 60).voters()).contains(1, 2, 3, 4, 5);
-        if (FULL) {
-            assertThat(assertSeedsPass(1_000_001, 1_000_900).voters()).contains(1, 2, 3, 4, 5, 6, 7);
-        }
+    @Tag("full")
+    @EnabledIfSystemProperty(named = "quorate.seedSeconds", matches = "[0-9]+")
+    @Timeout(value = 100, unit = TimeUnit.DAYS)
+    void newSeedsPass() {
+        long first = Long.getLong("quorate.firstSeed", 1);
+        String minutes = Double.toString(Integer.getInteger("quorate.seedSeconds") / 60.0);
+        var bytes = new ByteArrayOutputStream();
+
+        int exitCode = Simulate.run(
+                new PrintStream(bytes, true, StandardCharsets.UTF_8),
+                "--seeds=" + first + ".." + (first + 999_999),
+                "--minutes=" + minutes,
+                "--threads=" + THREADS,
+                "--keep-going",
+                "--no-shrink",
+                "--report");
+
+        String output = bytes.toString(StandardCharsets.UTF_8);
+        System.out.print(output.replaceFirst("(?m)^seeds +", "New seeds: "));
+        assertThat(exitCode).as(output).isZero();
+        assertThat(output).doesNotContainPattern("(?m)^schedules +0$");
     }
 
     private static RunStatistics assertSeedsPass(long firstSeed, long lastSeed) {

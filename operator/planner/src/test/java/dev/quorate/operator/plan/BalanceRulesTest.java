@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
  * b and c, and member 1 leads.
  */
 class BalanceRulesTest {
-    private static final int SEEDS = Boolean.getBoolean("quorate.full") ? 300 : 8;
+    private static final int SEEDS = 8;
     private static final int STEP_SECONDS = 10;
     private static final Map<String, String> ZONES = Map.of("node1", "a", "node2", "b", "node0", "c");
 

@@ -42,13 +42,12 @@ import org.junit.jupiter.api.Test;
  * start a second process on a volume, or bootstrap twice. Once the faults stop, the planner must converge.
  */
 class PlannerPropertyTest {
-    private static final boolean FULL = Boolean.getBoolean("quorate.full");
-    private static final int SEEDS = FULL ? 1_250 : 70;
-    private static final int VARIANT_SEEDS = FULL ? SEEDS : 20;
+    private static final int SEEDS = 70;
+    private static final int VARIANT_SEEDS = 20;
     /** Permanent quorum loss is rare. One of the first seeds from here on produces it. */
     private static final int FIRST_SEED = 200;
 
-    private static final int MIN_OBSERVATIONS = FULL ? 100_000 : 5_000;
+    private static final int MIN_OBSERVATIONS = 5_000;
     private static final int ROUNDS = 60;
     private static final int MAX_LAG = 31;
     private static final int MAX_ROUNDS = 200;

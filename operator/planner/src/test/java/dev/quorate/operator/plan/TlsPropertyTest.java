@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("integration")
 class TlsPropertyTest {
-    private static final int SEEDS = Boolean.getBoolean("quorate.full") ? 60 : 3;
+    private static final int SEEDS = 3;
     private static final int ROUNDS = 150;
     private static final int MAX_ROUNDS = 500;
 

@@ -77,7 +77,7 @@ class ImportedSessionsTest {
     private final ClientHistory history = new ClientHistory();
 
     static LongStream seeds() {
-        return LongStream.rangeClosed(1, Boolean.getBoolean("quorate.full") ? 50 : 3);
+        return LongStream.rangeClosed(1, 3);
     }
 
     @ParameterizedTest

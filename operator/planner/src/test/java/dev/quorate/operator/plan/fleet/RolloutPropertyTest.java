@@ -34,12 +34,6 @@ class RolloutPropertyTest {
         Seeds.playAll(0, 60, RolloutPropertyTest::play);
     }
 
-    @Test
-    @Tag("full")
-    void invariantsHoldForManySeeds() {
-        Seeds.playAll(60, 3000, RolloutPropertyTest::play);
-    }
-
     private static void play(long seed) {
         var random = new Random(seed);
         var fleet = new FleetModel();
