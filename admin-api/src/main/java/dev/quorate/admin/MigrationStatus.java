@@ -3,6 +3,7 @@ package dev.quorate.admin;
 import com.fasterxml.jackson.annotation.JsonEnumDefaultValue;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,8 +36,16 @@ public record MigrationStatus(
      * @param hardQuotas {@code enforceQuota}
      * @param sasl whether any SASL mechanism is configured
      * @param maxRequestBytes {@code jute.maxbuffer}
+     * @param requiredSchemes a client needs an identity in one of these; null if it needs none, and before 0.9.0
      */
-    public record Support(boolean ttlZnodes, boolean hardQuotas, boolean sasl, int maxRequestBytes) {}
+    public record Support(
+            boolean ttlZnodes,
+            boolean hardQuotas,
+            boolean sasl,
+            int maxRequestBytes,
+
+            @MayBeAbsent @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            List<String> requiredSchemes) {}
 
     /** Clients are served in every phase but {@link #IMPORTING} and {@link #FENCED}. */
     public enum Phase {

@@ -4,6 +4,7 @@ import dev.quorate.admin.BuildInfo;
 import dev.quorate.cli.command.CliCommand;
 import dev.quorate.cli.command.Connects;
 import dev.quorate.cli.command.Examples;
+import dev.quorate.cli.command.FileArgument;
 import dev.quorate.cli.command.InPlugin;
 import dev.quorate.cli.connect.DirectTarget;
 import dev.quorate.cli.connect.Target;
@@ -11,6 +12,7 @@ import dev.quorate.cli.kube.KubeTarget;
 import dev.quorate.cli.terminal.Terminal;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -71,6 +73,7 @@ public final class CommandTree {
             root.addSubcommand(new AutoComplete.GenerateCompletion());
         }
         return root.registerConverter(Duration.class, new DurationConverter())
+                .registerConverter(Path.class, new FileArgument())
                 .registerConverter(URI.class, CommandTree::url)
                 .registerConverter(Long.class, LONGS)
                 .registerConverter(Long.TYPE, LONGS)

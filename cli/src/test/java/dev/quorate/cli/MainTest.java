@@ -144,6 +144,23 @@ class MainTest {
                 .contains("--data-dir");
     }
 
+    @Test
+    void dashIsRefusedWhereItIsNoStream() {
+        for (String command : List.of(
+                "backup -",
+                "backups -",
+                "inspect -",
+                "restore - --path /app",
+                "backup zk.qbk --result-file -",
+                "export zk.qbk --to -",
+                "get /app --password-file -",
+                "report -")) {
+            assertThat(cli.fails(ExitCode.USAGE, command.split(" ", -1)))
+                    .as(command)
+                    .contains("standard input or output", "./-");
+        }
+    }
+
     private static Path unreachableKubeconfig(Path folder) throws IOException {
         return Files.writeString(folder.resolve("kubeconfig"), """
                 current-context: test

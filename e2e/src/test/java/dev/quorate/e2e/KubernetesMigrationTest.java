@@ -141,7 +141,10 @@ class KubernetesMigrationTest extends KubernetesMigrationTestBase {
         startClients("zookeeper", "zookeeper-headless", 3, 2182, 0);
 
         assertThat(migrate(ExitCode.USAGE).err()).contains("--quorum-tls-secret");
-        migrate(ExitCode.OK, "--quorum-tls-secret=quorum", "--quorum-jaas-secret=quorum");
+        assertThat(migrate(ExitCode.CONFLICT, "--quorum-tls-secret=quorum", "--quorum-jaas-secret=quorum")
+                        .err())
+                .contains("set spec.networkPolicy");
+        migrate(ExitCode.OK, "--quorum-tls-secret=quorum", "--quorum-jaas-secret=quorum", "--allow-open-data");
         awaitProgress();
         assertRetired("data-zookeeper-0", "data-zookeeper-1", "data-zookeeper-2");
         finishClients();

@@ -5,12 +5,16 @@ import dev.quorate.cli.backup.history.PointInTime;
 import dev.quorate.cli.backup.restore.MemberMemory;
 import dev.quorate.cli.backup.restore.SubtreeRestore;
 import dev.quorate.cli.backup.restore.TargetOptions;
+import dev.quorate.cli.backup.restore.TenantExposure;
 import dev.quorate.cli.backup.store.Location;
 import dev.quorate.cli.backup.store.S3Options;
 import dev.quorate.cli.command.ConfirmOption;
 import dev.quorate.cli.command.Connects;
 import dev.quorate.cli.command.Examples;
 import dev.quorate.cli.command.InPlugin;
+import dev.quorate.cli.command.OpenDataOption;
+import dev.quorate.cli.connect.Denials;
+import dev.quorate.cli.connect.KnownTenants;
 import dev.quorate.cli.connect.ZooKeeperErrors;
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
@@ -22,7 +26,6 @@ import dev.quorate.ensemble.offline.NewMember;
 import dev.quorate.ensemble.offline.OfflineTree;
 import dev.quorate.ensemble.offline.TreeTooLargeException;
 import dev.quorate.ensemble.tree.ZnodePaths;
-import dev.quorate.ensemble.tree.model.Tenant;
 import java.io.IOException;
 import java.util.ArrayList;
 import org.apache.zookeeper.KeeperException;
@@ -90,6 +93,9 @@ public final class RestoreCommand extends JobCommand {
 
     @Option(names = "--overwrite", description = "Give existing znodes of the subtree the backup's data and ACL.")
     private boolean overwrite;
+
+    @Mixin
+    private OpenDataOption openData = new OpenDataOption();
 
     @Mixin
     private ConfirmOption confirm = new ConfirmOption();
@@ -230,12 +236,14 @@ public final class RestoreCommand extends JobCommand {
             backup = StoredBackup.read(location, key, terminal());
         }
         var warnings = new ArrayList<String>();
-        for (Tenant tenant : backup.tree().tenants().all()) {
-            if (tenant.contains(from) || tenant.isAtOrBelow(from)) {
-                warnings.add(
-                        "In the backup, " + tenant.path() + " belongs to tenant " + tenant.name() + ". This command"
-                                + " copies only znodes: check with quorate tenant that a tenant protects them");
-            }
+        try {
+            Denials live = target().denials(target().zooKeeper(), new KnownTenants(target()::impliedAdmin));
+            TenantExposure.ofCopy(backup.tree(), from, destination, live)
+                    .ifPresent(exposure -> openData.require("Nothing was restored. No tenant is known to own "
+                            + destination + ", so " + exposure + ". Restore into a tenant's subtree. One that is newer"
+                            + " than the backup needs its own login, or the admin token in QUORATE_TOKEN_FILE"));
+        } catch (KeeperException e) {
+            throw ZooKeeperErrors.explain(e);
         }
         SubtreeRestore.Result done;
         try {

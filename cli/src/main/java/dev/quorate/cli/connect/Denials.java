@@ -5,10 +5,10 @@ import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.Units;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.TreeSet;
 import java.util.UUID;
-import java.util.function.Supplier;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooKeeper;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +26,7 @@ public final class Denials {
     private final ZooKeeper session;
     private final String chroot;
     private final String superuserLogin;
-    private final Supplier<List<TenantsResponse.Tenant>> tenants;
+    private final KnownTenants tenants;
     private final String absentName = UUID.randomUUID().toString();
 
     /** The cause of a failure that lists the znodes which a command could not read. */
@@ -41,10 +41,8 @@ public final class Denials {
     /**
      * @param chroot that of the session, or empty
      * @param superuserLogin how the user becomes the superuser, such as {@code with --digest-user super}
-     * @param tenants returns none if the admin port cannot be asked
      */
-    public Denials(
-            ZooKeeper session, String chroot, String superuserLogin, Supplier<List<TenantsResponse.Tenant>> tenants) {
+    public Denials(ZooKeeper session, String chroot, String superuserLogin, KnownTenants tenants) {
         this.session = session;
         this.chroot = chroot;
         this.superuserLogin = superuserLogin;
@@ -92,11 +90,39 @@ public final class Denials {
         return reasons;
     }
 
+    /**
+     * Returns whether whatever this session can create at the path belongs to a tenant.
+     *
+     * @param formerRoot the root of a tenant that once had the path, or null. Without the admin token, that tenant is
+     *     taken to exist while its root does
+     */
+    public boolean belongsToTenant(String path, @Nullable String formerRoot)
+            throws KeeperException, InterruptedException {
+        if (isConfinedBelow(path) || isConfinedBelow("/zookeeper")) {
+            return true;
+        }
+        Optional<List<TenantsResponse.Tenant>> listed = tenants.get();
+        if (listed.isPresent()) {
+            return listed.get().stream()
+                    .anyMatch(tenant ->
+                            (absolute(path) + "/").startsWith(tenant.spec().path() + "/"));
+        }
+        try {
+            return formerRoot != null && session.exists(formerRoot, false) != null;
+        } catch (KeeperException.NoAuthException unreadable) {
+            return true;
+        }
+    }
+
+    private String absolute(String path) {
+        return chroot.isEmpty() ? path : chroot + (path.equals("/") ? "" : path);
+    }
+
     private String reason(String path) throws KeeperException, InterruptedException {
         if (!isConfinedBelow(path)) {
             return aclReason(path);
         }
-        String absolute = chroot.isEmpty() ? path : chroot + (path.equals("/") ? "" : path);
+        String absolute = absolute(path);
         TenantsResponse.Tenant owner = owner(absolute);
         if (owner != null) {
             String name = owner.spec().name();
@@ -137,7 +163,7 @@ public final class Denials {
 
     private TenantsResponse.@Nullable Tenant owner(String path) {
         String subject = (path.startsWith(QUOTAS + "/") ? path.substring(QUOTAS.length()) : path) + "/";
-        return tenants.get().stream()
+        return tenants.get().orElse(List.of()).stream()
                 .filter(tenant -> subject.startsWith(tenant.spec().path() + "/"))
                 .findFirst()
                 .orElse(null);

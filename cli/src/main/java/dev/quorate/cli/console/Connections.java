@@ -71,6 +71,11 @@ final class Connections {
         return target.denials(zooKeeper(), tenants);
     }
 
+    /** Like {@link #denials}, with a new list of the tenants, because a write depends on it. */
+    Denials currentDenials() throws InterruptedException {
+        return target.denials(zooKeeper(), new KnownTenants(this::admin));
+    }
+
     /** Returns the id of the console's own session, or 0. */
     long sessionId() {
         return sessionId;

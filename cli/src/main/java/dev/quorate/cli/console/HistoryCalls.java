@@ -144,6 +144,7 @@ final class HistoryCalls {
             throw new CliException(
                     ExitCode.CONFLICT, "Nothing was restored, because a client has written there since the preview");
         }
+        undo.requireTenants(connections.currentDenials());
         var warnings = new ArrayList<String>();
         SubtreeRestore.Result result = undo.apply(request.overwrite(), warnings::add);
         return new Undone(result.created(), result.overwritten(), warnings);

@@ -3,6 +3,7 @@ package dev.quorate.cli.migrate;
 import dev.quorate.cli.backup.KeyOption;
 import dev.quorate.cli.backup.StoredBackup;
 import dev.quorate.cli.backup.history.TreeSource;
+import dev.quorate.cli.backup.restore.TenantExposure;
 import dev.quorate.cli.backup.store.Location;
 import dev.quorate.cli.backup.store.S3Options;
 import dev.quorate.cli.command.CliCommand;
@@ -10,6 +11,7 @@ import dev.quorate.cli.command.ConfirmOption;
 import dev.quorate.cli.command.Connects;
 import dev.quorate.cli.command.Examples;
 import dev.quorate.cli.command.InPlugin;
+import dev.quorate.cli.command.OpenDataOption;
 import dev.quorate.cli.command.OutputOption;
 import dev.quorate.cli.migrate.files.SnapshotExport;
 import dev.quorate.cli.terminal.CliException;
@@ -73,6 +75,9 @@ public final class ExportCommand extends CliCommand {
     private TreeSource member = new TreeSource();
 
     @Mixin
+    private OpenDataOption openData = new OpenDataOption();
+
+    @Mixin
     private ConfirmOption confirm = new ConfirmOption();
 
     @Mixin
@@ -126,8 +131,10 @@ public final class ExportCommand extends CliCommand {
     }
 
     private Result exportLive(Path directory) throws IOException, InterruptedException {
-        warnOfTenants(liveExport().tenantPaths());
-        liveExport().preview(tree -> warn(new SnapshotExport(tree)));
+        liveExport().preview(tree -> {
+            checkTenants(tree);
+            warn(new SnapshotExport(tree).warnings());
+        });
         confirm.require(terminal(), "Fence the ensemble? It then refuses all clients.");
         Result result = liveExport().run(wait, allowSessionLoss, tree -> export(tree, directory));
         terminal().note("The ensemble is fenced. Start ZooKeeper now: clients give up after their session timeout");
@@ -138,21 +145,23 @@ public final class ExportCommand extends CliCommand {
         try (Location location = Location.parseBackup(backup, s3)) {
             OfflineTree tree =
                     StoredBackup.read(location, keyOption.read(), terminal()).completeTree();
-            warnOfTenants(tree.tenants().all().stream().map(Tenant::path).toList());
             return export(tree, directory);
         }
     }
 
-    private void warnOfTenants(List<String> paths) {
+    private void checkTenants(OfflineTree tree) {
+        TenantExposure.withoutTenants(tree)
+                .ifPresent(exposure -> openData.require("Nothing was exported. ZooKeeper has no tenants, so " + exposure
+                        + ". Give these znodes other ACLs first"));
+        List<String> paths = tree.tenants().all().stream().map(Tenant::path).toList();
         if (!paths.isEmpty()) {
-            terminal()
-                    .note("Warning: ZooKeeper has no tenants. There, only ACLs protect " + String.join(", ", paths)
-                            + ", and the tenants' limits and passwords do not exist");
+            warn(List.of("Warning: ZooKeeper has no tenants. There, only ACLs protect " + String.join(", ", paths)
+                    + ", and the tenants' limits and passwords do not exist"));
         }
     }
 
-    private void warn(SnapshotExport export) {
-        for (String warning : export.warnings()) {
+    private void warn(List<String> warnings) {
+        for (String warning : warnings) {
             if (warned.add(warning)) {
                 terminal().note(warning);
             }
@@ -160,9 +169,10 @@ public final class ExportCommand extends CliCommand {
     }
 
     private Result export(OfflineTree tree, Path directory) throws IOException {
+        checkTenants(tree);
         var export = new SnapshotExport(tree);
         Path file = export.writeTo(directory);
-        warn(export);
+        warn(export.warnings());
         return new Result(
                 file.toString(),
                 Units.hex(tree.lastZxid()),

@@ -4,6 +4,7 @@ import dev.quorate.cli.backup.restore.MemberMemory;
 import dev.quorate.cli.backup.restore.TargetOptions;
 import dev.quorate.cli.command.CliCommand;
 import dev.quorate.cli.command.Examples;
+import dev.quorate.cli.command.OpenDataOption;
 import dev.quorate.cli.command.OutputOption;
 import dev.quorate.cli.connect.SecretFiles;
 import dev.quorate.cli.migrate.files.ServerFiles;
@@ -25,6 +26,7 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -55,7 +57,8 @@ public final class ImportCommand extends CliCommand {
     @Option(
             names = "--zookeeper-config",
             paramLabel = "FILE",
-            description = "ZooKeeper's zoo.cfg, which is checked too. Without --from, it names the directories.")
+            description = "ZooKeeper's zoo.cfg, which is checked too. It names the voters and a required login, and"
+                    + " without --from the directories.")
     private @Nullable Path zooKeeperConfig;
 
     @Option(names = "--check", description = "Write nothing. Report what would not work, and which settings to use.")
@@ -63,6 +66,14 @@ public final class ImportCommand extends CliCommand {
 
     @Option(names = "--allow-problems", description = "Import although --check reports a problem.")
     private boolean allowProblems;
+
+    @Option(
+            names = "--allow-minority",
+            description = "Import the files of less than a majority of the voters, which may lack acknowledged writes.")
+    private boolean allowMinority;
+
+    @Mixin
+    private OpenDataOption openData = new OpenDataOption();
 
     @Mixin
     private TargetOptions targetOptions = new TargetOptions();
@@ -89,11 +100,17 @@ public final class ImportCommand extends CliCommand {
             @Nullable String digest,
             List<Finding> findings) {}
 
-    private record Reviewed(Path source, ZooKeeperTreeWriter.Summary tree, List<Finding> findings) {}
+    private record Reviewed(
+            Path source, ZooKeeperTreeWriter.Summary tree, List<Finding> findings, SourceMajority majority) {}
 
     /** @param epoch the first that no client of ZooKeeper can have seen */
     private record Converted(
-            Path source, long sourceZxid, long epoch, ZooKeeperTreeWriter.Summary tree, List<Finding> findings) {
+            Path source,
+            long sourceZxid,
+            long epoch,
+            ZooKeeperTreeWriter.Summary tree,
+            List<Finding> findings,
+            SourceMajority majority) {
         Result result(@Nullable String digest) {
             return new Result(
                     source.toString(), Units.hex(sourceZxid), tree.znodeCount(), tree.sessionCount(), digest, findings);
@@ -150,7 +167,11 @@ public final class ImportCommand extends CliCommand {
             throws IOException {
         SourceOptions.Newest<Reviewed> newest = sources.readNewest(servers, terminal(), history -> {
             ZooKeeperTreeWriter.Summary tree = conversion.extract(history);
-            return new Reviewed(history.files().dataDir(), tree, Compatibility.ofData(history.state(), List.of()));
+            return new Reviewed(
+                    history.files().dataDir(),
+                    tree,
+                    Compatibility.ofData(history.state(), List.of()),
+                    SourceMajority.ofTree(history.state()));
         });
         Reviewed data = newest.extract();
         var findings = new ArrayList<>(data.findings());
@@ -164,7 +185,12 @@ public final class ImportCommand extends CliCommand {
             throw new CliException(ExitCode.CONFLICT, "No zxids are left after epoch " + newest.acceptedEpoch());
         }
         return new Converted(
-                data.source(), newest.position().lastZxid(), newest.acceptedEpoch() + 1, data.tree(), findings);
+                data.source(),
+                newest.position().lastZxid(),
+                newest.acceptedEpoch() + 1,
+                data.tree(),
+                findings,
+                data.majority());
     }
 
     private void report(Converted converted) {
@@ -188,6 +214,12 @@ public final class ImportCommand extends CliCommand {
         }
         NewMember member = targetOptions.resolve(terminal().environment());
         Bytes secret = secret(member);
+        Map<String, String> lines = zooKeeperConfig == null ? null : ZooKeeperConfig.read(zooKeeperConfig);
+        if (lines != null
+                && LoginRequirement.ofZooCfg(lines).exceeds(LoginRequirement.ofSchemes(member.requiredSchemes()))) {
+            openData.require("Nothing was imported. " + LoginRequirement.OF_ZOOKEEPER + ", but the new member may admit"
+                    + " them. Require the login in its zoo.cfg, and name that file with --config");
+        }
         try (var directory = new NewDataDir(member);
                 var spool = new TreeSpool(member.dataDir())) {
             Converted converted = convert(servers, config, spool::write);
@@ -199,11 +231,7 @@ public final class ImportCommand extends CliCommand {
                 }
             }
             converted.findings().forEach(finding -> terminal().note(finding.toString()));
-            if (servers.size() == 1 && servers.getFirst().isOfEnsemble()) {
-                terminal()
-                        .note(
-                                "warning: one server of an ensemble may lack acknowledged writes: repeat --from for a majority");
-            }
+            requireMajority(lines == null ? converted.majority() : new SourceMajority(lines), servers, member);
             if (converted.hasProblems() && !allowProblems) {
                 throw new CliException(
                         ExitCode.CONFLICT, "Nothing was imported. Correct the problems, or add --allow-problems");
@@ -219,6 +247,19 @@ public final class ImportCommand extends CliCommand {
                             + ", with digest " + digest);
         } catch (DataConflictException e) {
             throw CliException.conflict(e);
+        }
+    }
+
+    private void requireMajority(SourceMajority majority, List<ServerFiles> servers, NewMember member)
+            throws IOException {
+        long newVoters =
+                member.servers().stream().filter(line -> !line.observer()).count();
+        String shortfall = majority.shortfall(servers, newVoters).orElse(null);
+        if (shortfall != null && !allowMinority) {
+            throw new CliException(
+                    ExitCode.CONFLICT,
+                    "Nothing was imported. " + shortfall + ", so they may lack acknowledged writes. Repeat --from for a"
+                            + " majority, or accept the loss with --allow-minority");
         }
     }
 

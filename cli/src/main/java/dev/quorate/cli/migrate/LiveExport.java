@@ -12,12 +12,10 @@ import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Terminal;
 import dev.quorate.cli.terminal.Units;
 import dev.quorate.ensemble.offline.OfflineTree;
-import dev.quorate.ensemble.tree.model.FeatureLevel;
 import dev.quorate.ensemble.tree.model.Migration;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -76,18 +74,6 @@ final class LiveExport {
         if (migration != null && migration.phase() != MigrationStatus.Phase.FENCED) {
             check.accept(EnsembleHistory.copy(admin, source, PointInTime.NOW.request(), terminal));
         }
-    }
-
-    /** Returns the roots of the tenants' subtrees. */
-    List<String> tenantPaths() {
-        Admin.Member member = admin.serving().getFirst();
-        if (member.status().level() < FeatureLevel.THREE) {
-            return List.of();
-        }
-        var response = admin.client().tenants(member.endpoint().uri(), admin.token());
-        return Admin.read(member.endpoint(), response).tenants().stream()
-                .map(tenant -> tenant.spec().path())
-                .toList();
     }
 
     MigrationStatus reopen() {

@@ -4,11 +4,13 @@ import dev.quorate.admin.DeleteTenantRequest;
 import dev.quorate.admin.SetTenantRequest;
 import dev.quorate.admin.TenantSpec;
 import dev.quorate.admin.TenantsResponse;
+import dev.quorate.cli.backup.restore.TenantExposure;
 import dev.quorate.cli.command.CliCommand;
 import dev.quorate.cli.command.ConfirmOption;
 import dev.quorate.cli.command.Connects;
 import dev.quorate.cli.command.Examples;
 import dev.quorate.cli.command.InPlugin;
+import dev.quorate.cli.command.OpenDataOption;
 import dev.quorate.cli.command.OutputOption;
 import dev.quorate.cli.connect.Admin;
 import dev.quorate.cli.connect.Endpoint;
@@ -56,6 +58,7 @@ import picocli.CommandLine.Parameters;
             "--max-requests-per-second",
             "--delete",
             "--delete-data",
+            OpenDataOption.NAME,
             "--yes"
         },
         examples = "kubectl quorate tenant zk")
@@ -66,11 +69,16 @@ public final class TenantCommand extends CliCommand {
     @Mixin
     private TenantOptions changes = new TenantOptions();
 
-    @Option(names = "--delete", description = "Delete the tenant. Its subtree stays, protected only by its ACLs.")
+    @Option(
+            names = "--delete",
+            description = "Delete the tenant. If it has data, also give --delete-data or " + OpenDataOption.NAME + ".")
     private boolean delete;
 
     @Option(names = "--delete-data", description = "With --delete, also delete the subtree.")
     private boolean deleteData;
+
+    @Mixin
+    private OpenDataOption openData = new OpenDataOption();
 
     @Mixin
     private ConfirmOption confirm = new ConfirmOption();
@@ -153,6 +161,11 @@ public final class TenantCommand extends CliCommand {
 
     private void delete(Endpoint member, TenantsResponse.Tenant tenant, long version) {
         TenantSpec spec = tenant.spec();
+        if (!deleteData && TenantExposure.hasData(tenant)) {
+            openData.require("Nothing was deleted. Without tenant " + spec.name() + ", only ACLs would protect its "
+                    + Units.count(tenant.znodes(), "znode") + " at " + spec.path()
+                    + ". --lock keeps the data closed, and --delete-data deletes it");
+        }
         confirm.require(
                 terminal(),
                 deleteData

@@ -2,6 +2,7 @@ package dev.quorate.cli.plan;
 
 import dev.quorate.cli.command.CliCommand;
 import dev.quorate.cli.command.Examples;
+import dev.quorate.cli.command.FileArgument;
 import dev.quorate.cli.command.OutputOption;
 import dev.quorate.cli.connect.TimeoutOption;
 import dev.quorate.cli.kube.KubeOptions;
@@ -37,6 +38,7 @@ public final class PlanCommand extends CliCommand {
     @Option(
             names = {"-f", "--filename"},
             paramLabel = "FILE",
+            converter = FileArgument.OrDash.class,
             required = true,
             description = "Manifests in YAML or JSON, a folder of them, or - for standard input. Can be repeated.")
     private List<Path> files = new ArrayList<>();
@@ -91,7 +93,7 @@ public final class PlanCommand extends CliCommand {
 
     private void read(Path file, Manifests manifests) {
         try {
-            if (file.toString().equals("-")) {
+            if (file.toString().equals(FileArgument.DASH)) {
                 manifests.read(terminal().input(), "Standard input");
             } else {
                 manifests.read(file);

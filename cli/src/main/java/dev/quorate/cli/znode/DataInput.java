@@ -1,5 +1,6 @@
 package dev.quorate.cli.znode;
 
+import dev.quorate.cli.command.FileArgument;
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Terminal;
@@ -23,6 +24,7 @@ final class DataInput {
     @Option(
             names = {"-f", "--file"},
             paramLabel = "FILE",
+            converter = FileArgument.OrDash.class,
             description = "Read the exact bytes from a file, or from standard input for -.")
     private @Nullable Path file;
 
@@ -38,7 +40,8 @@ final class DataInput {
         if (text != null) {
             throw CliException.usage("Give either DATA or --file, not both");
         }
-        try (InputStream in = file.toString().equals("-") ? terminal.input() : Files.newInputStream(file)) {
+        try (InputStream in =
+                file.toString().equals(FileArgument.DASH) ? terminal.input() : Files.newInputStream(file)) {
             byte[] data = in.readNBytes(MAX_BYTES + 1);
             if (data.length > MAX_BYTES) {
                 throw CliException.usage("--file " + file + " is larger than " + Units.bytes(MAX_BYTES));

@@ -364,15 +364,6 @@ class ImportTest {
     }
 
     @Test
-    void oneServerOfAnEnsembleGetsAWarning() throws IOException {
-        var server = server("zk").beginEpoch(2).create("/a").stop();
-        assertThat(new Cli()
-                        .ok(line("import", "--from", server.dataDir, "--data-dir", folder.resolve("new")))
-                        .err())
-                .contains("may lack acknowledged writes");
-    }
-
-    @Test
     void sourceIsRefusedAsTarget() throws IOException {
         var server = server("zk").stop();
         var before = Trees.fingerprint(folder);

@@ -1,6 +1,7 @@
 package dev.quorate.cli.migrate;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -71,6 +72,12 @@ final class WrittenServer {
                 tree.getNode(path.substring(0, path.lastIndexOf('/'))).stat.getCversion() + 1;
         append(ZooDefs.OpCode.create, new CreateTxn(path, new byte[] {1, 2, 3}, acl, ephemeral, created));
         return this;
+    }
+
+    /** Makes it a server of an ensemble, whose snapshot lists the members unless the text is empty. */
+    WrittenServer inEnsemble(String configuration) throws IOException, KeeperException {
+        tree.setData(ZooDefs.CONFIG_NODE, configuration.getBytes(StandardCharsets.UTF_8), -1, -1, 0);
+        return snapshot(zxid).beginEpoch(2);
     }
 
     /** Removes znodes without a transaction. */

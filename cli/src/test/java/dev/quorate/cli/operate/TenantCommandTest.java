@@ -134,25 +134,13 @@ class TenantCommandTest {
     }
 
     @Test
-    void restoreKeepsTenantsAndExportWarnsThatItDropsThem(@TempDir Path folder) throws Exception {
+    void restoreKeepsTenants(@TempDir Path folder) throws Exception {
         String backup = folder.resolve("zk.qbk").toString();
         try (var ensemble = new InProcessEnsemble(folder.resolve("source"), 1)) {
             Cli cli = ensemble.cli();
             cli.ok("tenant", "app", "--path", "/apps/app", "--add-identity", "sasl:app");
             cli.ok("backup", backup);
-
-            assertThat(cli.fails(
-                            ExitCode.NOT_CONFIRMED,
-                            "export",
-                            "--live",
-                            "--to",
-                            folder.resolve("live").toString()))
-                    .contains("only ACLs protect /apps/app");
         }
-        assertThat(new Cli()
-                        .ok("export", backup, "--to", folder.resolve("exported").toString())
-                        .err())
-                .contains("only ACLs protect /apps/app");
 
         try (var restored = new InProcessEnsemble(folder.resolve("restored"), 0)) {
             restored.configure(restored.serverLine(1));

@@ -99,10 +99,12 @@ public final class ComponentSettings {
 
     /** Returns the settings that {@code quorate migrate} compares with ZooKeeper's data. */
     public static MigrationStatus.Support migrationSupport(Config config) {
+        List<String> schemes = config.requiredSchemes();
         return new MigrationStatus.Support(
                 config.get(Settings.EXTENDED_TYPES_ENABLED),
                 config.get(Settings.ENFORCE_QUOTA),
                 config.sasl() != null,
-                config.get(Settings.JUTE_MAXBUFFER));
+                config.get(Settings.JUTE_MAXBUFFER),
+                schemes.isEmpty() ? null : schemes);
     }
 }

@@ -233,4 +233,16 @@ public record Config(
         }
         return new ConfigReader(lines, environment, "127.0.0.1").read();
     }
+
+    /** Returns the schemes in one of which every client needs an identity. It is empty if a login is optional. */
+    public List<String> requiredSchemes() {
+        if (get(Settings.REQUIRE_SASL)) {
+            return List.of("sasl");
+        } else if (tls.authenticatesClients()) {
+            return List.of("x509");
+        }
+        return get(Settings.ENFORCE_AUTH)
+                ? get(Settings.ENFORCED_SCHEMES).stream().sorted().toList()
+                : List.of();
+    }
 }

@@ -5,7 +5,6 @@ import dev.quorate.ensemble.member.client.admission.ClientLimits;
 import dev.quorate.ensemble.net.peer.TransportSettings;
 import dev.quorate.ensemble.net.tls.PortMode;
 import dev.quorate.ensemble.net.tls.TlsSettings;
-import dev.quorate.ensemble.settings.ClientAuth;
 import dev.quorate.ensemble.settings.MemoryBudget;
 import dev.quorate.ensemble.settings.Setting;
 import dev.quorate.ensemble.settings.SettingValues;
@@ -464,13 +463,9 @@ public final class ConfigReader {
 
     /** An open peer port would defeat each of these. */
     private boolean asksForAuthentication(TlsSettings tls) {
-        var client = tls.client();
-        boolean needsCertificate = tls.clientPort() == PortMode.TLS
-                && client != null
-                && client.options().clientAuth() == ClientAuth.NEED;
         return values.get(Settings.REQUIRE_SASL)
                 || values.get(Settings.ENFORCE_AUTH)
-                || needsCertificate
+                || tls.authenticatesClients()
                 || tls.peerPort() == PortMode.TLS;
     }
 

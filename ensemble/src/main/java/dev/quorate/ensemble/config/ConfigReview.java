@@ -54,6 +54,13 @@ public record ConfigReview(
         return file.lines();
     }
 
+    /** Like {@link #lines}, and adds the switches that ZooKeeper's scripts next to the file set as JVM flags. */
+    public static Map<String, String> linesAndFlags(Path path) throws ConfigException {
+        Map<String, String> settings = ScriptFlags.settingsInScripts(path.resolveSibling(""));
+        settings.putAll(lines(path));
+        return settings;
+    }
+
     /**
      * Returns the {@code server.N} lines of the file or of its dynamic configuration, in the order of their ids.
      *

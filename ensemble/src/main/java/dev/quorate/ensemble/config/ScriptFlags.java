@@ -11,7 +11,9 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The JVM flags that the start scripts of ZooKeeper and Kafka take from environment variables. Their {@code -D} flags
@@ -39,7 +41,7 @@ public final class ScriptFlags {
     /** Is set by the scripts of the drop-in image. */
     private static final String DROP_IN = "quorate.dropIn";
 
-    private static final Pattern PROPERTY = Pattern.compile("(?<![\\w-])-D([\\w.-]+)");
+    private static final Pattern PROPERTY = Pattern.compile("(?<![\\w-])-D([\\w.-]+)(?:=[\"']?([\\w,]*))?");
     /** A word that may hide a {@code -D} flag. */
     private static final Pattern OPAQUE = Pattern.compile("@.*|-XX:VMOptionsFile=.*|[\"']+-D.*");
 
@@ -150,10 +152,7 @@ public final class ScriptFlags {
         var missing = new TreeMap<Path, String>();
         for (var script : scriptsIn(directory)) {
             try {
-                var names = TextFiles.read(script)
-                        .lines()
-                        .filter(line -> !line.matches("\\s*(#|(export\\s+)?CLIENT_JVMFLAGS=).*"))
-                        .flatMap(line -> PROPERTY.matcher(line).results())
+                var names = serverFlags(script)
                         .map(match -> match.group(1))
                         .filter(flag -> ZooKeeperKeys.isSettingFlag(flag) && file.lacks(ZooKeeperKeys.keyOfFlag(flag)))
                         .distinct()
@@ -166,5 +165,27 @@ public final class ScriptFlags {
             }
         }
         return missing;
+    }
+
+    /** Returns the settings that the scripts in the directory set, by their keys. A value ends with its first word or list. */
+    static Map<String, String> settingsInScripts(Path directory) {
+        var settings = new TreeMap<String, String>();
+        for (var script : scriptsIn(directory)) {
+            try {
+                serverFlags(script)
+                        .filter(flag -> ZooKeeperKeys.isSettingFlag(flag.group(1)) && flag.group(2) != null)
+                        .forEach(flag -> settings.put(ZooKeeperKeys.keyOfFlag(flag.group(1)), flag.group(2)));
+            } catch (IOException unreadable) {
+                // missingSettings reports it.
+            }
+        }
+        return settings;
+    }
+
+    private static Stream<MatchResult> serverFlags(Path script) throws IOException {
+        return TextFiles.read(script)
+                .lines()
+                .filter(line -> !line.matches("\\s*(#|(export\\s+)?CLIENT_JVMFLAGS=).*"))
+                .flatMap(line -> PROPERTY.matcher(line).results());
     }
 }

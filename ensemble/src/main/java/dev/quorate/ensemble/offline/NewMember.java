@@ -18,15 +18,27 @@ import java.util.Map;
  * @param dataLogDir may equal {@code dataDir}
  * @param number the N of its {@code server.N} line
  * @param servers the lines of all members, ascending by id; empty for a standalone server
+ * @param requiredSchemes a client needs an identity in one of these; empty if it needs none, or if that is unknown
  */
-public record NewMember(Path dataDir, Path dataLogDir, int number, String clusterId, List<ServerLine> servers) {
+public record NewMember(
+        Path dataDir,
+        Path dataLogDir,
+        int number,
+        String clusterId,
+        List<ServerLine> servers,
+        List<String> requiredSchemes) {
     /** Reads a zoo.cfg in the member's environment, so that each line means here what it means to the member. */
     public static NewMember ofConfig(Path file, Map<String, String> environment, String clusterId)
             throws ConfigException {
         Config config = Config.load(file, environment, null);
         int number = MemberIds.number(config.identity().id());
         return new NewMember(
-                config.get(Settings.DATA_DIR), config.get(Settings.DATA_LOG_DIR), number, clusterId, config.servers());
+                config.get(Settings.DATA_DIR),
+                config.get(Settings.DATA_LOG_DIR),
+                number,
+                clusterId,
+                config.servers(),
+                config.requiredSchemes());
     }
 
     /** Returns whether the directory holds this member's part of this ensemble's history. */

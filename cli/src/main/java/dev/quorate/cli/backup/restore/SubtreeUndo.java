@@ -4,6 +4,7 @@ import dev.quorate.admin.HistoryRequest;
 import dev.quorate.cli.backup.history.EnsembleHistory;
 import dev.quorate.cli.backup.history.TreeSource;
 import dev.quorate.cli.connect.Admin;
+import dev.quorate.cli.connect.Denials;
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Feedback;
@@ -198,6 +199,16 @@ public final class SubtreeUndo {
     /** Returns the first of the missing and changed znodes. */
     public List<Difference> differences() {
         return listed;
+    }
+
+    /** Fails if the subtree had a tenant that has been deleted since. */
+    public void requireTenants(Denials live) throws KeeperException, InterruptedException {
+        String exposure = TenantExposure.ofCopy(past, top, top, live).orElse(null);
+        if (exposure != null) {
+            throw new CliException(
+                    ExitCode.CONFLICT,
+                    "Nothing was restored. The tenant is gone, so " + exposure + ". Create the tenant again first");
+        }
     }
 
     /** Creates the missing znodes. It deletes nothing, so znodes that were created since stay. */

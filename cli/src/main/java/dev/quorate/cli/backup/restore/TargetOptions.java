@@ -154,7 +154,7 @@ public final class TargetOptions {
                         .getCanonicalFile()
                         .equals(dataDir.toFile().getCanonicalFile());
         Path logDir = Objects.requireNonNullElse(separateLog ? dataLogDir : null, dataDir);
-        return new NewMember(dataDir, logDir, parseId(environment.get(ID_VARIABLE), lines), cluster, lines);
+        return new NewMember(dataDir, logDir, parseId(environment.get(ID_VARIABLE), lines), cluster, lines, List.of());
     }
 
     private static NewMember fromConfig(Path file, Map<String, String> environment, String cluster) {

@@ -1,5 +1,6 @@
 package dev.quorate.cli.backup.store;
 
+import dev.quorate.cli.command.FileArgument;
 import dev.quorate.cli.terminal.CliException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,6 +20,7 @@ public record Location(BackupStore store, String name) implements AutoCloseable 
 
     /** Names the store itself if the text ends in a slash or is an existing directory. */
     public static Location parse(String text, S3Options s3) {
+        refuseDash(text);
         Matcher url = S3_URL.matcher(text);
         if (url.matches()) {
             return new Location(
@@ -38,6 +40,7 @@ public record Location(BackupStore store, String name) implements AutoCloseable 
 
     /** Parses the location of a store, with or without a slash at its end. */
     public static Location parseStore(String text, S3Options s3) {
+        refuseDash(text);
         return parse(text.endsWith("/") || text.isEmpty() ? text : text + "/", s3);
     }
 
@@ -49,6 +52,12 @@ public record Location(BackupStore store, String name) implements AutoCloseable 
             throw CliException.usage(text + " is a directory: name one backup; 'quorate backups' lists them");
         }
         return location;
+    }
+
+    private static void refuseDash(String text) {
+        if (text.equals(FileArgument.DASH)) {
+            throw CliException.usage(FileArgument.DASH_REFUSED);
+        }
     }
 
     public Location withName(String other) {

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lists the snapshots and transaction logs of one ZooKeeper server, and reads its epoch files. The lists are those at
@@ -71,6 +72,18 @@ public record ServerFiles(Path dataDir, Path dataLogDir, List<DataFile> snapshot
     /** Returns false for a standalone server. */
     public boolean isOfEnsemble() {
         return Files.exists(dataDir.resolve("currentEpoch"));
+    }
+
+    /** Returns the server's id, or null if its file {@code myid} was not copied. */
+    public @Nullable String readMyid() throws IOException {
+        Path file = dataDir.endsWith(SUBDIRECTORY) ? dataDir.resolveSibling("myid") : dataDir.resolve("myid");
+        String id = Files.isReadable(file) ? canonicalId(Files.readString(file, StandardCharsets.ISO_8859_1)) : "";
+        return id.matches("[0-9]+") ? id : null;
+    }
+
+    /** Removes the whitespace and the leading zeros that ZooKeeper ignores in a server's id. */
+    public static String canonicalId(String text) {
+        return text.strip().replaceFirst("^0+(?=.)", "");
     }
 
     /** Returns the number in {@code currentEpoch} or {@code acceptedEpoch}. A standalone server has neither: 0. */

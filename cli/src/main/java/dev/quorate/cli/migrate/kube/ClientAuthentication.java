@@ -1,9 +1,11 @@
 package dev.quorate.cli.migrate.kube;
 
+import dev.quorate.cli.migrate.LoginRequirement;
 import dev.quorate.crds.AuthSpec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,7 +17,8 @@ record ClientAuthentication(Map<String, String> zooKeeper) {
     /** The variable with which Bitnami's image turns on DIGEST-MD5. It is kept among the settings under this name. */
     static final String BITNAMI_SWITCH = "ZOO_ENABLE_AUTH";
 
-    static final List<String> REQUIRING_KEYS = List.of("sessionRequireClientSASLAuth", "enforce.auth.enabled");
+    static final List<String> REQUIRING_KEYS =
+            List.of(LoginRequirement.REQUIRE_SASL, LoginRequirement.ENFORCE, LoginRequirement.SCHEMES);
 
     private boolean hasPasswords() {
         return zooKeeper.containsKey(BITNAMI_SWITCH);
@@ -29,7 +32,7 @@ record ClientAuthentication(Map<String, String> zooKeeper) {
     }
 
     private boolean isRequired() {
-        return REQUIRING_KEYS.stream().anyMatch(key -> Boolean.parseBoolean(zooKeeper.get(key)));
+        return LoginRequirement.ofSettings(zooKeeper) != LoginRequirement.NONE;
     }
 
     /** @param auth null if the Ensemble has none, or does not exist yet */
@@ -42,11 +45,15 @@ record ClientAuthentication(Map<String, String> zooKeeper) {
                                     + " password as its value."
                             : "spec.auth.usersSecret with the users of ZooKeeper's JAAS file, or spec.auth.kerberos."));
         }
-        if (isRequired() && (auth == null || !Boolean.TRUE.equals(auth.required()))) {
-            lines.add("Warning: ZooKeeper refuses clients that do not authenticate. The Ensemble admits them unless"
-                    + " spec.auth.required is true.");
-        }
         return lines;
+    }
+
+    /** Says so if the Ensemble would admit clients that ZooKeeper refuses. */
+    Optional<String> exposure(@Nullable AuthSpec auth) {
+        return isRequired() && (auth == null || !Boolean.TRUE.equals(auth.required()))
+                ? Optional.of(LoginRequirement.OF_ZOOKEEPER
+                        + ", but the Ensemble admits them: set spec.auth.required to true")
+                : Optional.empty();
     }
 
     /** Returns lines for the spec of a new Ensemble. A JAAS file is not read, so its mechanism is unknown. */

@@ -24,7 +24,7 @@ final class ManifestSettings {
             + Stream.concat(RequiredSettings.KEYS.stream(), ClientAuthentication.REQUIRING_KEYS.stream())
                     .map(Pattern::quote)
                     .collect(Collectors.joining("|"))
-            + ") *= *(?<value>[\\w-]+)");
+            + ") *= *(?<value>[\\w-]+(?:,(?:sasl|x509|digest|ip)\\b)*)");
 
     private static final Pattern AUTH_PROVIDER = Pattern.compile("(?<key>authProvider\\.\\w+) *= *(?<value>[\\w.]+)");
 

@@ -138,6 +138,10 @@ public final class MigrateStatefulSetCommand extends KubeCommand {
         printSettings(survey.settings());
         survey.warnings().forEach(line -> terminal().println("Warning: " + line));
         terminal().flush();
+        List<String> exposures = survey.exposures(kube().ensemble().getSpec().auth());
+        if (!exposures.isEmpty()) {
+            options.openData().require("Nothing was changed. " + String.join(". ", exposures));
+        }
         if (options.isDryRun()) {
             printSizeEstimate(plan.source());
             terminal().println("Nothing was changed");
@@ -182,7 +186,9 @@ public final class MigrateStatefulSetCommand extends KubeCommand {
                 && client.resources(Ensemble.class).withName(kube().name()).get() == null) {
             var required = new RequiredSettings(discovery.settings(), Map.of());
             required.describe().forEach(terminal()::println);
-            new ClientAuthentication(discovery.settings()).warnings(null).forEach(terminal()::println);
+            var authentication = new ClientAuthentication(discovery.settings());
+            authentication.warnings(null).forEach(terminal()::println);
+            authentication.exposure(null).ifPresent(terminal()::println);
             terminal().println("Create this Ensemble, and run the command again for the plan:");
             required.manifest(names(), discovery.source(), found).forEach(terminal()::println);
             terminal().flush();

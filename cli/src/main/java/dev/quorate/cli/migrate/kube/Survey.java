@@ -2,6 +2,7 @@ package dev.quorate.cli.migrate.kube;
 
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.crds.AuthSpec;
 import dev.quorate.crds.EnsembleNames;
 import dev.quorate.crds.TlsSpec;
 import dev.quorate.operator.desired.meta.Selectors;
@@ -165,10 +166,17 @@ record Survey(
                                     ? " Clients without TLS will be locked out."
                                     : ""));
         }
-        if (policies().membersAreMoreOpen()) {
-            warnings.add("NetworkPolicies limit ZooKeeper's clients, but not the Ensemble's: set spec.networkPolicy.");
-        }
         return warnings;
+    }
+
+    /** Returns the ways in which the Ensemble admits clients that ZooKeeper refuses, each with its remedy. */
+    List<String> exposures(@Nullable AuthSpec auth) {
+        var exposures = new ArrayList<String>();
+        new ClientAuthentication(settings).exposure(auth).ifPresent(exposures::add);
+        if (policies().membersAreMoreOpen()) {
+            exposures.add("NetworkPolicies limit ZooKeeper's clients, but not the Ensemble's: set spec.networkPolicy");
+        }
+        return exposures;
     }
 
     private Map<String, String> labels(ZooKeeperPod pod) {

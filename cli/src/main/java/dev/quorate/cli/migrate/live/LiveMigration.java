@@ -53,8 +53,18 @@ public final class LiveMigration {
         this.options = options;
     }
 
+    /** Refuses a migration that has not begun. */
+    interface Precondition {
+        void require(List<Admin.Member> members) throws IOException;
+    }
+
     /** Does what the options ask for: the migration, a dry run or an abort. */
     public void run() throws IOException, InterruptedException {
+        run(members -> {});
+    }
+
+    /** @param precondition applies to neither an abort nor a resumed migration, for which ZooKeeper may be down */
+    void run(Precondition precondition) throws IOException, InterruptedException {
         if (options.isDryRun() && options.isAbort()) {
             throw CliException.usage("Use only one of --dry-run and --abort");
         }
@@ -66,6 +76,9 @@ public final class LiveMigration {
         if (state.phase() != Phase.IMPORTING && state.phase() != Phase.IMPORTED && !state.empty()) {
             throw new CliException(
                     ExitCode.CONFLICT, "The Quorate ensemble must be empty, but it has znodes or sessions");
+        }
+        if (state.phase() != Phase.IMPORTING && state.phase() != Phase.IMPORTED && !options.isAbort()) {
+            precondition.require(admin.members());
         }
         Destination destination = Destination.of(admin);
         try {

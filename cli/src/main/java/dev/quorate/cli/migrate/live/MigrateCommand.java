@@ -4,6 +4,8 @@ import dev.quorate.cli.command.CliCommand;
 import dev.quorate.cli.command.Connects;
 import dev.quorate.cli.command.Examples;
 import dev.quorate.cli.connect.Admin;
+import dev.quorate.cli.migrate.LoginRequirement;
+import dev.quorate.cli.migrate.ZooKeeperConfig;
 import dev.quorate.cli.terminal.CliException;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -111,7 +113,9 @@ public final class MigrateCommand extends CliCommand {
                 assumedStopped,
                 dataDir == null ? null : Path.of(dataDir),
                 terminal());
-        new LiveMigration(source, null, control, admin, terminal(), options).run();
+        LoginRequirement login = LoginRequirement.ofZooCfg(ZooKeeperConfig.read(zooKeeperConfig));
+        new LiveMigration(source, null, control, admin, terminal(), options)
+                .run(new LoginCheck(login, new SourceEnsemble(source, control), options.openData()));
     }
 
     private void requireServers(String option, Set<Long> ids, Source source) {

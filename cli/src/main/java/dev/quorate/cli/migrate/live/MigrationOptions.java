@@ -1,6 +1,7 @@
 package dev.quorate.cli.migrate.live;
 
 import dev.quorate.cli.command.ConfirmOption;
+import dev.quorate.cli.command.OpenDataOption;
 import java.time.Duration;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -28,6 +29,9 @@ public final class MigrationOptions {
     private Duration maxPause = Duration.ofSeconds(30);
 
     @Mixin
+    private OpenDataOption openData = new OpenDataOption();
+
+    @Mixin
     private ConfirmOption confirm = new ConfirmOption();
 
     public boolean isDryRun() {
@@ -48,6 +52,10 @@ public final class MigrationOptions {
 
     public Duration maxPause() {
         return maxPause;
+    }
+
+    public OpenDataOption openData() {
+        return openData;
     }
 
     public ConfirmOption confirm() {

@@ -1,6 +1,7 @@
 package dev.quorate.cli.migrate.live;
 
 import dev.quorate.cli.connect.Sockets;
+import dev.quorate.cli.migrate.LoginRequirement;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -11,10 +12,12 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.apache.jute.BinaryInputArchive;
 import org.apache.jute.BinaryOutputArchive;
 import org.apache.jute.Record;
+import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.proto.ConnectRequest;
 import org.apache.zookeeper.proto.GetDataRequest;
@@ -23,7 +26,8 @@ import org.apache.zookeeper.proto.RequestHeader;
 
 /**
  * What a running ZooKeeper server tells about itself on its client port. It always answers {@code srvr}, and often
- * refuses {@code conf}. A short session then still shows the longest timeout, and from 3.5 on the members.
+ * refuses {@code conf}. A short session then still shows the longest timeout, whether a login is required, and from 3.5
+ * on the members.
  *
  * @param settings by their keys in zoo.cfg; empty if the server tells nothing
  */
@@ -38,12 +42,24 @@ public record ServerReport(boolean standalone, Map<String, String> settings) {
         var settings = new TreeMap<String, String>();
         boolean standalone = word(clientPort, "srvr").contains("Mode: standalone");
         try {
-            askSession(clientPort, standalone, settings);
+            // A standalone server keeps /zookeeper/config from the time when it was part of an ensemble.
+            askSession(clientPort, LONGEST_SESSION_MS, !standalone, settings);
         } catch (IOException refused) {
-            // The server may require authentication.
+            // The server may accept only TLS.
         }
         settings.putAll(assignments(word(clientPort, "conf")));
         return new ServerReport(standalone, settings);
+    }
+
+    /** Returns whether the server refuses the request of a session without a login; nothing if it grants none. */
+    static Optional<Boolean> requiresLogin(InetSocketAddress clientPort) {
+        var settings = new TreeMap<String, String>();
+        try {
+            askSession(clientPort, 1, false, settings); // a refused session cannot be closed, and has to expire
+        } catch (IOException unreachable) {
+            return Optional.empty();
+        }
+        return settings.isEmpty() ? Optional.empty() : Optional.of(settings.containsKey(LoginRequirement.ENFORCE));
     }
 
     /** Returns the {@code key=value} lines of a text. */
@@ -70,34 +86,42 @@ public record ServerReport(boolean standalone, Map<String, String> settings) {
     }
 
     /** ZooKeeper's own client would derive its time limits from the session timeout, and wait for a day. */
-    private static void askSession(InetSocketAddress clientPort, boolean standalone, Map<String, String> settings)
+    private static void askSession(
+            InetSocketAddress clientPort, int wantedTimeoutMs, boolean readsMembers, Map<String, String> settings)
             throws IOException {
         try (var socket = new Socket()) {
             socket.connect(clientPort, Math.toIntExact(TIMEOUT.toMillis()));
             var unused = Sockets.closeAfter(socket, TIMEOUT);
             BinaryInputArchive granted =
-                    call(socket, new ConnectRequest(0, 0, LONGEST_SESSION_MS, 0, new byte[16], false));
+                    call(socket, new ConnectRequest(0, 0, wantedTimeoutMs, 0, new byte[16], false));
             granted.readInt("protocolVersion");
             int timeoutMs = granted.readInt("timeOut");
             if (timeoutMs <= 0) {
                 return;
             }
             settings.put("maxSessionTimeout", Integer.toString(timeoutMs));
-            // A standalone server keeps the znode from the time when it was part of an ensemble.
-            if (!standalone) {
+            if (readsMembers) {
                 BinaryInputArchive reply = call(
                         socket,
                         new RequestHeader(1, ZooDefs.OpCode.getData),
                         new GetDataRequest(ZooDefs.CONFIG_NODE, false));
-                var header = new ReplyHeader();
-                header.deserialize(reply, "header");
-                byte[] members = header.getErr() == 0 ? reply.readBuffer("data") : null;
+                byte[] members = readError(reply, settings) == 0 ? reply.readBuffer("data") : null;
                 if (members != null) {
                     settings.putAll(assignments(new String(members, StandardCharsets.UTF_8)));
                 }
             }
-            call(socket, new RequestHeader(2, ZooDefs.OpCode.closeSession));
+            readError(call(socket, new RequestHeader(2, ZooDefs.OpCode.closeSession)), settings);
         }
+    }
+
+    /** Returns the error code of a reply. No server reports a required login in another way, whatever has set it. */
+    private static int readError(BinaryInputArchive reply, Map<String, String> settings) throws IOException {
+        var header = new ReplyHeader();
+        header.deserialize(reply, "header");
+        if (header.getErr() == KeeperException.Code.SESSIONCLOSEDREQUIRESASLAUTH.intValue()) {
+            settings.put(LoginRequirement.ENFORCE, "true");
+        }
+        return header.getErr();
     }
 
     private static BinaryInputArchive call(Socket socket, Record... request) throws IOException {

@@ -82,6 +82,7 @@ class PlanningTest {
                 .isEqualTo(new SourceServer(1, "zookeeper-0" + DOMAIN, 2888, 3888, 2181, true));
         assertThat(plan.services()).containsExactly("zookeeper-client");
         assertThat(survey.warnings()).singleElement().asString().contains("skipACL");
+        assertThat(survey.exposures(null)).isEmpty();
         assertThat(survey.policies().forBridge()).isEmpty();
         assertThat(survey.policies().forClients()).isEmpty();
     }
@@ -236,9 +237,16 @@ class PlanningTest {
                 + " -Dzookeeper.sessionRequireClientSASLAuth=true";
         var required =
                 new ClientAuthentication(survey(withVariable("JVMFLAGS", flags)).settings());
-        assertThat(required.warnings(null)).hasSize(2);
-        assertThat(required.warnings(users)).singleElement().asString().contains("spec.auth.required");
-        assertThat(required.warnings(new AuthSpec(null, "users", null, true))).isEmpty();
+        assertThat(required.warnings(null)).hasSize(1);
+        assertThat(required.exposure(users).orElseThrow()).contains("spec.auth.required");
+        assertThat(required.exposure(new AuthSpec(null, "users", null, true))).isEmpty();
+        assertThat(bitnami.exposure(null)).isEmpty();
+
+        String enforced = "-Dzookeeper.enforce.auth.enabled=true -Dzookeeper.enforce.auth.schemes=sasl";
+        assertThat(survey(withVariable("JVMFLAGS", enforced)).exposures(users))
+                .anyMatch(line -> line.contains("spec.auth.required"));
+        assertThat(survey(withVariable("JVMFLAGS", enforced + ",ip")).exposures(users))
+                .noneMatch(line -> line.contains("spec.auth.required"));
 
         assertThat(new ClientAuthentication(
                                 survey(withVariable("ZOO_ENABLE_AUTH", "no")).settings())
@@ -336,7 +344,7 @@ class PlanningTest {
         Survey survey = survey(manifests("bitnami"));
         assertThat(names(survey.policies().forBridge())).containsExactly("zk-migration-source");
         assertThat(survey.policies().forClients()).isEmpty();
-        assertThat(survey.warnings()).singleElement().asString().contains("set spec.networkPolicy");
+        assertThat(survey.exposures(null)).singleElement().asString().contains("set spec.networkPolicy");
     }
 
     @Test

@@ -32,4 +32,9 @@ public record TlsSettings(
         // The profile is missing only in a configuration that is refused for that reason.
         return peerPort == PortMode.TLS && (quorum == null || quorum.options().clientAuth() == ClientAuth.NEED);
     }
+
+    /** Returns whether only a party with a trusted certificate can connect to a client port. */
+    public boolean authenticatesClients() {
+        return clientPort == PortMode.TLS && client != null && client.options().clientAuth() == ClientAuth.NEED;
+    }
 }
