@@ -98,18 +98,24 @@ public record ExclusionReason(Code code, String message) {
     }
 
     private static ExclusionReason logDamaged(Exclusion.LogDamaged damaged) {
-        String damage = "The log of this member is damaged: transactions are missing " + describe(damaged.holes());
         List<Integer> unreachable = MemberIds.numbers(damaged.unreachableVoters());
+        String peers = "Connected members: " + MemberIds.numbers(damaged.connected())
+                + (unreachable.isEmpty() ? "" : ". Unreachable voters: " + unreachable);
+        Hole first = damaged.holes().getFirst();
+        if (first.isLastWrite()) {
+            return new ExclusionReason(
+                    Code.LOG_DAMAGED,
+                    "The last write in the log of this member, after zxid " + Zxid.text(first.afterZxid())
+                            + ", is damaged, and may have been acknowledged. The member waits until it has fetched the"
+                            + " write, the others elect a leader, or all voters answer that they lack it. " + peers);
+        }
+        String damage = "The log of this member is damaged: transactions are missing " + describe(damaged.holes());
         if (damaged.connected().isEmpty() && unreachable.isEmpty()) {
             return new ExclusionReason(
                     Code.LOG_UNREPAIRABLE,
                     damage + ". There is no other member to fetch them from. " + RESTORE_OR_RESET);
         }
-        return new ExclusionReason(
-                Code.LOG_DAMAGED,
-                damage + ". It cannot lead until it has fetched them. Connected members: "
-                        + MemberIds.numbers(damaged.connected())
-                        + (unreachable.isEmpty() ? "" : ". Unreachable voters: " + unreachable));
+        return new ExclusionReason(Code.LOG_DAMAGED, damage + ". It cannot lead until it has fetched them. " + peers);
     }
 
     private static String describe(List<Hole> holes) {

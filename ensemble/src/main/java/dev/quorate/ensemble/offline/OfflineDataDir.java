@@ -62,7 +62,7 @@ public final class OfflineDataDir {
     /**
      * The part of the log that continues from the newest intact snapshot without a gap.
      *
-     * @param isComplete it reaches the last transaction that the member is known to have acknowledged
+     * @param isComplete it reaches the last transaction that the member may have acknowledged
      * @param hasTornTail an unfinished write, which was never acknowledged, follows it
      */
     public record Log(long afterZxid, long lastZxid, int segments, boolean isComplete, boolean hasTornTail) {}
@@ -99,7 +99,13 @@ public final class OfflineDataDir {
         var store = new SnapshotStore(DISK, layout.snapshotDir(state.history()));
         String logDir = layout.logDir(state.history());
         LogRecovery.Result scan = new LogRecovery(
-                        DISK, logDir, new ReadWindow(), state.newest(), state.mark(), store.highestZxid())
+                        DISK,
+                        logDir,
+                        new ReadWindow(),
+                        state.newest(),
+                        state.mark(),
+                        store.highestZxid(),
+                        state.currentEpoch())
                 .run();
         RecoveredLog recovered = RecoveredLog.of(scan, store, state.mark());
         verifySnapshots(store);
@@ -143,8 +149,11 @@ public final class OfflineDataDir {
                     + Zxid.text(recovered.intact().base().zxid()) + "; a snapshot covers the missing transactions");
         }
         for (Hole hole : recovered.holes()) {
-            damage.add("The log lacks the transactions after zxid " + Zxid.text(hole.afterZxid()) + " up to "
-                    + Zxid.text(hole.toZxid()));
+            String after = "after zxid " + Zxid.text(hole.afterZxid());
+            damage.add(
+                    hole.isLastWrite()
+                            ? "The last write, " + after + ", is damaged. It may have been acknowledged"
+                            : "The log lacks the transactions " + after + " up to " + Zxid.text(hole.toZxid()));
         }
         if (scan.endIsLost()) {
             damage.add("The log has lost an unknown number of acknowledged transactions at its end");

@@ -209,8 +209,15 @@ final class DataDirRecovery {
     private RecoveredDataDir recover(DiskState state) throws IOException {
         SnapshotStore snapshots = new SnapshotStore(disk, layout.snapshotDir(state.history()));
         String logDir = layout.logDir(state.history());
-        LogRecovery.Result result =
-                new LogRecovery(disk, logDir, window, state.newest(), state.mark(), snapshots.highestZxid()).run();
+        LogRecovery.Result result = new LogRecovery(
+                        disk,
+                        logDir,
+                        window,
+                        state.newest(),
+                        state.mark(),
+                        snapshots.highestZxid(),
+                        state.currentEpoch())
+                .run();
         if (result.endIsLost()) {
             return reset(state, DataLoss.LOG_END_LOST.encode(logDir));
         }

@@ -104,7 +104,9 @@ final class HistoryStore implements Closeable {
         return new RecoveredState(
                 state.acceptedEpoch(),
                 state.currentEpoch(),
-                holes.isEmpty() ? end.zxid() : recoveredLog.reachedZxid(),
+                holes.isEmpty()
+                        ? end.zxid()
+                        : Math.max(recoveredLog.reachedZxid(), holes.getLast().toZxid()),
                 current.log().floor().zxid(),
                 List.copyOf(recoveredLog.intact().epochEnds()),
                 end.timeMs(),
@@ -295,9 +297,11 @@ final class HistoryStore implements Closeable {
         if (recoveredLog.isComplete()) {
             throw new IllegalStateException("The " + current.log() + " is not damaged");
         }
-        // Frees space for the copy of the entries after the damage.
-        purged.measure(current, current.snapshots()::purgeOlder);
-        purged.logAndReset(current);
+        if (!recoveredLog.hasAllProvenEntries()) {
+            // Frees space for the copy of the entries after the damage.
+            purged.measure(current, current.snapshots()::purgeOlder);
+            purged.logAndReset(current);
+        }
         TxnLog log = current.log();
         long floor = log.floor().zxid();
         boolean reachable = afterZxid == log.end().zxid()
@@ -313,11 +317,16 @@ final class HistoryStore implements Closeable {
      * Fills the first hole with entries from another member. Once all holes are filled, the repaired log replaces the
      * damaged one.
      *
+     * @param entries none to give up the rest of a damaged last write, which must be the only hole
      * @return the remaining holes
      */
     List<Hole> fill(List<Entry> entries) throws IOException {
         LogResync pending = repair == null ? branchAfter(current.log().end().zxid()) : repair;
         repair = pending;
+        if (entries.isEmpty()) {
+            dropLastWrite(pending);
+            return List.of();
+        }
         if (!pending.fill(entries)) {
             dropStaged();
             return recoveredLog.holes();
@@ -327,6 +336,16 @@ final class HistoryStore implements Closeable {
             commitResync(state, pending);
         }
         return holes;
+    }
+
+    private void dropLastWrite(LogResync pending) throws IOException {
+        if (!pending.holes().stream().allMatch(Hole::isLastWrite)) {
+            throw new IllegalStateException("Durable log entries cannot be given up: " + pending.holes());
+        }
+        commitResync(state, pending);
+        LOG.warn(
+                "Dropped the damaged last write after zxid {}: no other voter has it intact",
+                Zxid.text(current.log().end().zxid()));
     }
 
     /** Deletes the quarantine state of a restored history, which makes it an ordinary one. */

@@ -2,7 +2,9 @@ package dev.quorate.ensemble.storage;
 
 import dev.quorate.ensemble.storage.io.Disk;
 import dev.quorate.ensemble.storage.io.ReadWindow;
+import dev.quorate.ensemble.storage.log.DamagedBatch;
 import dev.quorate.ensemble.storage.log.LogCursor;
+import dev.quorate.ensemble.storage.log.LogFormat;
 import dev.quorate.ensemble.storage.log.LogPoint;
 import dev.quorate.ensemble.storage.log.LogRun;
 import dev.quorate.ensemble.storage.log.TxnLog;
@@ -27,6 +29,8 @@ final class LogResync implements Closeable {
     private final TxnLog log;
     private final List<Long> epochEnds = new ArrayList<>();
     private int runsCopied;
+    /** The length of the records that were appended in place of a damaged last write. */
+    private long lastWriteBytes;
 
     /**
      * @param damaged the intact prefix of the damaged log
@@ -103,8 +107,12 @@ final class LogResync implements Closeable {
         log.beginBatch();
         log.add(entries);
         log.commitBatch();
+        DamagedBatch lastWrite = recoveredLog.lastWrite();
         for (Entry each : entries) {
             LogRun.addEpochEnd(epochEnds, each.zxid());
+            if (lastWrite != null && each.zxid() > lastWrite.afterZxid()) {
+                lastWriteBytes += LogFormat.RECORD_HEADER_BYTES + each.payload().size();
+            }
         }
     }
 
@@ -127,7 +135,11 @@ final class LogResync implements Closeable {
     }
 
     List<Hole> holes() {
-        return recoveredLog.holesAfter(log.end().zxid());
+        DamagedBatch lastWrite = recoveredLog.lastWrite();
+        boolean hasLastWrite = lastWrite != null && lastWriteBytes >= lastWrite.missingBytes();
+        return recoveredLog.holesAfter(log.end().zxid()).stream()
+                .filter(hole -> !(hasLastWrite && hole.isLastWrite()))
+                .toList();
     }
 
     /** Deletes the replacement. The damaged log remains the current one. */

@@ -7,6 +7,8 @@ import dev.quorate.ensemble.storage.log.LogRecovery;
 import dev.quorate.ensemble.storage.meta.DiskState;
 import dev.quorate.ensemble.storage.meta.EpochFile;
 import dev.quorate.ensemble.storage.snapshot.SnapshotStore;
+import dev.quorate.ensemble.zab.Hole;
+import dev.quorate.ensemble.zab.RecoveredState;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -73,11 +75,9 @@ final class QuarantinedHistory {
             return null;
         }
         if (saved.history() == store.current().number()) {
-            return describe(
-                    reason,
-                    saved,
-                    store.recovered().lastZxid(),
-                    store.recovered().holes().isEmpty());
+            RecoveredState restored = store.recovered();
+            boolean complete = restored.holes().stream().allMatch(Hole::isLastWrite);
+            return describe(reason, saved, complete ? restored.intactZxid() : restored.lastZxid(), complete);
         }
         SnapshotStore snapshots = new SnapshotStore(disk, layout.snapshotDir(saved.history()));
         LogRecovery.Result found = new LogRecovery(
@@ -86,10 +86,12 @@ final class QuarantinedHistory {
                         new ReadWindow(),
                         saved.newest(),
                         saved.mark(),
-                        snapshots.highestZxid())
+                        snapshots.highestZxid(),
+                        saved.currentEpoch())
                 .run();
         RecoveredLog recoveredLog = RecoveredLog.of(found, snapshots, saved.mark());
-        return describe(reason, saved, recoveredLog.reachedZxid(), !found.endIsLost() && recoveredLog.isComplete());
+        return describe(
+                reason, saved, recoveredLog.reachedZxid(), !found.endIsLost() && recoveredLog.hasAllProvenEntries());
     }
 
     private static QuarantinedData describe(String reason, DiskState saved, long lastZxid, boolean complete) {

@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.storage;
 
+import dev.quorate.ensemble.storage.log.DamagedBatch;
 import dev.quorate.ensemble.storage.log.LogPoint;
 import dev.quorate.ensemble.storage.log.LogRecovery;
 import dev.quorate.ensemble.storage.log.LogRun;
@@ -9,6 +10,7 @@ import dev.quorate.ensemble.zab.Zxid;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The contiguous readable parts (runs) of the log found at startup, grouped by whether they precede, continue or follow
@@ -17,9 +19,15 @@ import java.util.List;
  * @param earlier runs that the snapshot already covers, kept because other members may need them for a repair
  * @param intact the run that continues from the snapshot without a gap
  * @param later runs after the first hole; records are missing before each of them
- * @param reachedZxid the highest zxid that the records, marks and snapshots prove; the member votes with it
+ * @param reachedZxid the highest zxid that the records, marks and snapshots prove
+ * @param lastWrite a damaged batch that may reach beyond that
  */
-public record RecoveredLog(List<LogRun> earlier, LogRun intact, List<LogRun> later, long reachedZxid) {
+public record RecoveredLog(
+        List<LogRun> earlier,
+        LogRun intact,
+        List<LogRun> later,
+        long reachedZxid,
+        @Nullable DamagedBatch lastWrite) {
 
     /** Combines a log scan with the snapshots. The log is known to have been durable up to {@code durableMark}. */
     public static RecoveredLog of(LogRecovery.Result result, SnapshotStore snapshots, LogPoint durableMark)
@@ -44,20 +52,27 @@ public record RecoveredLog(List<LogRun> earlier, LogRun intact, List<LogRun> lat
             }
         }
         earlier.removeIf(run -> run.segments().isEmpty());
-        return new RecoveredLog(List.copyOf(earlier), intact, List.copyOf(later), reachedZxid);
+        DamagedBatch batch = result.damagedBatch();
+        DamagedBatch lastWrite = batch != null && batch.maxZxid() > reachedZxid ? batch : null;
+        return new RecoveredLog(List.copyOf(earlier), intact, List.copyOf(later), reachedZxid, lastWrite);
     }
 
     /** Describes a log without holes. */
     static RecoveredLog complete(LogRun log) {
-        return new RecoveredLog(List.of(), log, List.of(), log.end().zxid());
+        return new RecoveredLog(List.of(), log, List.of(), log.end().zxid(), null);
     }
 
     /** Returns a copy with the given earlier runs. */
     RecoveredLog withEarlier(List<LogRun> runs) {
-        return new RecoveredLog(runs, intact, later, reachedZxid);
+        return new RecoveredLog(runs, intact, later, reachedZxid, lastWrite);
     }
 
     public boolean isComplete() {
+        return hasAllProvenEntries() && lastWrite == null;
+    }
+
+    /** Returns true if nothing is missing, except perhaps a damaged last write. */
+    boolean hasAllProvenEntries() {
         return later.isEmpty() && intact.end().zxid() >= reachedZxid;
     }
 
@@ -77,6 +92,10 @@ public record RecoveredLog(List<LogRun> earlier, LogRun intact, List<LogRun> lat
         }
         if (reachedZxid > end) {
             holes.add(new Hole(end, reachedZxid));
+        }
+        end = Math.max(end, reachedZxid);
+        if (lastWrite != null && lastWrite.maxZxid() > end) {
+            holes.add(new Hole(end, lastWrite.maxZxid(), true));
         }
         return holes;
     }

@@ -31,6 +31,8 @@ public sealed interface Effect {
     /**
      * Write log entries that are missing from a damaged history. Completes with {@link Event.Filled}, or with {@link
      * Event.Repaired} if no hole remains.
+     *
+     * @param entries none to give up the rest of a damaged last write, once that is the only hole
      */
     record Fill(long generation, List<Entry> entries) implements Write {}
 

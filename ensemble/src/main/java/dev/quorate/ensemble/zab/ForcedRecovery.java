@@ -39,8 +39,12 @@ final class ForcedRecovery {
         this.ballots = ballots;
     }
 
-    /** Returns a refusal if this member cannot recover regardless of which members are lost, otherwise null. */
-    static @Nullable ForcedRecoveryResult checkEligibility(Context context) {
+    /**
+     * Returns a refusal if this member cannot recover regardless of which members are lost, otherwise null.
+     *
+     * @param holes the ranges that are still missing from its log
+     */
+    static @Nullable ForcedRecoveryResult checkEligibility(Context context, List<Hole> holes) {
         if (context.configuration().member(context.id()) == null) {
             return refused(
                     Reason.NOT_A_MEMBER,
@@ -55,7 +59,7 @@ final class ForcedRecovery {
         if (context.history().lastZxid() == Zxid.NONE || context.epochs().current() == 0) {
             return refused(Reason.DAMAGED, "This member has no data to recover from. Try another member");
         }
-        return context.history().isDamaged()
+        return !holes.stream().allMatch(Hole::isLastWrite)
                 ? refused(
                         Reason.DAMAGED,
                         "The log of this member is damaged. Try another member, or restore an"

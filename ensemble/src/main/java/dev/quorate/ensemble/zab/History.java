@@ -98,6 +98,12 @@ final class History {
         return Math.max(reportedZxid, lastZxid);
     }
 
+    /** No voter has the damaged last write beyond {@code zxid}, so a candidate needs no more than that. */
+    void limitReportedZxid(long zxid) {
+        check(isDamaged() && zxid >= holes.getLast().afterZxid(), "durable entries are to be given up", zxid);
+        reportedZxid = Math.min(reportedZxid, zxid);
+    }
+
     /**
      * Creates a staged history that starts with a snapshot at {@code zxid}. Until it is installed, it may evict durable
      * log entries that are not committed, because the tree is loaded from disk after the installation.

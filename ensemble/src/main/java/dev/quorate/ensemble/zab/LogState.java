@@ -88,8 +88,11 @@ final class LogState {
 
     /** Replaces the damaged history once all of its holes are filled. */
     void onRepaired(RecoveredState repaired, List<ConfigurationAt> configurations) {
+        Hole last = history.holes().getLast();
         Invariants.check(
-                repaired.lastZxid() == history.reportedZxid(),
+                last.isLastWrite()
+                        ? repaired.lastZxid() >= last.afterZxid() && repaired.lastZxid() <= last.toZxid()
+                        : repaired.lastZxid() == history.reportedZxid(),
                 "The repaired history does not end at the same zxid as the damaged one");
         history = History.of(settings, repaired, configurations);
     }

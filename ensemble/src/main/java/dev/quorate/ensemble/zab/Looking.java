@@ -94,7 +94,7 @@ final class Looking implements Role {
         fenced = true;
         flushesOnlyAppends = false;
         if (context.history().isDamaged()) {
-            repair = new LogRepair(context);
+            repair = new LogRepair(context, ballots);
         }
         if (successor == context.id()
                 && context.membership().isVoter()
@@ -166,11 +166,12 @@ final class Looking implements Role {
 
     @Override
     public ForcedRecoveryResult evaluateForcedRecovery(List<Integer> lost, long requestedMs) {
-        ForcedRecoveryResult refusal = ForcedRecovery.checkEligibility(context);
+        List<Hole> holes = repair == null ? context.history().holes() : repair.holes();
+        ForcedRecoveryResult refusal = ForcedRecovery.checkEligibility(context, holes);
         if (refusal != null) {
             return refusal;
         }
-        return hasWaitedForLeader()
+        return hasWaitedForLeader() && (repair == null || !repair.isFilling())
                 ? new ForcedRecovery(context, lost, heard(), ballots).decide(requestedMs)
                 : new ForcedRecoveryResult.Undecided();
     }
@@ -186,14 +187,27 @@ final class Looking implements Role {
                 : new ForcedRecoveryResult.Undecided();
     }
 
-    /** Appends the recovery log entry. The next fence makes it durable, and this member is then a quorum by itself. */
+    /**
+     * Appends the recovery log entry. The next fence makes it durable, and this member is then a quorum by itself. A
+     * member with a damaged last write only drops that, and the request is then evaluated with its true history.
+     */
     @Override
     public Next onRecover(Payload payload, long timeMs) {
+        if (repair != null) {
+            repair.dropLastWrite();
+        }
         if (!fenced || context.history().isDamaged()) {
             return Next.STAY;
         }
         ForcedRecovery.begin(context, payload, timeMs);
         return new Next.Look(false);
+    }
+
+    @Override
+    public void onFetch(Link from, Message.Fetch message) {
+        if (repair != null) {
+            repair.onPeerFetch(from, message);
+        }
     }
 
     @Override

@@ -458,6 +458,7 @@ public final class Peer {
             case Message.InitialMembers m -> role.onInitialMembers(link, m);
             case Message.Fetch m -> {
                 context.emit(new Effect.SendRecords(link.peer(), link.id(), m.afterZxid(), m.toZxid()));
+                role.onFetch(link, m);
                 yield Next.STAY;
             }
             case Message.Records m -> role.onRecords(link, m);

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param acceptedEpoch the highest epoch that it has promised, or 0
  * @param currentEpoch the epoch whose history it holds, or 0
- * @param lastZxid the last durable log entry, or {@link Zxid#NONE}. With holes, the last one that it is known to have
- *     held, which it reports in elections
+ * @param lastZxid the last durable log entry, or {@link Zxid#NONE}. With holes, the last one that it may have
+ *     acknowledged, which it reports in elections
  * @param floorZxid the zxid after which the log is complete; a learner that is further behind needs a snapshot. {@link
  *     Zxid#NONE} if nothing was purged
  * @param epochEnds {@code floorZxid} unless it is NONE, then the last zxid of each epoch after it, ascending. The last

@@ -184,6 +184,9 @@ interface Role {
         return Next.STAY;
     }
 
+    /** A peer has shown that its log is damaged. {@link Peer} answers it in every role. */
+    default void onFetch(Link from, Message.Fetch message) {}
+
     /** A peer has answered a {@link Message.Fetch}. */
     default Next onRecords(Link from, Message.Records message) {
         return Next.STAY;

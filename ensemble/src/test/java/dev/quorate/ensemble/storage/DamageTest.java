@@ -501,7 +501,7 @@ class DamageTest {
         List<Entry> expected = new ArrayList<>(entries);
         for (int again = 0; again < 3; again++) {
             disk.loseVolatile(random);
-            StorageRig rig = StorageRig.open(disk).load();
+            StorageRig rig = StorageRig.openAlone(disk).load();
             String what = "crash after " + crashAt + " steps, start " + again;
             assertThat(rig.lost()).as(what).isNull();
             assertThat(rig.holes()).as(what).isEmpty();

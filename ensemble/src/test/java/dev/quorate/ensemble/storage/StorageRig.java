@@ -75,6 +75,17 @@ final class StorageRig implements Storage.Listener {
         return new StorageRig(disk, settings("cluster", "", false, SMALL));
     }
 
+    /** Opens the disk as a lone member does, which drops the garbage that a power cut has left in its last write. */
+    static StorageRig openAlone(FakeDisk disk) {
+        StorageRig rig = open(disk);
+        if (rig.holes().isEmpty() || !rig.holes().getFirst().isLastWrite()) {
+            return rig;
+        }
+        assertThat(rig.fill(List.of()).failures).isEmpty();
+        disk.restart();
+        return open(disk);
+    }
+
     static StorageSettings settings(
             String clusterId, String pvcUid, boolean ensembleBootstrapped, StorageSettings.Limits limits) {
         return new StorageSettings(

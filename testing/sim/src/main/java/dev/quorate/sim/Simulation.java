@@ -19,6 +19,7 @@ import dev.quorate.sim.inject.CutOffScenario;
 import dev.quorate.sim.inject.DivergenceScenario;
 import dev.quorate.sim.inject.FaultInjector;
 import dev.quorate.sim.inject.HandOverScenario;
+import dev.quorate.sim.inject.LastWriteScenario;
 import dev.quorate.sim.inject.LastingFaultScenario;
 import dev.quorate.sim.inject.MigrationDriver;
 import dev.quorate.sim.inject.QuietPhase;
@@ -181,6 +182,7 @@ public final class Simulation {
                 cutOff,
                 new LastingFaultScenario(ensemble, options.clients().timeoutMs(), root.split()),
                 new TwinScenario(ensemble, faults, root.split()),
+                new LastWriteScenario(ensemble, faults, root.split()),
                 migration);
     }
 

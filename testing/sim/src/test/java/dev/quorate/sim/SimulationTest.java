@@ -250,6 +250,16 @@ class SimulationTest {
         runUntilInjected(schedules(10, Fault.TWIN), Fault.TWIN, 6);
     }
 
+    @Test
+    @Tag("integration")
+    void damagedLastWriteSurvivesWhoeverReturnsFirst() {
+        Fault fault = Fault.DAMAGED_LAST_WRITE;
+        runUntilInjected(
+                schedules(1, only(fault).withClients(1), fault),
+                fault,
+                List.of("while the intact disk is absent", "on a minimal quorum"));
+    }
+
     /** Each corruption fails its run unless all members notice it, stop no right member, and keep a right tree. */
     @Test
     @Tag("full")

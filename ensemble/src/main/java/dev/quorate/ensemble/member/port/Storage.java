@@ -67,6 +67,8 @@ public interface Storage {
      * Fills the first hole of a damaged log with log entries from other members, then calls {@link
      * Listener#onHoleFilled}. The log entries must continue the log without a gap and must not extend beyond the hole.
      * {@link #fence} discards an incomplete repair.
+     *
+     * @param entries none to give up the rest of a damaged last write, once that is the only hole
      */
     void fillHole(long generation, List<Entry> entries);
 

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>After damage, the checksum chain resumes at a point that is proven to have been durable: the base of a segment, or
  * the mark in a batch header. Only invalid data after the last proven point can be a torn write, which was never
- * acknowledged.
+ * acknowledged. {@link DamagedBatch} decides whether it may be damage instead.
  */
 public final class LogRecovery {
     private final Disk disk;
@@ -30,6 +30,7 @@ public final class LogRecovery {
     private final LogFormat.@Nullable SegmentHeader newest;
     private final LogPoint durableMark;
     private final long provenZxid;
+    private final long currentEpoch;
     /** Numbers of segment files whose content belongs to another log. */
     private final Set<Long> foreign = new HashSet<>();
 
@@ -38,6 +39,7 @@ public final class LogRecovery {
     private boolean newestHeaderIsCorrupt;
     private boolean endsBlank;
     private boolean hasTornTail;
+    private @Nullable DamagedBatch damagedBatch;
     private boolean contradicted;
     private @Nullable LogPoint lastBatch;
 
@@ -45,6 +47,7 @@ public final class LogRecovery {
      * @param newest the header of the newest segment according to the epoch file; null if the log is empty
      * @param durableMark a point up to which the log is known to have been durable
      * @param snapshotZxid the highest snapshot zxid, which also proves that the log reached that far
+     * @param currentEpoch the epoch of this history according to the epoch file
      */
     public LogRecovery(
             Disk disk,
@@ -52,7 +55,9 @@ public final class LogRecovery {
             ReadWindow window,
             LogFormat.@Nullable SegmentHeader newest,
             LogPoint durableMark,
-            long snapshotZxid) {
+            long snapshotZxid,
+            long currentEpoch) {
+        this.currentEpoch = currentEpoch;
         this.disk = disk;
         this.dir = dir;
         this.window = window;
@@ -70,6 +75,7 @@ public final class LogRecovery {
      *     header
      * @param lastBatch the start of the last batch in the newest segment, if no later batch proves it durable
      * @param hasTornTail true if an incomplete batch, which was never acknowledged, follows the last run
+     * @param damagedBatch an invalid batch that follows the last run instead, and may have been acknowledged
      * @param endIsLost true if the log is known to have been longer and no trace of its tail is left, so the last
      *     acknowledged zxid is unknown
      */
@@ -79,17 +85,19 @@ public final class LogRecovery {
             boolean newestHeaderIsCorrupt,
             @Nullable LogPoint lastBatch,
             boolean hasTornTail,
+            @Nullable DamagedBatch damagedBatch,
             boolean endIsLost) {}
 
     public Result run() throws IOException {
         LogFormat.SegmentHeader header = newest;
         if (header == null) {
-            return new Result(List.of(), false, false, null, false, provenZxid > Zxid.NONE);
+            return new Result(List.of(), false, false, null, false, null, provenZxid > Zxid.NONE);
         }
         boolean again = true;
         while (again) {
             runs = new ArrayList<>();
             lastBatch = null;
+            damagedBatch = null;
             again = false;
             for (Link link : findChain(header)) {
                 again = again || !scan(link.segment, link.nextBase);
@@ -104,6 +112,7 @@ public final class LogRecovery {
                 newestHeaderIsCorrupt,
                 lastBatch,
                 hasTornTail,
+                damagedBatch,
                 lost || endsBlank);
     }
 
@@ -201,10 +210,14 @@ public final class LogRecovery {
                 part = new Part(segment.from(reader.start(), reader.point()));
             }
             boolean proven = nextBase != null || provenZxid > reader.point().zxid();
-            found.add(part.end(proven ? reader.lastValid() : reader.point()));
+            if (nextBase == null && durableMark.zxid() <= reader.point().zxid()) {
+                damagedBatch = reader.examineLastBatch(currentEpoch);
+            }
+            boolean isDamage = proven || damagedBatch != null;
+            found.add(part.end(isDamage ? reader.lastValid() : reader.point()));
             if (nextBase == null) {
-                hasTornTail = !proven && !reader.nothingFollows();
-                if (proven || hasTornTail) {
+                hasTornTail = !isDamage && !reader.nothingFollows();
+                if (isDamage || hasTornTail) {
                     // an unreadable sector here could hide acknowledged entries
                     window.checkReadable(reader.position());
                 }

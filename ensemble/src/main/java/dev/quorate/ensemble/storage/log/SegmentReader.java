@@ -266,6 +266,28 @@ final class SegmentReader implements Closeable {
                         LogFormat.previousCrc(window.buffer(), record));
     }
 
+    /** Examines the batch at which {@link #nextBatch} has failed. Returns null if it cannot have been acknowledged. */
+    @Nullable
+    DamagedBatch examineLastBatch(long currentEpoch) throws IOException {
+        ByteBuffer first = slice(Math.clamp(file.size() - position, 0, DamagedBatch.DEVICE_SECTOR_BYTES));
+        if (first == null || DamagedBatch.isZero(first)) {
+            return null;
+        }
+        int batchBytes = batchBytes();
+        int bytes = batchBytes < 0 ? Math.clamp(file.size() - position, 0, MAX_SALVAGED_BYTES) : batchBytes;
+        ByteBuffer batch = slice(bytes);
+        int from = Math.max(badRecord, LogFormat.BATCH_HEADER_BYTES);
+        return batch == null
+                ? null
+                : DamagedBatch.examine(batch, batchBytes, from, this::seed, good.zxid(), currentEpoch);
+    }
+
+    /** Returns the next bytes of the file, or null if it is too short. */
+    private @Nullable ByteBuffer slice(int bytes) throws IOException {
+        int at = window.require(file, position, bytes);
+        return at < 0 ? null : window.buffer().slice(at, bytes);
+    }
+
     /** Returns true if the rest of the file is empty or all zeros, so that not even damaged data is left. */
     boolean isBlank() throws IOException {
         for (long at = position; at < file.size(); at += segment.header.sectorBytes()) {

@@ -24,6 +24,10 @@ public final class DurabilityLedger {
     private long stagedDurable;
     private boolean switching;
     private boolean damaged;
+    private boolean hasGarbageInLog;
+    /** What a member with a damaged last write may report beyond its durable log. */
+    private long lastWriteBound;
+
     private boolean reinitialized;
     private boolean bootstrapped;
     private long durableEnd;
@@ -65,6 +69,11 @@ public final class DurabilityLedger {
     /** Sets whether the disk is corrupt, in which case recovery may report missing data. */
     public void setDamaged(boolean now) {
         damaged = now;
+    }
+
+    /** Sets whether a power loss has left garbage, which recovery cannot tell from a damaged last write. */
+    public void setGarbageInLog(boolean now) {
+        hasGarbageInLog = now;
     }
 
     /** The last durable zxid before the disk was wiped or rolled back. */
@@ -112,7 +121,7 @@ public final class DurabilityLedger {
         }
         InvariantViolation.unless(
                 (reinitialized || found.dataLoss() == null)
-                        && (damaged || found.holes().isEmpty()),
+                        && (damaged || found.holes().stream().allMatch(hole -> hasGarbageInLog && hole.isLastWrite())),
                 () -> "Member %d reports missing data although its disk lost nothing durable: %s"
                         .formatted(member, found));
         InvariantViolation.unless(
@@ -139,6 +148,7 @@ public final class DurabilityLedger {
         acceptedEpoch = found.acceptedEpoch();
         currentEpoch = found.currentEpoch();
         durableEnd = found.intactZxid();
+        lastWriteBound = found.holes().isEmpty() ? Zxid.NONE : found.lastZxid();
         trailingFences = 0;
         fenceEnds.clear();
     }
@@ -272,7 +282,12 @@ public final class DurabilityLedger {
             case Message.Ack ack -> checkDurable(durableEnd >= ack.zxid(), message);
             case Message.LeaderAck ack ->
                 checkDurable(currentEpoch >= ack.epoch() && durableEnd >= ack.zxid(), message);
-            case Message.Ballot ballot -> checkDurable(damaged || durableEnd >= ballot.lastZxid(), message);
+            case Message.Ballot ballot ->
+                checkDurable(
+                        damaged
+                                || durableEnd >= ballot.lastZxid()
+                                || (!ballot.viable() && lastWriteBound >= ballot.lastZxid()),
+                        message);
             default -> {
                 // Other messages promise nothing.
             }

@@ -12,6 +12,7 @@ public final class DiskFaultState {
     private boolean lostFiles;
     private boolean recoveredSinceLoss;
     private boolean everFaulty;
+    private boolean hasGarbageInLog;
 
     public void unreadableUntil(long timeNs) {
         unreadableUntilNs = timeNs;
@@ -65,6 +66,15 @@ public final class DiskFaultState {
 
     boolean hasLostFiles() {
         return lostFiles;
+    }
+
+    public void setGarbageInLog(boolean has) {
+        hasGarbageInLog = has;
+    }
+
+    /** Whether a power loss has left garbage in the log since the member last opened a log without holes. */
+    public boolean hasGarbageInLog() {
+        return hasGarbageInLog;
     }
 
     void markFaulty() {

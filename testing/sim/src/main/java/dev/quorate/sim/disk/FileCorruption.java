@@ -87,6 +87,12 @@ public final class FileCorruption {
         return damage(disk, record.path(), flipped, at, "bit flip");
     }
 
+    /** Flips a bit in a record, or before it in its sector, where the header of a small batch is. */
+    public static String flipInBatch(SimDisk disk, RecordLocation record, SimRandom random) {
+        int before = record.at() % Inode.SECTOR_BYTES;
+        return flip(disk, new RecordLocation(record.path(), record.at() - before, before + record.bytes()), random);
+    }
+
     /** Overwrites a random sector with a sector from the same or another file. */
     public static String misdirect(SimDisk disk, SimRandom random) {
         List<String> paths = List.copyOf(disk.files().keySet());

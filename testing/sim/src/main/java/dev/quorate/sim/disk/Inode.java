@@ -241,18 +241,22 @@ final class Inode {
         }
     }
 
-    void losePower(long nowNs, SimRandom random, DiskOptions options) {
+    /** Returns whether a sector now holds garbage. */
+    boolean losePower(long nowNs, SimRandom random, DiskOptions options) {
         cutAt(nowNs);
+        boolean leftGarbage = false;
         for (Change change : changes) {
             damaged.addAll(change.repaired); // the repair may be lost
-            lose(change, random, options);
+            leftGarbage |= lose(change, random, options);
         }
         changes.clear();
         cache = durable.copy();
+        return leftGarbage;
     }
 
     /** Leaves each sector of the change old, new, zeroed or garbage. The file may have grown without its data. */
-    private void lose(Change change, SimRandom random, DiskOptions options) {
+    private boolean lose(Change change, SimRandom random, DiskOptions options) {
+        boolean leftGarbage = false;
         if (random.chance(0.5)) {
             durable.grow(change.size);
         }
@@ -268,10 +272,12 @@ final class Inode {
                 byte[] sector = new byte[SECTOR_BYTES];
                 if (fate == 5) {
                     random.nextBytes(sector);
+                    leftGarbage = true;
                 }
                 durable.put(sector, 0, at - at % SECTOR_BYTES, SECTOR_BYTES);
             }
             written += length;
         }
+        return leftGarbage;
     }
 }

@@ -246,9 +246,11 @@ public final class SimDisk implements Disk {
         cutDirs(true);
         for (SimDirectory directory : dirs.values()) {
             directory.losePower(scheduler.nowNs(), random, options);
-            for (Inode inode : directory.entries().values()) {
-                inode.losePower(scheduler.nowNs(), inode.randomOr(random), options);
-            }
+            directory.entries().forEach((name, inode) -> {
+                if (inode.losePower(scheduler.nowNs(), inode.randomOr(random), options) && name.startsWith("log-")) {
+                    faults.setGarbageInLog(true);
+                }
+            });
         }
     }
 

@@ -110,7 +110,9 @@ public enum Fault {
     /** In the last quiet phase, links stay slow, one-way, cut or interrupted. A majority must make progress meanwhile. */
     LASTING(Timing.AFTER_FAULTS),
     /** In the last quiet phase, a second process claims a member's id while that member restarts and moves. */
-    TWIN(Timing.AFTER_FAULTS);
+    TWIN(Timing.AFTER_FAULTS),
+    /** All members crash just after a write, and a bit of it flips on some disks. The write must survive. */
+    DAMAGED_LAST_WRITE(Timing.AFTER_FAULTS);
 
     /** When a kind of fault applies. */
     public enum Timing {

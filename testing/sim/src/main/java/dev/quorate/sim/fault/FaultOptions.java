@@ -37,6 +37,7 @@ public record FaultOptions(Map<Fault, Long> meanMs) {
                     MISDIRECTED_WRITE,
                     LOST_FILE,
                     SCATTERED_DAMAGE,
+                    DAMAGED_LAST_WRITE,
                     LOST_END,
                     BAD_SECTOR,
                     SILENT_CLIENT -> 0.4;

@@ -27,6 +27,7 @@ public record QuietPhase(
         CutOffScenario cutOff,
         LastingFaultScenario lasting,
         TwinScenario twin,
+        LastWriteScenario lastWrite,
         @Nullable MigrationDriver migration) {
     /** A requested reconfiguration starts or is abandoned within this time. */
     private static final long CHANGE_LIMIT_NS = 5 * SimEnsemble.SECOND_NS;
@@ -81,6 +82,11 @@ public record QuietPhase(
             ensemble.awaitCalm();
             ensemble.awaitIdleAndConverged();
         }
+        if (options.has(Fault.DAMAGED_LAST_WRITE)) {
+            ensemble.awaitCalm();
+            settle();
+            lastWrite.run();
+        }
         if (faults.disks().damagesWhenQuiet() || options.has(Fault.RUIN)) {
             damageDisks();
         }
@@ -89,10 +95,18 @@ public record QuietPhase(
 
     /** Checks that a minimal quorum serves all clients while the other members stay down. */
     private void serveWithMinimalQuorum() {
+        long leaderNs = ensemble.nowNs() + SimEnsemble.LEADER_LIMIT_NS;
         ensemble.await(
                 "an established leader of a minimal quorum",
-                ensemble.nowNs() + SimEnsemble.LEADER_LIMIT_NS,
-                ensemble::hasLeader);
+                leaderNs,
+                () -> ensemble.hasLeader()
+                        || (ensemble.nowNs() >= leaderNs
+                                && ensemble.members().stream().anyMatch(SimMember::awaitsVoterAfterGarbage)));
+        if (!ensemble.hasLeader()) {
+            ensemble.context().faultCounts().count(Fault.BARE_QUORUM, "that waits after garbage");
+            faults.restartAll();
+            return;
+        }
         if (migration != null && migration.needsAllMembers()) {
             ensemble.context().faultCounts().count(Fault.BARE_QUORUM, "before a migration");
             faults.restartAll();

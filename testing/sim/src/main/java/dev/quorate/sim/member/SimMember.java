@@ -9,6 +9,7 @@ import dev.quorate.ensemble.tree.model.ServerLine;
 import dev.quorate.ensemble.tree.model.UnknownFeatureLevelException;
 import dev.quorate.ensemble.zab.ConfigMember;
 import dev.quorate.ensemble.zab.Configuration;
+import dev.quorate.ensemble.zab.Exclusion;
 import dev.quorate.ensemble.zab.ForcedRecoveryResult;
 import dev.quorate.ensemble.zab.PeerView;
 import dev.quorate.sim.check.InvariantViolation;
@@ -231,6 +232,16 @@ public final class SimMember {
         return process != null && process.isLoaded() && process.status().peer().exclusion() != null && !disk.isIntact();
     }
 
+    /** Whether it reports that it waits for an absent voter, because of garbage that a power loss has in fact left. */
+    public boolean awaitsVoterAfterGarbage() {
+        return process != null
+                && process.isLoaded()
+                && disk.faults().hasGarbageInLog()
+                && process.status().peer().exclusion() instanceof Exclusion.LogDamaged damaged
+                && damaged.holes().getFirst().isLastWrite()
+                && !damaged.unreachableVoters().isEmpty();
+    }
+
     /** Starts a process unless one is running or the member must stay down. */
     public void start() {
         if (process == null && !retired && !keptDown) {
@@ -238,6 +249,7 @@ public final class SimMember {
             SimProcess started = new SimProcess(context, this, random.split(), disk, clock);
             startedOnIntactDisk = disk.isIntact();
             context.invariants().ledger(id).setDamaged(!startedOnIntactDisk);
+            context.invariants().ledger(id).setGarbageInLog(disk.faults().hasGarbageInLog());
             try {
                 process = started;
                 quarantineIfRequested(started);

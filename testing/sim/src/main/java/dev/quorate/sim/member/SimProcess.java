@@ -173,6 +173,9 @@ public final class SimProcess implements NetworkHost {
                         context.scheduler().nowNs() + disk.takeBusyNs(),
                         () -> post("load", 0, null, () -> {
                             context.invariants().ledger(id()).opened(identity.recovered());
+                            if (identity.recovered().holes().isEmpty()) {
+                                disk.faults().setGarbageInLog(false);
+                            }
                             started.start();
                         }));
         Loop.Handler handler = new WatermarkTicks(

@@ -1,0 +1,93 @@
+package dev.quorate.sim.inject;
+
+import dev.quorate.ensemble.tree.model.Command;
+import dev.quorate.ensemble.zab.Entry;
+import dev.quorate.sim.disk.FileCorruption;
+import dev.quorate.sim.fault.Fault;
+import dev.quorate.sim.kernel.SimRandom;
+import dev.quorate.sim.member.SimMember;
+import dev.quorate.sim.member.SimProcess;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Commits a write on a minimal quorum, crashes all members before they mark it, and flips a bit of it on all disks but
+ * one. Then either the intact disk returns last, and the others must not serve without the write. Or the voters that
+ * missed the write return last, and the quorum must serve without them.
+ */
+public record LastWriteScenario(SimEnsemble ensemble, FaultInjector faults, SimRandom random) {
+    private static final long STEP_NS = 100_000;
+
+    /** Does nothing unless the ensemble can spare any member. */
+    public void run() {
+        SimMember leader = ensemble.leader();
+        if (leader == null
+                || !ensemble.canSpareAnyMember()
+                || faults.reconfigs().mayBeInProgress()) {
+            return;
+        }
+        List<SimMember> quorum = new ArrayList<>(
+                ensemble.members().stream().filter(SimMember::isActiveVoter).toList());
+        List<SimMember> lagging = new ArrayList<>();
+        for (int spare = (quorum.size() - 1) / 2; spare > 0; spare--) {
+            SimMember member =
+                    random.pick(quorum.stream().filter(each -> each != leader).toList());
+            quorum.remove(member);
+            lagging.add(member);
+            keepDown(member);
+        }
+        // The first write after a pause is marked at once.
+        write(leader);
+        boolean isWritten = write(leader);
+        ensemble.members().forEach(this::keepDown);
+        SimMember intact = random.pick(quorum);
+        if (isWritten) {
+            Entry last = ensemble.context().invariants().committed().getLast();
+            quorum.stream().filter(member -> member != intact).forEach(member -> damage(member, last));
+            restartWithout(random.chance(0.5) ? List.of(intact) : lagging, intact);
+        }
+        faults.restartAll();
+        ensemble.await(
+                "all members to have the damaged last write",
+                () -> ensemble.members().stream().allMatch(member -> !member.isMember() || member.isInSync()));
+        ensemble.awaitIdleAndConverged();
+    }
+
+    private void keepDown(SimMember member) {
+        member.keepDown(true);
+        faults.crash(member, false, random);
+    }
+
+    /** Returns as soon as the write is answered, or false if it is not, or if another write has followed it. */
+    private boolean write(SimMember leader) {
+        List<Long> answers = new ArrayList<>();
+        leader.submit(new Command.Check("", Command.ANY_VERSION), (zxid, outcome) -> answers.add(zxid));
+        long untilNs = ensemble.nowNs() + SimEnsemble.SECOND_NS;
+        while (answers.isEmpty() && ensemble.nowNs() < untilNs) {
+            ensemble.runFor(STEP_NS);
+        }
+        SimProcess process = leader.process();
+        return process != null && answers.contains(process.status().peer().lastLoggedZxid());
+    }
+
+    private void damage(SimMember member, Entry entry) {
+        for (var place : FileCorruption.locate(member.disk(), List.of(entry)).getOrDefault(entry.zxid(), List.of())) {
+            String what = FileCorruption.flipInBatch(member.disk(), place, random);
+            ensemble.context().trace().event(ensemble.nowNs(), member.id(), "damage", entry.zxid(), what);
+        }
+    }
+
+    private void restartWithout(List<SimMember> absent, SimMember intact) {
+        for (SimMember member : ensemble.members()) {
+            member.keepDown(absent.contains(member));
+            member.start();
+        }
+        if (absent.contains(intact)) {
+            ensemble.runFor(random.between(1, 10) * SimEnsemble.SECOND_NS);
+            ensemble.context().faultCounts().count(Fault.DAMAGED_LAST_WRITE, "while the intact disk is absent");
+        } else {
+            ensemble.await("a leader of the quorum with a damaged last write", ensemble::hasLeader);
+            ensemble.context().faultCounts().count(Fault.DAMAGED_LAST_WRITE, "on a minimal quorum");
+        }
+    }
+}
