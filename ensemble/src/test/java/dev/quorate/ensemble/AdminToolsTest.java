@@ -293,6 +293,7 @@ class AdminToolsTest {
             assertThat(command(admin, "nope").path("error").asText()).isEqualTo("Unknown command: nope");
             assertThat(get(admin, "/commands/snapshot")).startsWith("HTTP/1.1 403");
             assertThat(get(admin, "/commands/sysp")).doesNotContain("sun.java.command");
+            assertThat(word(ensemble.socketAddress(1), "stat")).containsPattern("Clients:\n" + CLIENT);
         }
     }
 
@@ -314,6 +315,7 @@ class AdminToolsTest {
                         .contains("quorate.adminDetails");
             }
             assertThat(command(admin, "stat").path("connections").size()).isZero();
+            assertThat(word(ensemble.socketAddress(1), "stat")).contains("\nClients:\n\nLatency", "\nMode: ");
             assertThat(command(admin, "ruok").path("error").isNull()).isTrue();
             assertThat(word(ensemble.socketAddress(1), "dump"))
                     .isEqualTo("dump is not executed because it is not in the whitelist.\n");

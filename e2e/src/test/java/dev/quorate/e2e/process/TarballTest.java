@@ -100,13 +100,16 @@ class TarballTest {
         List<String> endpoints = new ArrayList<>();
         for (int id = 1; id <= 3; id++) {
             servers.add("127.0.0.1:" + FreePorts.next());
-            config = config.replace(
-                    "zk" + id + ":2888:3888;2181", "127.0.0.1:" + FreePorts.next() + ":3888;" + servers.getLast());
+            config = config.replace("zk" + id + ":2888", "127.0.0.1:" + FreePorts.next());
         }
         for (int id = 1; id <= 3; id++) {
             int adminPort = FreePorts.next();
             endpoints.add("127.0.0.1:" + adminPort);
-            startMember(id, config + "admin.serverAddress=127.0.0.1\nadmin.serverPort=" + adminPort + "\n");
+            String own = config.replace("clientPort=2181", servers.get(id - 1).replace("127.0.0.1:", "clientPort="));
+            startMember(
+                    id,
+                    own + "clientPortAddress=127.0.0.1\nadmin.serverAddress=127.0.0.1\nadmin.serverPort=" + adminPort
+                            + "\n");
         }
         await().atMost(LIMIT)
                 .pollInterval(Duration.ofSeconds(1))
@@ -115,6 +118,10 @@ class TarballTest {
 
         quorate("create", "/greeting", "hello", "-s", servers.getFirst());
         assertThat(quorate("get", "/greeting", "-s", servers.getFirst())).startsWith("hello");
+        assertThat(quorate("get", "/zookeeper/config", "-s", servers.getFirst()))
+                .as("Curator before 5.6 drops its chroot if client addresses are listed")
+                .contains("server.3=")
+                .doesNotContain(";");
         // Only CI is sure to build with Git.
         String commit = "( \\(commit \\p{XDigit}+\\))" + (Boolean.getBoolean("quorate.test.requireTools") ? "" : "?");
         assertThat(quorate("--version").strip()).matches("quorate \\d\\S+" + commit);

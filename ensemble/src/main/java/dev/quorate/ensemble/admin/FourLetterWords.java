@@ -1,10 +1,12 @@
 package dev.quorate.ensemble.admin;
 
 import dev.quorate.ensemble.metrics.ConnectionStats;
+import dev.quorate.ensemble.settings.SettingValues;
 import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.tree.model.ConfigText;
 import dev.quorate.ensemble.zab.Zxid;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -64,7 +66,7 @@ public final class FourLetterWords {
     private String renderWhileServing(String word, MemberView view) {
         return switch (word) {
             case "srvr" -> renderServer(view, "");
-            case "stat" -> renderServer(view, "Clients:\n" + ListingText.connections(member.connections(), false));
+            case "stat" -> renderServer(view, "Clients:\n" + ListingText.connections(listedByStat(), false));
             case "mntr" -> lines(member.monitor(view), "zk_", "\t");
             case "conf" -> renderConf(view);
             case "cons" -> ListingText.connections(member.connections(), true);
@@ -89,6 +91,13 @@ public final class FourLetterWords {
             }
             default -> word + " is not executed because this server does not offer it.\n";
         };
+    }
+
+    /** The default whitelist has {@code stat} for its counters, and must not reveal the clients to everyone. */
+    private List<ConnectionStats.Snapshot> listedByStat() {
+        SettingValues settings = member.settings();
+        boolean hasDefaultWords = settings.get(Settings.WORDS).equals(SettingValues.DEFAULTS.get(Settings.WORDS));
+        return hasDefaultWords && !settings.get(Settings.ADMIN_DETAILS) ? List.of() : member.connections();
     }
 
     private String setTraceMask(String argument) {

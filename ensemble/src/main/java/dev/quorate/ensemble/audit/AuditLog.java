@@ -35,13 +35,8 @@ public final class AuditLog implements AutoCloseable {
             return new FileOutputStream(FileDescriptor.out)::write;
         }
 
-        /** Opens the file for each batch, so that it can be rotated by renaming it. */
         static Output file(Path file) {
-            return lines -> {
-                try (var out = new FileOutputStream(file.toFile(), true)) {
-                    out.write(lines);
-                }
-            };
+            return new AuditFile(file);
         }
     }
 

@@ -1,8 +1,8 @@
 package dev.quorate.ensemble.config;
 
+import dev.quorate.ensemble.audit.AuditLog;
 import dev.quorate.ensemble.settings.SettingValues;
 import dev.quorate.ensemble.settings.Settings;
-import java.io.FileOutputStream;
 import java.io.IOException;
 import java.util.Set;
 
@@ -21,10 +21,11 @@ final class ClientAuthChecks {
             schemes.forEach(scheme -> checkScheme(file, values, Settings.ENFORCED_SCHEMES.key(), scheme, offersSasl));
         }
         if (values.get(Settings.AUDIT_ENABLED) && file.has(Settings.AUDIT_FILE)) {
+            var path = values.get(Settings.AUDIT_FILE);
             try {
-                new FileOutputStream(values.get(Settings.AUDIT_FILE).toFile(), true).close();
+                AuditLog.Output.file(path).write(new byte[0]);
             } catch (IOException unwritable) {
-                file.problem("Cannot write quorate.auditFile " + unwritable.getMessage());
+                file.problem("Cannot write quorate.auditFile " + path + ": " + TextFiles.describe(unwritable));
             }
         } else if (file.has(Settings.AUDIT_FILE)) {
             file.safetyWarning("quorate.auditFile has no effect without audit.enable=true");

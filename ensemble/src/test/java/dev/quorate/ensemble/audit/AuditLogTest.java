@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.Base64;
@@ -52,6 +53,27 @@ class AuditLogTest {
                             lines.stream().filter(line -> line.contains("/x")).count() == events - log.dropped());
             assertThat(lines).anyMatch(line -> line.contains("\"operation\":\"auditEventsDropped\""));
         }
+    }
+
+    @Test
+    void newFileIsClosedToOtherUsers(@TempDir Path folder) throws IOException {
+        Path file = folder.resolve("audit.log");
+        AuditLog.Output.file(file).write(new byte[1]);
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                .matches("rw-[r-]-----");
+    }
+
+    @Test
+    void existingFileKeepsItsModeAcrossARotation(@TempDir Path folder) throws IOException {
+        var mode = PosixFilePermissions.fromString("rw-------");
+        Path file = Files.createFile(folder.resolve("audit.log"), PosixFilePermissions.asFileAttribute(mode));
+        var output = AuditLog.Output.file(file);
+        output.write(new byte[1]);
+        Path rotated = Files.move(file, folder.resolve("rotated"));
+        output.write(new byte[1]);
+
+        assertThat(Files.getPosixFilePermissions(rotated)).isEqualTo(mode);
+        assertThat(Files.getPosixFilePermissions(file)).isEqualTo(mode);
     }
 
     @Test
