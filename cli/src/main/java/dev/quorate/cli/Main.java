@@ -7,6 +7,7 @@ import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Terminal;
 import dev.quorate.ensemble.logging.Logging;
+import dev.quorate.ensemble.system.ProcessText;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -55,6 +56,10 @@ public final class Main {
 
     /** Runs one command line, and returns its exit code. */
     public static int run(Terminal terminal, boolean plugin, String... args) {
+        var undecoded = ProcessText.findUndecoded(List.of(args), terminal.environment());
+        if (undecoded.isPresent()) {
+            return report(terminal, CliException.usage(undecoded.get()));
+        }
         CommandLine root = CommandTree.forArguments(terminal, plugin, List.of(args));
         root.setOut(new PrintWriter(terminal.rawOutput(), true, StandardCharsets.UTF_8))
                 .setColorScheme(CommandLine.Help.defaultColorScheme(

@@ -57,6 +57,21 @@ class MainTest {
     }
 
     @Test
+    void textThatTheLocaleCouldNotDecodeIsRefused() {
+        assertThat(unreachable().fails(ExitCode.USAGE, "create", "/a", "--acl", "sasl:j\uFFFDrgen:r"))
+                .contains("Argument 4", "locale");
+        assertThat(unreachable().env("QUORATE_PASSWORD", "s\uFFFDcret").fails(ExitCode.USAGE, "ls"))
+                .contains("QUORATE_PASSWORD", "locale")
+                .doesNotContain("cret");
+    }
+
+    @Test
+    void decodedTextAndUnrelatedVariablesAreAccepted() {
+        Cli other = cli.env("QUORATE_PASSWORD", "Grüße").env("PS1", "\uFFFD");
+        assertThat(other.ok("--version").out()).startsWith("quorate ");
+    }
+
+    @Test
     void helpIsAlsoACommand() {
         for (Cli tool : List.of(cli, cli.asPlugin())) {
             assertThat(tool.ok("help").out()).isEqualTo(tool.ok("--help").out());

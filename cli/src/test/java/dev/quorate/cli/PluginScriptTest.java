@@ -11,6 +11,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,8 +32,8 @@ class PluginScriptTest {
     @BeforeEach
     void install() throws IOException {
         Files.createDirectories(root.resolve("bin/lib"));
-        for (String script :
-                List.of("quorate", "kubectl-quorate", "lib/find-java", "lib/class-path", "lib/start-cache")) {
+        for (String script : List.of(
+                "quorate", "kubectl-quorate", "lib/find-java", "lib/class-path", "lib/start-cache", "lib/locale")) {
             Files.copy(
                     Path.of("../bin", script), root.resolve("bin").resolve(script), StandardCopyOption.COPY_ATTRIBUTES);
         }
@@ -41,7 +42,7 @@ class PluginScriptTest {
         Files.writeString(root.resolve("jdk/release"), "JAVA_VERSION=\"25\"\n");
         Files.writeString(java, """
                 #!/bin/sh
-                echo "$@"
+                echo "LC_ALL=${LC_ALL:-}" "$@"
                 for word; do
                   case $word in
                     -XX:ArchiveClassesAtExit=*) touch "${word#*=}" ;;
@@ -68,6 +69,16 @@ class PluginScriptTest {
         Files.writeString(root.resolve("lib/cli/cli.jar"), "the next release");
         assertThat(run(0, "ls", "zk", "/")).contains(WRITES).doesNotContain(USES);
         assertThat(root.resolve("cache/quorate").toFile().list()).hasSize(1);
+    }
+
+    @Test
+    void toolKeepsTheJvmsMessagesOutOfItsOutputAndRepairsTheLocale() throws Exception {
+        var tool = new ProcessBuilder(root.resolve("bin/quorate").toString(), "get", "/a");
+        tool.environment().keySet().retainAll(List.of("PATH"));
+        tool.environment().putAll(Map.of("JAVA_HOME", root.resolve("jdk").toString(), "LANG", "xx_XX.UTF-8"));
+
+        assertThat(Programs.assertExit(0, tool))
+                .contains("LC_ALL=C.UTF-8 ", "-XX:+DisplayVMOutputToStderr", "-Xlog:disable", ":stderr");
     }
 
     @Test

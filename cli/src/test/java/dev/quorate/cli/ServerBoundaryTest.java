@@ -14,6 +14,7 @@ import dev.quorate.ensemble.config.ConfigException;
 import dev.quorate.ensemble.config.ConfigReview;
 import dev.quorate.ensemble.logging.Logging;
 import dev.quorate.ensemble.settings.MemoryBudget;
+import dev.quorate.ensemble.system.ProcessText;
 import dev.quorate.ensemble.tree.ZnodePaths;
 import dev.quorate.ensemble.tree.model.ServerLine;
 import dev.quorate.ensemble.wire.ImportCodec;
@@ -67,10 +68,10 @@ class ServerBoundaryTest {
                 .check(CLASSES);
     }
 
-    /** The CLI is released with the server, and shares its log format. */
+    /** The CLI is released with the server, and shares its log format and its check of the locale. */
     @Test
-    void otherPackagesUseOnlyTheLogSetUp() {
-        var allowed = belongToAnyOf(Logging.class, Logging.Level.class, Logging.Format.class);
+    void otherPackagesUseOnlyTheProcessSetUp() {
+        var allowed = belongToAnyOf(Logging.class, Logging.Level.class, Logging.Format.class, ProcessText.class);
         noClasses()
                 .that()
                 .resideOutsideOfPackages(DATA_COMMANDS)

@@ -13,6 +13,7 @@ import dev.quorate.ensemble.server.Throwaway;
 import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.startcache.StartCache;
 import dev.quorate.ensemble.storage.UnusableDataDirException;
+import dev.quorate.ensemble.system.ProcessText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.Security;
@@ -47,6 +48,7 @@ public final class Main {
 
     /** @param args the path of a zoo.cfg, {@value #DEV}, {@value #THROWAWAY} or {@value #CONTAINER} */
     public static void main(String[] args) {
+        ProcessText.findUndecoded(List.of(args), System.getenv()).ifPresent(why -> exit(ExitCode.USAGE, why));
         prepareProcess();
         if (args.length != 1
                 || (args[0].startsWith("-")

@@ -35,7 +35,7 @@ final class DataInput {
     /** Returns no bytes if no data is given. */
     byte[] read(@Nullable String text, Terminal terminal) {
         if (file == null) {
-            return text == null ? new byte[0] : encode(text);
+            return text == null ? new byte[0] : text.getBytes(StandardCharsets.UTF_8);
         }
         if (text != null) {
             throw CliException.usage("Give either DATA or --file, not both");
@@ -50,13 +50,5 @@ final class DataInput {
         } catch (IOException e) {
             throw new CliException(ExitCode.USAGE, "Cannot read --file: " + CliException.describe(e), e);
         }
-    }
-
-    /** The JVM replaces the bytes of an argument that it cannot decode, and writing that would corrupt the data. */
-    private static byte[] encode(String text) {
-        if (text.indexOf(0xfffd) >= 0) {
-            throw CliException.usage("DATA is not valid text in this locale: use --file");
-        }
-        return text.getBytes(StandardCharsets.UTF_8);
     }
 }

@@ -42,6 +42,7 @@ class StartScriptTest {
                 "lib/class-path",
                 "lib/zookeeper-env",
                 "lib/start-cache",
+                "lib/locale",
                 "lib/cpu-limit")) {
             Files.copy(Path.of("..", "bin", script), folder.resolve("bin").resolve(script));
         }
@@ -81,6 +82,29 @@ class StartScriptTest {
         String value = "-Da=$HOME`id`\\n\" * é";
         Files.writeString(folder.resolve("my conf/java.env"), "flags=('" + value + "')\nJVMFLAGS=${flags[0]}\n");
         assertThat(run(Map.of()).lines()).contains("JVMFLAGS=" + value);
+    }
+
+    @Test
+    void localeIsReplacedOnlyIfTheJvmWouldDecodeAscii() throws Exception {
+        assertThat(run(Map.of()).lines()).contains("LC_ALL=C.UTF-8");
+        assertThat(run(Map.of("LANG", "xx_XX.UTF-8")).lines()).contains("LC_ALL=C.UTF-8");
+        assertThat(run(Map.of("LANG", "C.UTF-8", "LC_TIME", "xx_XX.UTF-8")).lines())
+                .contains("LC_ALL=C.UTF-8");
+        assertThat(run(Map.of("LANG", "C.UTF-8")).lines()).noneMatch(line -> line.startsWith("LC_ALL="));
+    }
+
+    @Test
+    void jarsOfTwoReleasesAreRefused() throws Exception {
+        for (var jar :
+                List.of("net-4.2.Final", "net-4.2.Final-linux", "net-epoll-5.0", "api-0.9.0", "api-0.9.0-commit")) {
+            Files.createFile(folder.resolve("lib/ensemble/" + jar + ".jar"));
+        }
+        assertThat(run(Map.of()).exitCode()).isZero();
+
+        Files.createFile(folder.resolve("lib/ensemble/api-0.10.0.jar"));
+        var result = run(Map.of());
+        assertThat(result.exitCode()).isEqualTo(2);
+        assertThat(result.lines()).singleElement().asString().contains("api-0.10.0.jar", "api-0.9.0.jar");
     }
 
     @Test
