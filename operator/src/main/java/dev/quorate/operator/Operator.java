@@ -10,6 +10,7 @@ import dev.quorate.operator.cache.Discrepancies;
 import dev.quorate.operator.client.ApiGuard;
 import dev.quorate.operator.reconcile.Caches;
 import dev.quorate.operator.reconcile.EnsembleReconciler;
+import dev.quorate.operator.reconcile.OperatorMetrics;
 import dev.quorate.operator.reconcile.backup.BackupReconciler;
 import dev.quorate.operator.reconcile.backup.EnsembleJobsReconciler;
 import dev.quorate.operator.reconcile.fleet.Fleet;
@@ -20,6 +21,7 @@ import dev.quorate.operator.reconcile.tenant.TenantResources;
 import dev.quorate.operator.reconcile.tenant.TenantRevoker;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.informers.SharedIndexInformer;
 import io.javaoperatorsdk.operator.RegisteredController;
 import io.javaoperatorsdk.operator.api.config.Cloner;
 import io.javaoperatorsdk.operator.api.config.ConfigurationServiceOverrider;
@@ -34,6 +36,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -81,14 +84,15 @@ public final class Operator implements AutoCloseable {
     /**
      * Starts an operator, and returns once it is watching. The caller owns the client and closes it.
      *
-     * @param onRestartNeeded called if a watch has failed permanently, etcd was restored, or the Lease is lost
+     * @param onRestartNeeded called if a watch has failed permanently, a cache is stale, etcd was restored, or the Lease is lost
      * @throws io.javaoperatorsdk.operator.OperatorException if the API server is unreachable or denies access
      */
     public static Operator start(KubernetesClient connection, Settings settings, Consumer<Throwable> onRestartNeeded) {
         var election = settings.lease().map(lease -> new LeaderElection(connection, lease, onRestartNeeded));
         var discrepancies = new Discrepancies(() -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+        Set<SharedIndexInformer<?>> informers = ConcurrentHashMap.newKeySet();
         KubernetesClient client =
-                ApiGuard.guard(connection, election.map(LeaderElection::fence), discrepancies::onResponse);
+                ApiGuard.guard(connection, election.map(LeaderElection::fence), discrepancies::onResponse, informers);
         Set<String> readable = NamespaceAccessMonitor.readable(client, settings.namespaces());
         var namespaces = new WatchedNamespaces(settings.namespaces(), readable);
         var registry = new CollectorRegistry();
@@ -142,8 +146,8 @@ public final class Operator implements AutoCloseable {
                     new RolloutReconciler(client, fleet, registry, reconciler),
                     overrider -> configure(overrider, Set.of(ownNamespace))));
         }
-        var caches =
-                new CacheMonitor(framework, client, discrepancies, reconciler.metrics()::onStaleCache, onRestartNeeded);
+        var caches = new CacheMonitor(
+                framework, informers, client, discrepancies, OperatorMetrics::onStaleCache, onRestartNeeded);
         Optional<OperatorHttp> http = Optional.empty();
         try {
             http = settings.http()

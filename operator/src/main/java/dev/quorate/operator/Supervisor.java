@@ -18,9 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps an {@link Operator} running in this process. One that loses its Lease, a watch or its connection is replaced by a new one, which
- * stands by. A new JVM would add load to a cluster that is already slow, and the kubelet would delay it for minutes.
- * The health checks answer throughout.
+ * Keeps an {@link Operator} running in this process. One that loses its Lease, a watch or its connection, or has a stale
+ * cache, is replaced by a new one, which stands by. A new JVM would add load to a cluster that is already slow, and
+ * the kubelet would delay it for minutes. The health checks answer throughout.
  */
 final class Supervisor implements AutoCloseable {
     private static final Duration FIRST_DELAY = Duration.ofSeconds(1);

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -96,7 +97,36 @@ class FrozenCacheTest {
         }
     }
 
-    private record Replica(String identity, FaultInjectingProxy proxy, KubernetesClient connection, Operator operator) {
+    private static final class Replica {
+        private final String identity;
+        private final FaultInjectingProxy proxy;
+        private final KubernetesClient connection;
+        private final Settings settings;
+        private CompletableFuture<Throwable> restartNeeded = new CompletableFuture<>();
+        private Operator operator;
+
+        Replica(String identity, FaultInjectingProxy proxy) {
+            this.identity = identity;
+            this.proxy = proxy;
+            connection = ModelCluster.connect(proxy.url());
+            settings = new Settings(
+                    ModelCluster.SETTINGS.namespaces(),
+                    Optional.of(new Settings.Lease("default", "operator", identity, LONG_LEASE)),
+                    Optional.empty(),
+                    ModelCluster.SETTINGS.busyPoll(),
+                    ModelCluster.SETTINGS.settledPoll());
+            operator = Operator.start(connection, settings, restartNeeded::complete);
+        }
+
+        /** Does what the operator's process does for a stale cache. */
+        void restartIfNeeded() {
+            if (restartNeeded.isDone()) {
+                operator.close();
+                restartNeeded = new CompletableFuture<>();
+                operator = Operator.start(connection, settings, restartNeeded::complete);
+            }
+        }
+
         void close() {
             operator.close();
             connection.close();
@@ -151,37 +181,30 @@ class FrozenCacheTest {
         private Replica startReplica() throws IOException {
             String identity = "replica-" + ++replicas;
             var proxy = FaultInjectingProxy.open(cluster.url(), FaultInjectingProxy.Rules.open());
-            var connection = ModelCluster.connect(proxy.url());
-            var settings = new Settings(
-                    ModelCluster.SETTINGS.namespaces(),
-                    Optional.of(new Settings.Lease("default", "operator", identity, LONG_LEASE)),
-                    Optional.empty(),
-                    ModelCluster.SETTINGS.busyPoll(),
-                    ModelCluster.SETTINGS.settledPoll());
-            var replica = new Replica(identity, proxy, connection, Operator.start(connection, settings, cause -> {}));
+            var replica = new Replica(identity, proxy);
             await().atMost(LIMIT).until(() -> proxy.liveWatches(kind) > 0);
             return replica;
         }
 
         private boolean holdsLease(Replica replica) {
             var lease = cluster.client().leases().withName("operator").get();
-            return lease != null && replica.identity().equals(lease.getSpec().getHolderIdentity());
+            return lease != null && replica.identity.equals(lease.getSpec().getHolderIdentity());
         }
 
         /** Runs at the end of the previous stage, because a stage has begun when it is driven. */
         private void prepareStage() throws IOException {
             changesInStage.set(0);
             switch (freeze) {
-                case HOLDER_BEFORE_THE_STAGE -> holder.proxy().silenceWatches(kind);
+                case HOLDER_BEFORE_THE_STAGE -> holder.proxy.silenceWatches(kind);
                 case HOLDER_MIDWAY ->
-                    holder.proxy().beforeChange(path -> {
+                    holder.proxy.beforeChange(path -> {
                         if (!path.contains("/leases") && changesInStage.incrementAndGet() == MIDWAY) {
-                            holder.proxy().silenceWatches(kind);
+                            holder.proxy.silenceWatches(kind);
                         }
                     });
                 case STANDBY -> {
                     standby = Optional.of(startReplica());
-                    standby.get().proxy().silenceWatches(kind);
+                    standby.get().proxy.silenceWatches(kind);
                 }
             }
         }
@@ -201,7 +224,7 @@ class FrozenCacheTest {
                 awaitWithoutLosses(
                         what + ", after the takeover",
                         () -> holdsLease(holder)
-                                && holder.proxy().liveWatches(kind) > 0
+                                && holder.proxy.liveWatches(kind) > 0
                                 && isDone.getAsBoolean()
                                 && isReady());
             }
@@ -218,6 +241,8 @@ class FrozenCacheTest {
 
         private void awaitWithoutLosses(String what, BooleanSupplier isReached) {
             await(what).atMost(LIMIT).pollInterval(Duration.ofMillis(500)).until(() -> {
+                holder.restartIfNeeded();
+                standby.ifPresent(Replica::restartIfNeeded);
                 boolean reached = isReached.getAsBoolean();
                 assertThat(lostPods.values()).as("stopped Pods, " + what).hasSizeLessThanOrEqualTo(allowed.pods());
                 assertThat(lostPvcs.values()).as("lost PVCs, " + what).hasSizeLessThanOrEqualTo(allowed.pvcs());

@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -98,7 +99,9 @@ class SilentWatchTest {
                     new Durations.Limit(Duration.ofSeconds(45), 0, Duration.ZERO));
             await().atMost(LIMIT)
                     .until(() -> Conditions.isReady(ensemble.require().getStatus()));
-            assertThat(restart).as("the other caches are kept").isNotDone();
+            // A read can contradict the cache before the silence is noticed. The repair must not need that restart.
+            assertThat(Optional.ofNullable(restart.getNow(null)).stream())
+                    .allSatisfy(cause -> assertThat(cause).hasMessageContaining("The cache of Pods"));
         }
     }
 

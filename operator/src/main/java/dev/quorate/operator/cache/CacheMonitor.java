@@ -2,8 +2,10 @@ package dev.quorate.operator.cache;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.informers.SharedIndexInformer;
 import io.javaoperatorsdk.operator.Operator;
 import java.io.IOException;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,19 +19,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replaces the caches that no longer follow the API server although their connections are alive. It acts only on a
+ * Restarts the operator if a cache no longer follows the API server although its connection is alive. It acts only on a
  * successful read that contradicts a cache, never on a call that is late or fails. No reconciliation waits for it.
  *
  * <ol>
  *   <li>Every 20 s it reads etcd's revision, with one call for each kind. A healthy watch soon reports that revision in
  *       an event or a bookmark. Bookmarks are not guaranteed, so a cache that does not is only compared with a list.
  *   <li>If that list, or the response to any other call, differs from a cache that then stays unchanged for 25 s, the
- *       object is read again. If it still differs, that cache lists again. The others are kept.
+ *       object is read again. If it still differs, that cache is stale.
  *   <li>A cache that is ahead of etcd shows that etcd was restored. All that the operator remembers is then wrong.
  * </ol>
  */
 public final class CacheMonitor implements AutoCloseable {
-    /** With {@link #CONFIRM_PERIOD_MS}, it leaves 15 of 45 seconds for the new list. */
+    /** With {@link #CONFIRM_PERIOD_MS}, it leaves 15 of 45 seconds for the restart. */
     static final long MAX_LAG_MS = 25_000;
 
     /**
@@ -55,6 +57,7 @@ public final class CacheMonitor implements AutoCloseable {
             2, Thread.ofPlatform().daemon().name("cache-monitor-", 1).factory());
 
     private final Operator framework;
+    private final Collection<SharedIndexInformer<?>> informers;
     private final MetadataReader reader;
     private final Discrepancies discrepancies;
     private final Consumer<String> onStale;
@@ -64,16 +67,19 @@ public final class CacheMonitor implements AutoCloseable {
     private int round;
 
     /**
+     * @param informers the running informers of the framework; thread-safe
      * @param discrepancies must see the responses of the operator's client
-     * @param onStale gets the kind of each cache that is replaced
+     * @param onStale gets the kind of a stale cache
      */
     public CacheMonitor(
             Operator framework,
+            Collection<SharedIndexInformer<?>> informers,
             KubernetesClient client,
             Discrepancies discrepancies,
             Consumer<String> onStale,
             Consumer<Throwable> onRestartNeeded) {
         this.framework = framework;
+        this.informers = informers;
         this.reader = new MetadataReader(client);
         this.discrepancies = discrepancies;
         this.onStale = onStale;
@@ -107,7 +113,7 @@ public final class CacheMonitor implements AutoCloseable {
 
     void checkRevisions() {
         round++;
-        WatchedCache.of(framework).stream()
+        WatchedCache.of(framework, informers).stream()
                 .collect(Collectors.groupingBy(WatchedCache::kind, LinkedHashMap::new, Collectors.toList()))
                 .values()
                 .forEach(sameKind -> attempt(() -> checkRevision(sameKind)));
@@ -145,7 +151,7 @@ public final class CacheMonitor implements AutoCloseable {
     }
 
     void confirmDiscrepancies() {
-        discrepancies.setCaches(WatchedCache.of(framework));
+        discrepancies.setCaches(WatchedCache.of(framework, informers));
         discrepancies.olderThan(MAX_LAG_MS).stream()
                 .collect(Collectors.groupingBy(Discrepancies.Entry::cache))
                 .forEach((cache, entries) -> attempt(() -> confirm(cache, entries)));
@@ -158,10 +164,9 @@ public final class CacheMonitor implements AutoCloseable {
             boolean unchanged = discrepancies.persists(entry);
             discrepancies.compare(cache, entry.key(), expected);
             if (unchanged && discrepancies.persists(entry)) {
-                LOG.warn("Listing {} again: the cache has missed a change of {}", cache, entry.key());
                 onStale.accept(HasMetadata.getKind(cache.kind()));
-                discrepancies.forget(cache);
-                cache.listAgain();
+                onRestartNeeded.accept(
+                        new IllegalStateException("The cache of " + cache + " has missed a change of " + entry.key()));
                 return;
             }
         }

@@ -89,7 +89,7 @@ public final class Discrepancies {
     }
 
     private void compare(List<WatchedCache> caches, String key, JsonNode metadata) {
-        caches.forEach(cache -> compare(cache, key, cache.expectedVersion(metadata)));
+        caches.forEach(cache -> compare(cache, key, cache.likelyVersion(metadata)));
     }
 
     void compare(WatchedCache cache, String key, String expectedVersion) {
@@ -118,9 +118,5 @@ public final class Discrepancies {
                         (same, since) ->
                                 since.cachedVersion().equals(entry.cache().cachedVersion(entry.key())) ? since : null)
                 != null;
-    }
-
-    void forget(WatchedCache cache) {
-        entries.keySet().removeIf(entry -> entry.cache().equals(cache));
     }
 }

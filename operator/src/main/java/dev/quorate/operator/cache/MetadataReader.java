@@ -2,14 +2,12 @@ package dev.quorate.operator.cache;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.http.HttpClient;
 import io.fabric8.kubernetes.client.http.HttpResponse;
 import io.fabric8.kubernetes.client.utils.URLUtils;
 import java.io.IOException;
-import java.net.HttpURLConnection;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -33,26 +31,34 @@ record MetadataReader(KubernetesClient client) {
 
     /** Returns the resource version that the cache should have for each key. */
     Map<String, String> expectedVersions(WatchedCache cache) throws IOException, InterruptedException {
-        var versions = new HashMap<String, String>();
-        String firstPage = path(cache, cache.namespace()) + "?limit=" + PAGE_SIZE
-                + (cache.label() == null ? "" : "&labelSelector=" + encode(cache.label()));
-        String next = "";
-        do {
-            JsonNode page = list(next.isEmpty() ? firstPage : firstPage + "&continue=" + encode(next));
-            for (JsonNode item : page.path("items")) {
-                versions.put(WatchedCache.key(item.path("metadata")), cache.expectedVersion(item.path("metadata")));
-            }
-            next = page.at("/metadata/continue").asText();
-        } while (!next.isEmpty());
-        return versions;
+        return versions(cache, cache.namespace(), "limit=" + PAGE_SIZE);
     }
 
     String expectedVersion(WatchedCache cache, String key) throws IOException, InterruptedException {
         int slash = key.indexOf('/');
-        var response = get(path(cache, key.substring(0, slash)) + key.substring(slash), "application/json");
-        JsonNode object =
-                response.code() == HttpURLConnection.HTTP_NOT_FOUND ? MissingNode.getInstance() : body(response);
-        return cache.expectedVersion(object.path("metadata"));
+        return versions(
+                        cache,
+                        key.substring(0, slash),
+                        "limit=1&fieldSelector=" + encode("metadata.name=" + key.substring(slash + 1)))
+                .getOrDefault(key, WatchedCache.ABSENT);
+    }
+
+    private Map<String, String> versions(WatchedCache cache, String namespace, String query)
+            throws IOException, InterruptedException {
+        var versions = new HashMap<String, String>();
+        String firstPage = path(cache, namespace) + "?" + query
+                + (cache.labelSelector().isEmpty() ? "" : "&labelSelector=" + encode(cache.labelSelector()));
+        String next = "";
+        do {
+            JsonNode page = list(next.isEmpty() ? firstPage : firstPage + "&continue=" + encode(next));
+            for (JsonNode item : page.path("items")) {
+                versions.put(
+                        WatchedCache.key(item.path("metadata")),
+                        item.at("/metadata/resourceVersion").asText());
+            }
+            next = page.at("/metadata/continue").asText();
+        } while (!next.isEmpty());
+        return versions;
     }
 
     private static String path(WatchedCache cache, String namespace) {
@@ -66,28 +72,21 @@ record MetadataReader(KubernetesClient client) {
     }
 
     private JsonNode list(String pathAndQuery) throws IOException, InterruptedException {
-        return body(get(pathAndQuery, METADATA_LIST));
-    }
-
-    private HttpResponse<byte[]> get(String pathAndQuery, String accept) throws IOException, InterruptedException {
         HttpClient http = client.getHttpClient();
         var request = http.newHttpRequestBuilder()
                 .uri(URLUtils.pathJoin(client.getMasterUrl().toString(), pathAndQuery))
-                .header("Accept", accept)
+                .header("Accept", METADATA_LIST)
                 .timeout(client.getConfiguration().getRequestTimeout(), TimeUnit.MILLISECONDS)
                 .build();
         try {
-            return http.sendAsync(request, byte[].class).get();
+            HttpResponse<byte[]> response =
+                    http.sendAsync(request, byte[].class).get();
+            if (!response.isSuccessful()) {
+                throw new IOException("HTTP " + response.code() + " for " + pathAndQuery);
+            }
+            return JSON.readTree(response.body());
         } catch (ExecutionException e) {
             throw new IOException("Failed to read " + pathAndQuery, e);
         }
-    }
-
-    private static JsonNode body(HttpResponse<byte[]> response) throws IOException {
-        if (!response.isSuccessful()) {
-            throw new IOException(
-                    "HTTP " + response.code() + " for " + response.request().uri());
-        }
-        return JSON.readTree(response.body());
     }
 }

@@ -2,56 +2,59 @@ package dev.quorate.operator.cache;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fabric8.kubernetes.api.model.HasMetadata;
-import io.fabric8.kubernetes.client.KubernetesClientException;
-import io.fabric8.kubernetes.client.WatcherException;
-import io.fabric8.kubernetes.client.dsl.internal.AbstractWatchManager;
 import io.fabric8.kubernetes.client.informers.SharedIndexInformer;
 import io.javaoperatorsdk.operator.Operator;
-import io.javaoperatorsdk.operator.api.reconciler.Constants;
 import io.javaoperatorsdk.operator.processing.Controller;
 import io.javaoperatorsdk.operator.processing.event.source.informer.ManagedInformerEventSource;
-import java.lang.reflect.Field;
-import java.lang.reflect.Method;
-import java.net.HttpURLConnection;
-import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
- * One informer of the framework. Neither the framework nor fabric8 lets its user read an informer's resource version or
- * make it list again, so this class reaches into both. {@code CacheMonitorTest} fails if a release changes them.
+ * One informer of the framework.
  *
  * @param namespace empty for all namespaces
- * @param label the label that its objects have, or null if it holds all objects of its kind
+ * @param labelSelector empty if the cache holds all objects of its kind
  */
-record WatchedCache(
-        SharedIndexInformer<?> informer,
-        String namespace,
-        @Nullable String label) {
-    /** Stands for the resource version of an object that does not exist, or lacks the label. */
+record WatchedCache(SharedIndexInformer<?> informer, String namespace, String labelSelector) {
+    /** Stands for the resource version of an object that does not exist, or is not selected. */
     static final String ABSENT = "";
 
-    /** Returns the caches that have finished their first list. */
-    static List<WatchedCache> of(Operator framework) {
-        var caches = new ArrayList<WatchedCache>();
+    /** An informer describes itself by the path that it watches. */
+    private static final Pattern NAMESPACE = Pattern.compile("/namespaces/([^/]+)/");
+
+    /**
+     * Returns the caches of the running informers. The framework does not say which informer belongs to which event
+     * source, so all sources of a kind must have the same selector.
+     */
+    static List<WatchedCache> of(Operator framework, Collection<SharedIndexInformer<?>> informers) {
+        var selectors = new HashMap<Class<?>, String>();
         for (Object controller : framework.getRegisteredControllers()) {
             for (Object source :
                     ((Controller<?>) controller).getEventSourceManager().allEventSources()) {
-                if (source instanceof ManagedInformerEventSource<?, ?, ?> informers) {
-                    String label = informers.configuration().getInformerConfig().getLabelSelector();
-                    informers
-                            .informerHealthIndicators()
-                            .forEach((namespace, wrapper) -> caches.add(new WatchedCache(
-                                    (SharedIndexInformer<?>) Objects.requireNonNull(field(wrapper, "informer")),
-                                    namespace.equals(Constants.WATCH_ALL_NAMESPACES) ? "" : namespace,
-                                    label == null || label.isEmpty() ? null : label)));
+                if (source instanceof ManagedInformerEventSource<?, ?, ?> managed) {
+                    String selector = Objects.toString(
+                            managed.configuration().getInformerConfig().getLabelSelector(), "");
+                    if (!selectors
+                            .computeIfAbsent(managed.resourceType(), kind -> selector)
+                            .equals(selector)) {
+                        throw new IllegalStateException(managed.resourceType() + " is watched with two selectors");
+                    }
                 }
             }
         }
-        caches.removeIf(cache -> !cache.informer.hasSynced());
-        return caches;
+        return informers.stream()
+                .map(informer -> {
+                    Matcher path = NAMESPACE.matcher(informer.toString());
+                    return new WatchedCache(
+                            informer,
+                            path.find() ? path.group(1) : "",
+                            Objects.requireNonNull(selectors.get(informer.getApiTypeClass())));
+                })
+                .toList();
     }
 
     Class<? extends HasMetadata> kind() {
@@ -81,40 +84,14 @@ record WatchedCache(
         return object == null ? ABSENT : object.getMetadata().getResourceVersion();
     }
 
-    /** Returns what {@link #cachedVersion} must return for a stored object. Missing metadata means that there is none. */
-    String expectedVersion(JsonNode metadata) {
-        return label == null || metadata.path("labels").has(label)
+    /**
+     * Guesses what {@link #cachedVersion} must return for a stored object, if the selector is the key of a label. A wrong
+     * guess only costs a read, in which the API server applies the selector. Missing metadata means that there is no object.
+     */
+    String likelyVersion(JsonNode metadata) {
+        return labelSelector.isEmpty() || metadata.path("labels").has(labelSelector)
                 ? metadata.path("resourceVersion").asText(ABSENT)
                 : ABSENT;
-    }
-
-    /**
-     * Ends the watch as if its resource version had expired. The informer then lists again, and reports each difference
-     * as an event. This has no effect while the informer is listing.
-     */
-    void listAgain() {
-        if (field(Objects.requireNonNull(field(informer, "reflector")), "watchFuture")
-                        instanceof CompletableFuture<?> watch
-                && watch.state() == CompletableFuture.State.SUCCESS) {
-            var expired = new KubernetesClientException("The cache is stale", HttpURLConnection.HTTP_GONE, null);
-            try {
-                Method close = AbstractWatchManager.class.getDeclaredMethod("close", WatcherException.class);
-                close.setAccessible(true);
-                close.invoke(watch.resultNow(), new WatcherException(expired.getMessage(), expired));
-            } catch (ReflectiveOperationException e) {
-                throw new IllegalStateException("Cannot close a watch", e);
-            }
-        }
-    }
-
-    private static @Nullable Object field(Object owner, String name) {
-        try {
-            Field field = owner.getClass().getDeclaredField(name);
-            field.setAccessible(true);
-            return field.get(owner);
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("Cannot read " + name + " of " + owner.getClass(), e);
-        }
     }
 
     @Override

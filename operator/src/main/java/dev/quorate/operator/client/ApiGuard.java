@@ -11,11 +11,14 @@ import io.fabric8.kubernetes.client.http.HttpResponse;
 import io.fabric8.kubernetes.client.http.StandardHttpRequest;
 import io.fabric8.kubernetes.client.impl.BaseClient;
 import io.fabric8.kubernetes.client.impl.KubernetesClientImpl;
+import io.fabric8.kubernetes.client.informers.SharedIndexInformer;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import java.io.ByteArrayInputStream;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 
@@ -37,7 +40,6 @@ public final class ApiGuard implements GuardedHttpClient.Guard {
     private final Optional<LeaseFence> fence;
     private final BiConsumer<HttpRequest, HttpResponse<?>> observer;
     private final Duration callDeadline;
-    private final WatchStreams watchStreams = new WatchStreams(WatchStreams.MAX_SILENCE);
 
     private ApiGuard(
             KubernetesSerialization serialization,
@@ -56,19 +58,27 @@ public final class ApiGuard implements GuardedHttpClient.Guard {
      * @param fence learns of each renewal of the Lease and must allow each change; empty without leader election
      */
     public static KubernetesClient guard(KubernetesClient client, Optional<LeaseFence> fence) {
-        return guard(client, fence, (request, response) -> {});
+        return guard(client, fence, (request, response) -> {}, ConcurrentHashMap.newKeySet());
     }
 
-    /** Like {@link #guard(KubernetesClient, Optional)}, and shows each response to the observer. */
+    /**
+     * Like {@link #guard(KubernetesClient, Optional)}, and shows each response to the observer.
+     *
+     * @param informers is kept equal to the client's informers that have their first list and still run; thread-safe
+     */
     public static KubernetesClient guard(
-            KubernetesClient client, Optional<LeaseFence> fence, BiConsumer<HttpRequest, HttpResponse<?>> observer) {
-        return guard(client, fence, observer, CALL_DEADLINE);
+            KubernetesClient client,
+            Optional<LeaseFence> fence,
+            BiConsumer<HttpRequest, HttpResponse<?>> observer,
+            Set<SharedIndexInformer<?>> informers) {
+        return guard(client, fence, observer, informers, CALL_DEADLINE);
     }
 
     static KubernetesClient guard(
             KubernetesClient client,
             Optional<LeaseFence> fence,
             BiConsumer<HttpRequest, HttpResponse<?>> observer,
+            Set<SharedIndexInformer<?>> informers,
             Duration callDeadline) {
         RequestConfig requests = client.getConfiguration().getRequestConfig();
         HttpClient.DerivedClientBuilder http = client.getHttpClient()
@@ -80,12 +90,26 @@ public final class ApiGuard implements GuardedHttpClient.Guard {
             http = http.addOrReplaceInterceptor("lease", new LeaseInterceptor(fence.get()));
         }
         BaseClient base = client.adapt(BaseClient.class);
-        var guarded = new KubernetesClientImpl(
-                new GuardedHttpClient(
-                        http.build(), new ApiGuard(client.getKubernetesSerialization(), fence, observer, callDeadline)),
-                client.getConfiguration(),
-                base::getExecutor,
-                client.getKubernetesSerialization());
+        var guarded =
+                new KubernetesClientImpl(
+                        new GuardedHttpClient(
+                                http.build(),
+                                new ApiGuard(client.getKubernetesSerialization(), fence, observer, callDeadline)),
+                        client.getConfiguration(),
+                        base::getExecutor,
+                        client.getKubernetesSerialization()) {
+                    // The framework does not expose its informers, but each registers with its client once it has
+                    // started.
+                    @Override
+                    public void addToCloseable(AutoCloseable closeable) {
+                        super.addToCloseable(closeable);
+                        if (closeable instanceof SharedIndexInformer<?> informer) {
+                            informers.add(informer);
+                            var unused =
+                                    informer.stopped().whenComplete((nothing, failure) -> informers.remove(informer));
+                        }
+                    }
+                };
         base.addToCloseable(guarded);
         return guarded;
     }
@@ -118,11 +142,6 @@ public final class ApiGuard implements GuardedHttpClient.Guard {
         return (request.method().equals("POST") || applies)
                 && !LeaseInterceptor.isLease(request)
                 && !NO_CREATION.matcher(request.uri().getPath()).find();
-    }
-
-    @Override
-    public WatchStreams watchStreams() {
-        return watchStreams;
     }
 
     @Override

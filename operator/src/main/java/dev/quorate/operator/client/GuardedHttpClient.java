@@ -29,8 +29,6 @@ record GuardedHttpClient(HttpClient delegate, Guard guard) implements HttpClient
         /** Returns whether the request may create an object, and so waits for admission. */
         boolean isCreation(HttpRequest request);
 
-        WatchStreams watchStreams();
-
         /** Runs before the caller sees the response. */
         void onResponse(HttpRequest request, HttpResponse<?> response);
 
@@ -85,7 +83,7 @@ record GuardedHttpClient(HttpClient delegate, Guard guard) implements HttpClient
     @Override
     public CompletableFuture<HttpResponse<AsyncBody>> consumeBytes(
             HttpRequest request, AsyncBody.Consumer<List<ByteBuffer>> consumer) {
-        return guard.watchStreams().open(delegate, request, consumer);
+        return WatchStreams.DEFAULT.open(delegate, request, consumer);
     }
 
     @Override

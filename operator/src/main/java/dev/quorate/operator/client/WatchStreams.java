@@ -19,27 +19,18 @@ import org.slf4j.LoggerFactory;
  * Opens the watches that stream over plain HTTP, as they do behind a proxy without WebSockets. They have no pings, so a
  * silent one is cancelled. It then resumes at its last resource version, and misses no event.
  */
-final class WatchStreams {
-    static final Duration MAX_SILENCE = Duration.ofSeconds(35);
+record WatchStreams(Duration maxSilence) {
+    static final WatchStreams DEFAULT = new WatchStreams(Duration.ofSeconds(35));
 
-    /** The API server sends a bookmark just before a watch times out. Without one, its resource version would expire. */
+    /** A quiet watch gets a bookmark only every minute, but also just before it times out. */
     private static final String SHORT_TIMEOUT = "timeoutSeconds=25";
 
     private static final Logger LOG = LoggerFactory.getLogger(WatchStreams.class);
 
-    private final Duration maxSilence;
-
-    /** Whether this API server may leave healthy watches silent for too long, unless they time out first. */
-    private volatile boolean sawSilence;
-
-    WatchStreams(Duration maxSilence) {
-        this.maxSilence = maxSilence;
-    }
-
     CompletableFuture<HttpResponse<AsyncBody>> open(
             HttpClient http, HttpRequest request, AsyncBody.Consumer<List<ByteBuffer>> consumer) {
         var heardNs = new AtomicLong(System.nanoTime());
-        var response = http.consumeBytes(sawSilence ? withShortTimeout(request) : request, (bytes, body) -> {
+        var response = http.consumeBytes(withShortTimeout(request), (bytes, body) -> {
             heardNs.set(System.nanoTime());
             consumer.consume(bytes, body);
         });
@@ -50,7 +41,6 @@ final class WatchStreams {
         Thread.ofVirtual().name("watch-silence").start(() -> {
             if (awaitSilence(ended, heardNs) && !http.isClosed()) {
                 LOG.info("Reconnecting the silent watch of {}", request.uri().getPath());
-                sawSilence = true;
                 response.cancel(true);
                 var unusedCancel = response.thenAccept(opened -> opened.body().cancel());
             }

@@ -9,11 +9,17 @@ import java.util.function.BooleanSupplier;
 
 /** The Prometheus metrics of the operator's own work. */
 public final class OperatorMetrics {
+    /** Counts for the whole process, because a stale cache replaces the operator and its registry. */
+    private static final Counter STALE_CACHES = Counter.build(
+                    "quorate_operator_stale_caches_total",
+                    "Number of caches that had missed a change, by kind. The replica then starts again as a standby.")
+            .labelNames("kind")
+            .create();
+
     private final Histogram reconciliations;
     private final Counter errors;
     private final Counter steps;
     private final Counter failures;
-    private final Counter staleCaches;
     private final Gauge active;
 
     OperatorMetrics(CollectorRegistry registry) {
@@ -33,11 +39,7 @@ public final class OperatorMetrics {
                         "Number of steps that the API server refused, by planner rule.")
                 .labelNames("rule")
                 .register(registry);
-        staleCaches = Counter.build(
-                        "quorate_operator_stale_caches_total",
-                        "Number of caches that were listed again because they had missed a change, by kind.")
-                .labelNames("kind")
-                .register(registry);
+        STALE_CACHES.register(registry);
         active = Gauge.build(
                         "quorate_operator_active",
                         "1 if this replica holds the Lease or runs without one, and 0 if it is a standby.")
@@ -53,8 +55,8 @@ public final class OperatorMetrics {
         });
     }
 
-    public void onStaleCache(String kind) {
-        staleCaches.labels(kind).inc();
+    public static void onStaleCache(String kind) {
+        STALE_CACHES.labels(kind).inc();
     }
 
     Histogram.Timer startReconciliation() {

@@ -10,7 +10,11 @@ import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
+import io.fabric8.kubernetes.client.informers.SharedIndexInformer;
 import io.javaoperatorsdk.operator.Operator;
+import io.javaoperatorsdk.operator.RegisteredController;
+import io.javaoperatorsdk.operator.api.config.informer.Informer;
+import io.javaoperatorsdk.operator.api.reconciler.Constants;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.javaoperatorsdk.operator.api.reconciler.ControllerConfiguration;
 import io.javaoperatorsdk.operator.api.reconciler.Reconciler;
@@ -35,14 +39,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs real informers for the namespaces "a" and "b" in virtual time. The API server has one ConfigMap, in "a". Its
+ * Runs real informers for the namespaces "a" and "b" in virtual time. The API server has one ConfigMap, in "a", which the label selector selects. Its
  * watches stay open, and send only what a test sends.
  */
 @Tag("integration")
 class CacheMonitorTest {
     private static final Duration LIMIT = Duration.ofMinutes(1);
 
-    @ControllerConfiguration
+    @ControllerConfiguration(informer = @Informer(labelSelector = "app=zk"))
     static final class Idle implements Reconciler<ConfigMap> {
         @Override
         public UpdateControl<ConfigMap> reconcile(ConfigMap resource, Context<ConfigMap> context) {
@@ -55,6 +59,7 @@ class CacheMonitorTest {
     private final List<String> stale = new CopyOnWriteArrayList<>();
     private final List<Throwable> restarts = new CopyOnWriteArrayList<>();
     private final Map<String, OutputStream> watches = new ConcurrentHashMap<>();
+    private final Set<SharedIndexInformer<?>> informers = ConcurrentHashMap.newKeySet();
     private volatile long revision = 100;
 
     /** The ConfigMap's resource version, or 0 once it is deleted. */
@@ -65,6 +70,7 @@ class CacheMonitorTest {
     private KubernetesClient connection;
     private KubernetesClient client;
     private Operator framework;
+    private RegisteredController<ConfigMap> controller;
     private CacheMonitor monitor;
 
     @BeforeEach
@@ -81,12 +87,12 @@ class CacheMonitorTest {
                         .build())
                 .build();
         var discrepancies = new Discrepancies(nowMs::get);
-        client = ApiGuard.guard(connection, Optional.empty(), discrepancies::onResponse);
+        client = ApiGuard.guard(connection, Optional.empty(), discrepancies::onResponse, informers);
         framework = new Operator(overrider -> overrider.withKubernetesClient(client));
-        framework.register(new Idle(), overrider -> overrider.settingNamespaces(Set.of("a", "b")));
+        controller = framework.register(new Idle(), overrider -> overrider.settingNamespaces(Set.of("a", "b")));
         framework.start();
-        monitor = new CacheMonitor(framework, client, discrepancies, stale::add, restarts::add);
-        await().atMost(LIMIT).until(() -> watches.size() == 2);
+        monitor = new CacheMonitor(framework, informers, client, discrepancies, stale::add, restarts::add);
+        await().atMost(LIMIT).until(() -> watches.size() == 2 && informers.size() == 2);
         monitor.confirmDiscrepancies();
         monitor.checkRevisions();
         lists.clear();
@@ -117,17 +123,18 @@ class CacheMonitorTest {
             if (all) {
                 lists.add(namespace);
             }
+            boolean found = (all || query.contains("metadata.name=one")) && namespace.equals("a") && stored != 0;
             send(exchange, 200, """
                     {"apiVersion": "v1", "kind": "ConfigMapList", "metadata": {"resourceVersion": "%d"}, "items": [%s]}\
-                    """.formatted(
-                            revision, all && namespace.equals("a") && stored != 0 ? configMap(stored) : ""));
+                    """.formatted(revision, found ? configMap(stored) : ""));
         }
     }
 
     private static String configMap(long version) {
         return """
                 {"apiVersion": "v1", "kind": "ConfigMap", \
-                "metadata": {"namespace": "a", "name": "one", "uid": "u", "resourceVersion": "%d"}}""".formatted(version);
+                "metadata": {"namespace": "a", "name": "one", "uid": "u", "labels": {"app": "zk"}, \
+                "resourceVersion": "%d"}}""".formatted(version);
     }
 
     private static void send(HttpExchange exchange, int code, String json) throws IOException {
@@ -148,7 +155,7 @@ class CacheMonitorTest {
     }
 
     private WatchedCache cache(String namespace) {
-        return WatchedCache.of(framework).stream()
+        return WatchedCache.of(framework, informers).stream()
                 .filter(cache -> cache.covers(namespace))
                 .findFirst()
                 .orElseThrow();
@@ -158,9 +165,9 @@ class CacheMonitorTest {
         client.configMaps().inNamespace("a").withName("one").get();
     }
 
-    /** Runs both checks at their periods. */
+    /** Runs both checks at their periods, until one asks for a restart. */
     private void pass(int seconds) {
-        for (int i = 0; i < seconds; i += 5) {
+        for (int i = 0; i < seconds && restarts.isEmpty(); i += 5) {
             if (nowMs.addAndGet(5_000) % CacheMonitor.REVISION_PERIOD_MS == 0) {
                 monitor.checkRevisions();
             }
@@ -168,21 +175,36 @@ class CacheMonitorTest {
         }
     }
 
-    private void awaitCached(String version) {
-        await().atMost(LIMIT).until(() -> cache("a").cachedVersion("a/one").equals(version));
-    }
-
     @Test
-    void onlyTheCacheThatALiveReadContradictsListsAgain() {
+    void cacheThatALiveReadContradictsRestartsTheOperator() {
         stored = 0;
         readLive();
         pass(20);
         assertThat(stale).isEmpty();
         pass(5);
         assertThat(stale).containsExactly("ConfigMap");
-        awaitCached(WatchedCache.ABSENT);
-        assertThat(lists).containsExactly("a");
+        assertThat(restarts).singleElement().asString().contains("ConfigMaps in a", "a/one");
+    }
+
+    @Test
+    void readOfAnObjectThatASelectorWithAValueSelectsCausesNoRestart() {
+        readLive();
+        pass(600);
         assertThat(restarts).isEmpty();
+        assertThat(lists).isEmpty();
+    }
+
+    @Test
+    void cachesFollowTheWatchedNamespaces() {
+        controller.changeNamespaces(Set.of("b"));
+        assertThat(WatchedCache.of(framework, informers))
+                .extracting(WatchedCache::namespace)
+                .containsExactly("b");
+        controller.changeNamespaces(Set.of(Constants.WATCH_ALL_NAMESPACES));
+        await().atMost(LIMIT)
+                .untilAsserted(() -> assertThat(WatchedCache.of(framework, informers))
+                        .extracting(WatchedCache::namespace)
+                        .containsExactly(""));
     }
 
     @Test
@@ -215,7 +237,7 @@ class CacheMonitorTest {
         stored = 101;
         pass(170);
         assertThat(stale).containsExactly("ConfigMap");
-        awaitCached("101");
+        assertThat(restarts).hasSize(1);
     }
 
     @Test

@@ -24,6 +24,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -89,7 +90,8 @@ class ApiGuardTest {
 
     @Test
     void callWhoseResponseStopsHalfwayEnds() {
-        var client = ApiGuard.guard(connection, Optional.empty(), (request, response) -> {}, Duration.ofMillis(200));
+        var client = ApiGuard.guard(
+                connection, Optional.empty(), (request, response) -> {}, new HashSet<>(), Duration.ofMillis(200));
         assertThatThrownBy(() -> client.pods().withName("stalling").get())
                 .isInstanceOf(KubernetesClientException.class)
                 .hasStackTraceContaining("pods/stalling within 200 ms");
@@ -97,7 +99,8 @@ class ApiGuardTest {
 
     @Test
     void timeoutIsReportedAsOne() {
-        var client = ApiGuard.guard(connection, Optional.empty(), (request, response) -> {}, Duration.ofMillis(200));
+        var client = ApiGuard.guard(
+                connection, Optional.empty(), (request, response) -> {}, new HashSet<>(), Duration.ofMillis(200));
         assertThatThrownBy(() -> client.pods().withName("stalling").get())
                 .isInstanceOfSatisfying(
                         KubernetesClientException.class,
@@ -155,7 +158,8 @@ class ApiGuardTest {
     @Test
     void changeIsNotRetriedAfterTheLeaseIsLost() {
         fence.onRenewed(Instant.EPOCH);
-        var client = ApiGuard.guard(connection, Optional.of(fence), (request, response) -> {}, Duration.ofSeconds(1));
+        var client = ApiGuard.guard(
+                connection, Optional.of(fence), (request, response) -> {}, new HashSet<>(), Duration.ofSeconds(1));
         assertThatThrownBy(() -> client.pods().withName("losing").delete())
                 .isInstanceOf(KubernetesClientException.class);
         assertThat(received).hasSizeLessThan(2);

@@ -115,7 +115,7 @@ class DeadConnectionTest {
     }
 
     @Test
-    void silentStreamEndsAndItsSuccessorAsksForAnEarlyBookmark() throws Exception {
+    void streamAsksForAnEarlyBookmarkAndEndsIfItIsSilent() throws Exception {
         var http = connect(server).getHttpClient();
         var request = http.newHttpRequestBuilder()
                 .uri("http://127.0.0.1:" + server.getLocalPort() + "/pods?timeoutSeconds=600&watch=true")
@@ -126,11 +126,8 @@ class DeadConnectionTest {
                 .handle((nothing, failure) -> true);
         Call first = accept(server);
         first.send("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n");
-        assertThat(first.head()).contains("timeoutSeconds=600");
+        assertThat(first.head()).contains("timeoutSeconds=25&watch=true");
         assertThat(ended.get()).isTrue();
-
-        var unused = streams.open(http, request, (bytes, body) -> body.consume());
-        assertThat(accept(server).head()).contains("timeoutSeconds=25&watch=true");
     }
 
     @Test
