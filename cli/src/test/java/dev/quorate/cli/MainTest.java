@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.testkit.FreePorts;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -30,6 +31,8 @@ class MainTest {
     void badArgumentsGetOneLineBeforeAnyConnection(@TempDir Path folder) throws IOException {
         Cli unconnected = unreachable();
         String empty = Files.writeString(folder.resolve("empty"), "\n").toString();
+        String wide = Files.writeString(folder.resolve("wide"), "secret", StandardCharsets.UTF_16LE)
+                .toString();
         Map<String, List<String>> cases = Map.ofEntries(
                 Map.entry("Did you mean", List.of("staus")),
                 Map.entry("not a znode path", List.of("get", "app")),
@@ -46,6 +49,7 @@ class MainTest {
                 Map.entry("cannot be deleted", List.of("delete", "-r", "-y", "/")),
                 Map.entry("needs the admin token", List.of("handover")),
                 Map.entry("is empty", List.of("handover", "--token-file", empty)),
+                Map.entry("save it as UTF-8", List.of("ls", "--sasl-user", "alice", "--password-file", wide)),
                 Map.entry("no PEM block", List.of("ls", "--cacert", empty)),
                 Map.entry("No password", List.of("ls", "--sasl-user", "alice")),
                 Map.entry("no section Client", List.of("ls", "--jaas-config", empty)));

@@ -12,6 +12,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import dev.quorate.ensemble.config.ConfigException;
 import dev.quorate.ensemble.config.ConfigReview;
+import dev.quorate.ensemble.config.JaasFile;
 import dev.quorate.ensemble.logging.Logging;
 import dev.quorate.ensemble.settings.MemoryBudget;
 import dev.quorate.ensemble.system.ProcessText;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Test;
 class ServerBoundaryTest {
     private static final String SERVER = "dev.quorate.ensemble";
     private static final String[] DATA_COMMANDS = {"dev.quorate.cli.backup..", "dev.quorate.cli.migrate.."};
+    private static final String FILE_READERS = ".*\\.(MemberFile|JaasFiles)";
     private static final JavaClasses CLASSES = importClasses();
 
     private static JavaClasses importClasses() {
@@ -58,11 +60,11 @@ class ServerBoundaryTest {
     }
 
     @Test
-    void memberFileUsesOnlyTheParser() {
-        var allowed = belongToAnyOf(ConfigReview.class, ConfigException.class, ServerLine.class);
+    void readersOfServerFilesUseOnlyTheParsers() {
+        var allowed = belongToAnyOf(ConfigReview.class, ConfigException.class, ServerLine.class, JaasFile.class);
         noClasses()
                 .that()
-                .haveSimpleName("MemberFile")
+                .haveNameMatching(FILE_READERS)
                 .should()
                 .dependOnClassesThat(serverExcept(allowed))
                 .check(CLASSES);
@@ -76,7 +78,7 @@ class ServerBoundaryTest {
                 .that()
                 .resideOutsideOfPackages(DATA_COMMANDS)
                 .and()
-                .doNotHaveSimpleName("MemberFile")
+                .haveNameNotMatching(FILE_READERS)
                 .should()
                 .dependOnClassesThat(serverExcept(allowed))
                 .check(CLASSES);

@@ -1,11 +1,11 @@
 package dev.quorate.admin.tls;
 
+import dev.quorate.admin.Utf8;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyException;
 import java.security.KeyFactory;
@@ -55,7 +55,7 @@ public final class Pem {
 
     /** Returns whether the bytes contain the start of a PEM block. */
     public static boolean isPem(byte[] file) {
-        return text(file).contains(BEGIN);
+        return Utf8.decode(file).contains(BEGIN);
     }
 
     /**
@@ -99,13 +99,13 @@ public final class Pem {
 
     /** Recognizes PEM in base64, as it appears in the manifest of a Secret. */
     static boolean isEncodedTwice(byte[] file) {
-        return text(file).startsWith("LS0tLS1CRUdJTi");
+        return Utf8.decode(file).startsWith("LS0tLS1CRUdJTi");
     }
 
     /** Returns the revocation lists of a PEM file, or the single one of a DER file. */
     public static List<X509CRL> revocationLists(byte[] file) throws GeneralSecurityException {
         var factory = CertificateFactory.getInstance("X.509");
-        if (!isPem(file)) {
+        if (!isPem(file) && file.length > 0 && file[0] == DER_SEQUENCE) {
             return List.of((X509CRL) factory.generateCRL(new ByteArrayInputStream(file)));
         }
         var lists = new ArrayList<X509CRL>();
@@ -216,7 +216,7 @@ public final class Pem {
 
     /** A half-written bundle is an error, because it would silently lack its last certificates. */
     private static List<Block> blocks(byte[] file) throws GeneralSecurityException {
-        var text = text(file);
+        var text = Utf8.decode(file);
         var blocks = BLOCK.matcher(text)
                 .results()
                 .map(match -> new Block(match.group(1), match.group(2)))
@@ -224,11 +224,10 @@ public final class Pem {
         if (blocks.size() != text.split(BEGIN, -1).length - 1) {
             throw new GeneralSecurityException("a PEM block has no END line, so the file is truncated");
         }
+        // Windows shells append UTF-16, whose blocks would be skipped.
+        if (text.contains("\0") && !StoreFiles.isJks(file) && !StoreFiles.isPkcs12(file)) {
+            throw new GeneralSecurityException("it is not PEM text: if it is UTF-16, save it as UTF-8");
+        }
         return blocks;
-    }
-
-    /** PEM is ASCII, so dropping zero bytes also decodes the UTF-16 that Windows shells write. */
-    private static String text(byte[] file) {
-        return new String(file, StandardCharsets.ISO_8859_1).replace("\0", "");
     }
 }

@@ -129,7 +129,9 @@ public final class StoreFiles {
                 throw new UnrecoverableKeyException("the password is wrong");
             }
             throw new GeneralSecurityException(
-                    file.length == 0 ? "the file is empty" : "it is damaged, or is not in PEM, PKCS12 or JKS format",
+                    file.length == 0
+                            ? "the file is empty"
+                            : "it is damaged, or is not in PEM, PKCS12 or JKS format. If it is PEM, save it as UTF-8",
                     unreadable);
         }
     }

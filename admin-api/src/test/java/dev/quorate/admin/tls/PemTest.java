@@ -62,8 +62,19 @@ class PemTest {
     @Test
     void filesFromEditorsAndShellsAreRead() throws Exception {
         var text = "\uFEFFBag Attributes\r\n" + ca.pem().replace("\n", " \r\n").strip();
-        for (var charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
-            assertThat(Pem.certificates(text.getBytes(charset))).containsExactly(ca.certificate());
+        assertThat(Pem.certificates(bytes(text))).containsExactly(ca.certificate());
+        assertThat(Pem.certificates(("Größe\n" + ca.pem()).getBytes(StandardCharsets.ISO_8859_1)))
+                .containsExactly(ca.certificate());
+    }
+
+    @Test
+    void utf16IsRefusedAlsoBehindAnotherCertificate() {
+        byte[] wide = ca.pem().getBytes(StandardCharsets.UTF_16LE);
+        for (byte[] file : List.of(wide, bytes(ca.pem() + new String(wide, StandardCharsets.UTF_8)))) {
+            assertThatThrownBy(() -> Pem.certificates(file)).hasMessageContaining("save it as UTF-8");
+            assertThatThrownBy(() -> Pem.revocationLists(file)).hasMessageContaining("save it as UTF-8");
+            assertThatThrownBy(() -> StoreFiles.authorities(file, NO_PASSWORD))
+                    .hasMessageContaining("save it as UTF-8");
         }
     }
 

@@ -1,8 +1,8 @@
 package dev.quorate.cli.connect;
 
+import dev.quorate.admin.Utf8;
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
-import dev.quorate.cli.terminal.SafeText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,20 +13,23 @@ public final class SecretFiles {
 
     private SecretFiles() {}
 
-    /** Removes what editors add to a secret: a byte order mark, and line ends at the end. */
-    public static String trim(String text) {
-        return text.replaceFirst("^\\uFEFF", "").replaceFirst("[\\r\\n]+\\z", "");
+    /** Returns a secret without the line ends that editors add. The source is its name in an error. */
+    public static String text(String source, byte[] bytes) {
+        String text = Utf8.decode(bytes);
+        if (!Utf8.isIntact(text)) {
+            throw CliException.usage(source + " " + Utf8.ADVICE);
+        }
+        return text.replaceFirst("[\\r\\n]+\\z", "");
     }
 
     /** Returns the trimmed text of the file that an option names. */
     public static String read(String option, Path file) {
         try (var in = Files.newInputStream(file)) {
             byte[] bytes = in.readNBytes(MAX_BYTES + 1);
-            String text = bytes.length > MAX_BYTES ? null : SafeText.decode(bytes);
-            if (text == null) {
-                throw CliException.usage(option + " " + file + " is not a UTF-8 text file of at most 1 MiB");
+            if (bytes.length > MAX_BYTES) {
+                throw CliException.usage(option + " " + file + " is larger than 1 MiB");
             }
-            text = trim(text);
+            String text = text(option + " " + file, bytes);
             if (text.isBlank()) {
                 throw CliException.usage(option + " " + file + " is empty");
             }

@@ -3,6 +3,7 @@ package dev.quorate.cli.kube;
 import static io.fabric8.kubernetes.client.utils.Utils.isNotNullOrEmpty;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.quorate.admin.Utf8;
 import dev.quorate.admin.tls.Pem;
 import dev.quorate.cli.terminal.CliException;
 import io.fabric8.kubernetes.api.model.AuthInfo;
@@ -84,7 +85,8 @@ final class KubeLogin implements Interceptor {
         try {
             return user.getTokenFile() == null
                     ? token
-                    : Files.readString(Path.of(user.getTokenFile())).strip();
+                    : Utf8.value(Files.readAllBytes(Path.of(user.getTokenFile())))
+                            .strip();
         } catch (IOException e) {
             if (token.isEmpty()) {
                 throw CliException.usage("Cannot read the kubeconfig's tokenFile: " + CliException.describe(e));

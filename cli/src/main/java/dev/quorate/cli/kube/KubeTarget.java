@@ -173,8 +173,8 @@ public final class KubeTarget implements Target {
         if (secret == null) {
             return given;
         }
-        String password = new String(secretValue(secret.toString(), AuthSpec.PASSWORD_KEY), StandardCharsets.UTF_8);
-        return new Login.Password("super", SecretFiles.trim(password), true);
+        byte[] password = secretValue(secret.toString(), AuthSpec.PASSWORD_KEY);
+        return new Login.Password("super", SecretFiles.text("The password in Secret " + secret, password), true);
     }
 
     /** Lists the Pods again at each call, so that a command that repeats follows a scaling or a replacement. */

@@ -1,5 +1,6 @@
 package dev.quorate.cli.kube;
 
+import dev.quorate.admin.Utf8;
 import dev.quorate.cli.command.CliCommand;
 import dev.quorate.cli.command.Examples;
 import dev.quorate.cli.command.OutputOption;
@@ -171,7 +172,8 @@ public final class RolloutCommand extends CliCommand {
         GenericKubernetesResource given;
         try {
             given = client.getKubernetesSerialization()
-                    .unmarshal(Files.readString(manifest), GenericKubernetesResource.class);
+                    .unmarshal(Utf8.document(Files.readAllBytes(manifest)), GenericKubernetesResource.class);
+            Utf8.requireIntact(client.getKubernetesSerialization().asJson(given));
         } catch (IOException | RuntimeException e) {
             throw CliException.usage("Cannot read --filename " + manifest + ": " + CliException.describe(e));
         }

@@ -1,12 +1,10 @@
 package dev.quorate.cli.plan;
 
-import static java.nio.charset.StandardCharsets.UTF_16;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.quorate.admin.Utf8;
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.Units;
 import dev.quorate.crds.Ensemble;
@@ -112,11 +110,12 @@ final class Manifests {
         if (bytes.length > MAX_BYTES) {
             throw CliException.usage(source + " is larger than " + Units.bytes(MAX_BYTES));
         }
-        boolean utf16 = bytes.length > 0 && (bytes[0] == (byte) 0xff || bytes[0] == (byte) 0xfe);
-        // Concatenated files have a byte order mark each.
-        String text = new String(bytes, utf16 ? UTF_16 : UTF_8)
-                .replaceAll("\r\n?", "\n")
-                .replaceAll("(?m)^\\uFEFF", "");
+        String text;
+        try {
+            text = Utf8.document(bytes).replaceAll("\r\n?", "\n");
+        } catch (Utf8.UndecodableException e) {
+            throw CliException.usage(source + " " + Utf8.ADVICE);
+        }
         long line = 1;
         for (String document : DOCUMENT_START.split(text)) {
             if (OUR_TEXT.matcher(document).find()) {
@@ -177,11 +176,11 @@ final class Manifests {
                 throw CliException.usage(
                         source + " has an Ensemble without a valid metadata.name or metadata.namespace");
             }
-            ensembles.add(new Found((ObjectNode) object, ofChart));
+            ensembles.add(new Found(intact(object, source), ofChart));
         } else if (kind.equals(HasMetadata.getKind(EnsembleRollout.class))
                 && version.equals(HasMetadata.getApiVersion(EnsembleRollout.class))
                 && hasValidName(object)) {
-            rollouts.add((ObjectNode) object);
+            rollouts.add(intact(object, source));
         } else if (version.startsWith("quorate")) {
             notChecked.add(describe(object));
         } else if (kind.equals("Deployment") && object.findValuesAsText("name").contains("QUORATE_NAMESPACES")) {
@@ -193,6 +192,13 @@ final class Manifests {
         } else {
             object.at("/spec/containers").forEach(container -> collectFromHook(container, source));
         }
+    }
+
+    private static ObjectNode intact(JsonNode object, String source) {
+        if (!Utf8.isIntact(object.toString())) {
+            throw CliException.usage(describe(object) + " in " + source + " " + Utf8.ADVICE);
+        }
+        return (ObjectNode) object;
     }
 
     private void collectFromHook(JsonNode container, String source) {

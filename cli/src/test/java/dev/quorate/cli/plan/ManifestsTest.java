@@ -50,12 +50,17 @@ class ManifestsTest {
 
     @ParameterizedTest
     @MethodSource("forms")
-    void findsTheEnsembleInEachEncoding(String text) throws IOException {
+    void findsTheEnsembleInEachForm(String text) throws IOException {
         assertThat(read(text, UTF_8)).containsExactly(JSON);
         assertThat(read(text, StandardCharsets.ISO_8859_1)).containsExactly(JSON);
-        for (Charset charset : List.of(UTF_8, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
-            assertThat(read("\uFEFF" + text.replace("\n", "\r\n"), charset)).containsExactly(JSON);
-        }
+        assertThat(read("\uFEFF" + text.replace("\n", "\r\n"), UTF_8)).containsExactly(JSON);
+    }
+
+    @Test
+    void valueInAnotherEncodingIsRefused() {
+        assertThatThrownBy(() -> read(JSON, StandardCharsets.UTF_16)).hasMessageContaining("save it as UTF-8");
+        String labeled = JSON.replace("\"name\"", "\"labels\":{\"a\":\"ö\"},\"name\"");
+        assertThatThrownBy(() -> read(labeled, StandardCharsets.ISO_8859_1)).hasMessageContaining("save it as UTF-8");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.config;
 
+import dev.quorate.admin.Utf8;
 import dev.quorate.ensemble.settings.Setting;
 import dev.quorate.ensemble.settings.SettingValues;
 import dev.quorate.ensemble.settings.Settings;
@@ -114,7 +115,12 @@ public final class ConfigFile {
                     + " a Unicode escape. Write paths with / or with doubled backslashes");
         }
         var values = new TreeMap<String, String>();
-        properties.stringPropertyNames().forEach(key -> values.put(key, clean(key, properties.getProperty(key))));
+        for (String key : properties.stringPropertyNames()) {
+            values.put(key, clean(key, properties.getProperty(key)));
+            if (!Utf8.isIntact(key + values.get(key))) {
+                throw new ConfigException("The line " + key + " of " + file + " " + Utf8.ADVICE);
+            }
+        }
         return values;
     }
 
@@ -126,11 +132,12 @@ public final class ConfigFile {
         var text = value.strip();
         boolean isDirectory = key.equals(Settings.DATA_DIR.key()) || key.equals(Settings.DATA_LOG_DIR.key());
         boolean isPassword = key.endsWith("Store.password") || key.equals(Settings.SASL_SUPER_PASSWORD.key());
-        if (isPassword || (isDirectory && new File(text).isDirectory())) {
-            return text;
-        }
         var unquoted = TextFiles.unquote(text);
-        return unquoted.equals(text) ? TextFiles.unquote(text.replaceFirst("\\s+#\\s.*", "")) : unquoted;
+        var cleaned = unquoted.equals(text) ? TextFiles.unquote(text.replaceFirst("\\s+#\\s.*", "")) : unquoted;
+        // A name that could not be decoded cannot be looked up.
+        boolean mayHoldData =
+                isDirectory && (Utf8.isIntact(text) ? new File(text).isDirectory() : !new File(cleaned).isDirectory());
+        return isPassword || mayHoldData ? text : cleaned;
     }
 
     private void addDynamicConfig(Path file) throws ConfigException {

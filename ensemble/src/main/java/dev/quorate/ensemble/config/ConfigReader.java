@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.config;
 
+import dev.quorate.admin.Utf8;
 import dev.quorate.ensemble.config.Config.Imitation;
 import dev.quorate.ensemble.member.client.admission.ClientLimits;
 import dev.quorate.ensemble.net.peer.TransportSettings;
@@ -227,7 +228,8 @@ public final class ConfigReader {
         try {
             // Files.exists would also be false in a directory that this user cannot enter.
             if (given == null && !Files.notExists(myid)) {
-                given = TextFiles.read(myid).strip().lines().findFirst().orElse("");
+                given = Utf8.requireIntact(
+                        TextFiles.read(myid).strip().lines().findFirst().orElse(""));
             }
             if (given == null) {
                 return null;

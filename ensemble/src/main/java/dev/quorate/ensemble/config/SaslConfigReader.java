@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
+import javax.security.auth.login.AppConfigurationEntry;
 import org.jspecify.annotations.Nullable;
 
 /** Builds the {@link SaslSettings} from a zoo.cfg, its JAAS file and its directory of users. */
@@ -83,7 +84,7 @@ final class SaslConfigReader {
                 hasSuperPassword);
     }
 
-    private List<JaasFile.Module> readJaasSection() {
+    private List<AppConfigurationEntry> readJaasSection() {
         if (!file.has(Settings.JAAS_FILE)) {
             return List.of();
         }
@@ -91,10 +92,9 @@ final class SaslConfigReader {
         Path jaasFile = Path.of(values.get(Settings.JAAS_FILE).toString().replaceFirst("^=?(file:)?", ""));
         String name = values.get(Settings.JAAS_SECTION);
         try {
-            var section = JaasFile.parse(TextFiles.read(jaasFile), System::getProperty)
-                    .get(name);
-            if (section != null) {
-                return section;
+            var jaas = JaasFile.read(jaasFile, name);
+            if (jaas != null) {
+                return List.of(jaas.getAppConfigurationEntry(name));
             }
             file.safetyWarning("The JAAS file " + jaasFile + " has no section " + name + ", so it configures no SASL");
         } catch (IOException unusable) {
@@ -120,10 +120,12 @@ final class SaslConfigReader {
         }
     }
 
-    private void addModule(JaasFile.Module module) {
-        if (PASSWORD_MODULES.contains(module.className())) {
+    private void addModule(AppConfigurationEntry module) {
+        var options = new HashMap<String, String>();
+        module.getOptions().forEach((key, value) -> options.put(key, (String) value));
+        if (PASSWORD_MODULES.contains(module.getLoginModuleName())) {
             hasPasswordModule = true;
-            module.options().forEach((key, password) -> {
+            options.forEach((key, password) -> {
                 if (key.startsWith(USER_PREFIX)) {
                     jaasUsers.put(key.substring(USER_PREFIX.length()), password);
                     if (password.matches("[“‘].*[”’]")) {
@@ -132,10 +134,10 @@ final class SaslConfigReader {
                     }
                 }
             });
-        } else if (module.className().equals(KERBEROS_MODULE)) {
-            addKerberos(module.options().get("keyTab"), module.options().get("principal"));
+        } else if (module.getLoginModuleName().equals(KERBEROS_MODULE)) {
+            addKerberos(options.get("keyTab"), options.get("principal"));
         } else {
-            file.problem("The JAAS login module " + module.className() + " is not supported: use"
+            file.problem("The JAAS login module " + module.getLoginModuleName() + " is not supported: use"
                     + " org.apache.zookeeper.server.auth.DigestLoginModule, " + KERBEROS_MODULE + " or "
                     + Settings.SASL_USERS_DIR);
         }
@@ -183,7 +185,7 @@ final class SaslConfigReader {
         if (!user.matches("[^./\\\\\\p{Cntrl}][^/\\\\\\p{Cntrl}]*") || !Files.isRegularFile(directory.resolve(user))) {
             return null;
         }
-        String password = TextFiles.read(directory.resolve(user)).strip();
+        String password = TextFiles.readValue(directory.resolve(user));
         return password.isEmpty() ? null : password;
     }
 

@@ -144,7 +144,7 @@ public final class SecretFiles {
 
     private static String readText(Setting<Path> setting, Path path, Consumer<String> problems) {
         try {
-            String text = TextFiles.read(path).strip();
+            String text = TextFiles.readValue(path);
             if (text.isEmpty()) {
                 problems.accept(setting + " " + path + " is empty: head -c 32 /dev/urandom | base64 > " + path);
             }

@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.container;
 
+import dev.quorate.admin.Utf8;
 import dev.quorate.ensemble.config.Config;
 import dev.quorate.ensemble.config.ConfigException;
 import dev.quorate.ensemble.config.ConfigFile;
@@ -229,7 +230,7 @@ public final class ContainerConfig {
     private Plan plan(Translation variables, ConfigFile file, Mounts mounts) throws ConfigException {
         var volumes = new Volumes(mounts, image, file::safetyWarning);
         var choice = folders(file, variables, volumes);
-        var id = variables.memberId() == null ? storedId(choice.chosen()) : variables.memberId();
+        var id = variables.memberId() == null ? storedId(choice.chosen(), file) : variables.memberId();
         var servers = file.servers();
         file.throwProblems(); // a malformed list is not a missing one
         if (file.isFromVariables() && servers.isEmpty() && id != null && Integer.parseInt(id) > 1) {
@@ -356,19 +357,22 @@ public final class ContainerConfig {
     }
 
     /** A script writes {@code myid} where its own image keeps the data, which may not be the chosen folder. */
-    private @Nullable String storedId(DataFolders chosen) {
+    private @Nullable String storedId(DataFolders chosen, ConfigFile file) {
         return Stream.concat(Stream.of(chosen), ReplacedImage.foldersOf(image.idSources(), root).stream())
-                .flatMap(layout -> Stream.ofNullable(storedId(layout.data())))
+                .flatMap(layout -> Stream.ofNullable(storedId(layout.data().resolve("myid"), file)))
                 .findFirst()
                 .orElse(null);
     }
 
     /** Returns the id in the {@code myid} that ZooKeeper's image or the user has written, or null. */
-    private static @Nullable String storedId(Path dataDir) {
+    private static @Nullable String storedId(Path myid, ConfigFile file) {
         try {
             // Some charts append the id at every start.
-            var id = TextFiles.read(dataDir.resolve("myid")).strip().replaceFirst("(?s)\\s.*", "");
+            var id = Utf8.requireIntact(TextFiles.read(myid).strip().replaceFirst("(?s)\\s.*", ""));
             return id.matches("\\d{1,9}") ? id : null;
+        } catch (Utf8.UndecodableException undecodable) {
+            file.problem(myid + " " + Utf8.ADVICE);
+            return null;
         } catch (IOException missingOrUnreadable) {
             return null;
         }

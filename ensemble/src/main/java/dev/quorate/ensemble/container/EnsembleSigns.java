@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.container;
 
+import dev.quorate.admin.Utf8;
 import dev.quorate.ensemble.config.TextFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -68,6 +69,8 @@ final class EnsembleSigns {
                                     .filter(line -> line.strip().startsWith("server."))
                                     .count()
                             > 1;
+        } catch (Utf8.UndecodableException mayListMembers) {
+            return true;
         } catch (IOException unreadable) {
             return false;
         }

@@ -105,8 +105,7 @@ final class Translation {
             return;
         }
         try {
-            variables.put(
-                    stem, TextFiles.read(Path.of(TextFiles.unquote(value))).strip());
+            variables.put(stem, TextFiles.readValue(Path.of(TextFiles.unquote(value))));
             if (value(stem).isEmpty()) {
                 refuse(name + ": the file " + value + " is empty");
             }

@@ -4,15 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.ensemble.auth.SaslSettings;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.URIParameter;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
-import javax.security.auth.login.Configuration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,9 +24,8 @@ class SaslConfigTest {
     @TempDir
     Path folder;
 
-    @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE"})
-    void fileFromAWindowsEditorIsRead(String charset) throws Exception {
+    @Test
+    void fileFromAWindowsEditorIsRead() throws Exception {
         String text = """
                 \uFEFF/* Users,
                    by team. */
@@ -40,8 +37,7 @@ class SaslConfigTest {
                     user_kafka-1.x=unquoted
                     user_bob="${java.version}";
                 };""".replace("\n", "\r\n");
-        var passwords = Objects.requireNonNull(
-                sasl(load(text.getBytes(Charset.forName(charset)), "")).passwords());
+        var passwords = Objects.requireNonNull(sasl(load(text, "")).passwords());
 
         assertThat(passwords.find("alice")).isEqualTo("a \"b\" // c;");
         assertThat(passwords.find("kafka-1.x")).isEqualTo("unquoted");
@@ -52,11 +48,11 @@ class SaslConfigTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            Server { MODULE required user_a "hunter2"; };                   | line 1: expected =
-            Server { MODULE required user_a="hunter2" };                    | line 1: expected an option or ;
-            Server { MODULE required user_a="${hunter2}"; };                | the name of a system property
-            Server { MODULE user_a="hunter2"; };                            | expected required
-            Server { MODULE required; }; Server { MODULE required; };       | not used before
+            Server { MODULE required user_a "hunter2"; };                   | check line 1
+            Server { MODULE required user_a="hunter2" };                    | check line 1
+            Server { MODULE required user_a="${hunter2}"; };                | an unknown system property
+            Server { MODULE user_a="hunter2"; };                            | a module without
+            Server { MODULE required; }; Server { MODULE required; };       | a repeated section
             Server { com.example.Ldap required; };                          | com.example.Ldap is not supported: use
             Server { com.sun.security.auth.module.Krb5LoginModule required; }; | the options keyTab and principal
             Server { com.sun.security.auth.module.Krb5LoginModule required keyTab="missing" principal="*"; }; \
@@ -70,41 +66,38 @@ class SaslConfigTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"'hunter2'", "`hunter2`", "hunter2,", "\"hunter2\",", "hunter2, user_b=c", "hunter2,user_b=c"})
+            strings = {
+                "'hunter2'",
+                "`hunter2`",
+                "hunter2,",
+                "\"hunter2\",",
+                "hunter2, user_b=c",
+                "hunter2,user_b=c",
+                "hunter2@",
+                "2hunter2"
+            })
     void punctuationThatTheJdkRefusesIsNotPartOfAPassword(String value) {
         assertThatThrownBy(() -> load("Server {\n" + MODULE + " required\nuser_a=" + value + ";\n};", ""))
                 .hasMessageContaining("line 3")
                 .hasMessageNotContaining("hunter2");
     }
 
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "'Server' { MODULE required user_a=\"b\"; };",
-                "/ a comment\n\"Server\" { \"MODULE\" \"Optional\" \"user_a\"=b.c-d_$*1; };",
-                "Server { MODULE required user_a=\"${{x}} ${/} ${\"; };",
-                "Server { MODULE required user_a=\"it's \\101\\t\\\\\" user_b=\"\"; }; Empty { };",
-                "Server { MODULE required user_a=“b”; };"
-            })
-    void fileMeansWhatItMeansToTheJdk(String text) throws Exception {
-        var passwords = Objects.requireNonNull(
-                sasl(load(text.replace("MODULE", MODULE), "")).passwords());
-        var jdk = Configuration.getInstance(
-                "JavaLoginConfig",
-                new URIParameter(folder.resolve("my jaas.conf").toUri()));
-        assertThat(passwords.find("a"))
-                .isEqualTo(
-                        jdk.getAppConfigurationEntry("Server")[0].getOptions().get("user_a"));
+    @Test
+    void byteOrderMarkIsNotPartOfTheFirstSectionsName() throws Exception {
+        var config = load("\uFEFFServer { " + MODULE + " required user_a=\"bö\"; };", "");
+        assertThat(Objects.requireNonNull(sasl(config).passwords()).find("a")).isEqualTo("bö");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"a,b", "it's", "a`b"})
-    void punctuationInsideAnUnquotedPasswordIsPartOfIt(String password) throws Exception {
-        String text = "Server { " + MODULE + " required user_a=" + password + " user_b=c; }; 'Other' { };";
-        var passwords = Objects.requireNonNull(sasl(load(text, "")).passwords());
-
-        assertThat(passwords.find("a")).isEqualTo(password);
-        assertThat(passwords.find("b")).isEqualTo("c");
+    @Test
+    void latin1IsAcceptedOnlyInAComment() throws Exception {
+        String text = "// Größe\nServer { " + MODULE + " required user_a=b; };";
+        assertThat(load(text.getBytes(StandardCharsets.ISO_8859_1), "").sasl()).isNotNull();
+        for (byte[] file : List.of(
+                text.replace("=b", "=bö").getBytes(StandardCharsets.ISO_8859_1),
+                text.replace("_a", "_ä").getBytes(StandardCharsets.ISO_8859_1),
+                text.getBytes(StandardCharsets.UTF_16LE))) {
+            assertThatThrownBy(() -> load(file, "")).hasMessageContaining("save it as UTF-8");
+        }
     }
 
     @Test

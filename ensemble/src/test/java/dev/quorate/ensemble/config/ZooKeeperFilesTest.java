@@ -13,6 +13,7 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Map;
 import java.util.Properties;
 import org.junit.jupiter.api.Test;
@@ -35,24 +36,14 @@ class ZooKeeperFilesTest {
     private Path folder;
 
     @ParameterizedTest
-    @CsvSource({
-        "UTF-8, true",
-        "UTF-16LE, true",
-        "UTF-16BE, true",
-        "UTF-32LE, true",
-        "UTF-32BE, true",
-        "UTF-16LE, false",
-        "UTF-16BE, false",
-        "windows-1252, false",
-        "GBK, false",
-        "Shift_JIS, false"
-    })
-    void filesAreReadInAnyEncoding(String encoding, boolean byteOrderMark) throws Exception {
+    @CsvSource({"UTF-8, true", "UTF-8, false", "windows-1252, false", "GBK, false", "Shift_JIS, false"})
+    void byteOrderMarksAndCommentsInACodePageAreIgnored(String encoding, boolean byteOrderMark) throws Exception {
         var charset = Charset.forName(encoding);
         var start = byteOrderMark ? "\uFEFF" : "";
         var token = Files.write(folder.resolve("token"), (start + "secret\r\n").getBytes(charset));
         Files.write(folder.resolve("myid"), (start + "1\r\n").getBytes(charset));
-        var text = start + "dataDir=" + folder + "\n# Größe 表\n" + TWO + "quorate.adminTokenFile=" + token + "\n\032";
+        var text = start + "dataDir=" + folder + " # Größe\n# Größe 表\n" + TWO + "quorate.adminTokenFile=" + token
+                + "\n\032";
         var file = Files.write(
                 folder.resolve("zoo.cfg"), text.replace("\n", "\r\n").getBytes(charset));
         var config = Config.load(file, Map.of(), null);
@@ -64,8 +55,35 @@ class ZooKeeperFilesTest {
 
     @Test
     void commentInAnotherEncodingDoesNotGarbleAValue() throws Exception {
-        var file = Files.write(folder.resolve("mixed"), new byte[] {'#', (byte) 0xF6, '\n', (byte) 0xC3, (byte) 0xB6});
-        assertThat(TextFiles.read(file)).isEqualTo("#ö\nö");
+        var file = Files.write(folder.resolve("zoo.cfg"), new byte[] {'#', (byte) 0xF6, '\n'});
+        Files.writeString(
+                file, "clientPort=1\ndataDir=" + folder + "\nquorate.kerberosRealm=Größe", StandardOpenOption.APPEND);
+        assertThat(Config.load(file, Map.of(), null).get(Settings.KERBEROS_REALM))
+                .isEqualTo("Größe");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "zoo.cfg, UTF-16, clientPort=1",
+        "zoo.cfg, UTF-16LE, clientPort=1",
+        "zoo.cfg, UTF-32BE, clientPort=1",
+        "zoo.cfg, ISO-8859-1, dataDir=/hünter2",
+        "zoo.cfg, ISO-8859-1, dataDir=/absent # ZooKeeper takes this for a name: ü",
+        "zoo.cfg, ISO-8859-1, ssl.keyStore.password=hünter2",
+        "myid, UTF-16LE, 1",
+        "token, UTF-16LE, hunter2",
+        "token, ISO-8859-1, hünter2"
+    })
+    void valueInAnotherEncodingIsRefused(String name, String encoding, String text) throws Exception {
+        var token = Files.writeString(folder.resolve("token"), "secret");
+        Files.writeString(folder.resolve("myid"), "1");
+        var file = Files.writeString(
+                folder.resolve("zoo.cfg"), "dataDir=" + folder + "\n" + TWO + "quorate.adminTokenFile=" + token);
+        Files.writeString(folder.resolve(name), text, Charset.forName(encoding));
+
+        assertThatThrownBy(() -> Config.load(file, Map.of(), null))
+                .hasMessageContainingAll(folder.resolve(name).toString(), "save it as UTF-8")
+                .hasMessageNotContaining("nter2");
     }
 
     @ParameterizedTest

@@ -200,6 +200,14 @@ class DropInConfigTest {
     }
 
     @Test
+    void idInUtf16IsNotTakenForAMissingOne() throws Exception {
+        mountAnonymous("data");
+        write("conf/zoo.cfg", "server.1=a:1:2\nserver.2=b:1:2\n");
+        write("data/myid", "2\0");
+        assertThatThrownBy(this::dropIn).hasMessageContainingAll("myid", "save it as UTF-8");
+    }
+
+    @Test
     void dataFolderThatLinksOutOfItsVolumeIsNotTakenForKept() throws Exception {
         var link = mount("bitnami/zookeeper").resolve("data");
         Files.createSymbolicLink(link, Files.createDirectory(root.resolve("other")));

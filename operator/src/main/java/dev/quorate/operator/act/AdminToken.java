@@ -1,12 +1,12 @@
 package dev.quorate.operator.act;
 
+import dev.quorate.admin.Utf8;
 import dev.quorate.operator.client.ApiGuard;
 import dev.quorate.operator.desired.config.Credentials;
 import dev.quorate.operator.desired.meta.ResourceNames;
 import dev.quorate.operator.plan.state.Problem.Reason;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.regex.Pattern;
 
@@ -25,18 +25,16 @@ final class AdminToken {
         if (secret == null || !Credentials.isComplete(secret)) {
             throw new StaleViewException("Secret " + names.credentials() + " is missing or incomplete");
         }
-        // Members also ignore a byte order mark and surrounding white space.
-        String token = new String(
-                        Base64.getDecoder().decode(secret.getData().get(Credentials.ADMIN_TOKEN)),
-                        StandardCharsets.UTF_8)
-                .replaceFirst("^\uFEFF", "")
+        // Members also ignore surrounding white space.
+        String token = Utf8.decode(Base64.getDecoder().decode(secret.getData().get(Credentials.ADMIN_TOKEN)))
                 .strip();
         if (!HEADER_VALUE.matcher(token).matches()) {
             // The HTTP client's own error would quote the token.
             throw new StepRefusedException(
                     Reason.CredentialsIncomplete,
                     "The key " + Credentials.ADMIN_TOKEN + " of Secret " + names.credentials()
-                            + " must be one line of printable ASCII characters");
+                            + " must be one line of printable ASCII characters"
+                            + (Utf8.isIntact(token) ? "" : ": save it as UTF-8"));
         }
         ApiGuard.requireLease(client, "a command to a member");
         return token;

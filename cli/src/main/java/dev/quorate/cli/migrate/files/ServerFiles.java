@@ -1,9 +1,9 @@
 package dev.quorate.cli.migrate.files;
 
+import dev.quorate.admin.Utf8;
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -77,7 +77,7 @@ public record ServerFiles(Path dataDir, Path dataLogDir, List<DataFile> snapshot
     /** Returns the server's id, or null if its file {@code myid} was not copied. */
     public @Nullable String readMyid() throws IOException {
         Path file = dataDir.endsWith(SUBDIRECTORY) ? dataDir.resolveSibling("myid") : dataDir.resolve("myid");
-        String id = Files.isReadable(file) ? canonicalId(Files.readString(file, StandardCharsets.ISO_8859_1)) : "";
+        String id = Files.isReadable(file) ? canonicalId(Utf8.decode(Files.readAllBytes(file))) : "";
         return id.matches("[0-9]+") ? id : null;
     }
 
@@ -92,9 +92,7 @@ public record ServerFiles(Path dataDir, Path dataLogDir, List<DataFile> snapshot
         if (Files.notExists(file)) {
             return 0;
         }
-        String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8)
-                .replace("\uFEFF", "")
-                .strip();
+        String text = Utf8.decode(Files.readAllBytes(file)).strip();
         if (!text.matches("[0-9]{1,10}")) {
             throw damaged(file + " does not hold a number"
                     + (text.replace("\0", "").isEmpty() ? ": it is empty, as after a crash" : "")

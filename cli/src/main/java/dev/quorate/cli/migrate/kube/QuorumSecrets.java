@@ -1,6 +1,7 @@
 package dev.quorate.cli.migrate.kube;
 
 import dev.quorate.admin.tls.Pem;
+import dev.quorate.cli.connect.SecretFiles;
 import dev.quorate.cli.migrate.live.QuorumSecurity;
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
@@ -66,7 +67,8 @@ final class QuorumSecrets {
     }
 
     private static String password(Path directory, String key) throws IOException {
-        return Files.readString(directory.resolve(key)).stripTrailing();
+        return SecretFiles.text(directory.resolve(key).toString(), Files.readAllBytes(directory.resolve(key)))
+                .stripTrailing();
     }
 
     private static void addStore(Map<String, String> lines, String store, Path file, String password) {

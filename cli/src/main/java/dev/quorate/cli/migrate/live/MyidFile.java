@@ -1,5 +1,6 @@
 package dev.quorate.cli.migrate.live;
 
+import dev.quorate.admin.Utf8;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -18,7 +19,7 @@ record MyidFile(Path path) {
         var file = new MyidFile(dataDir.resolve("myid"));
         try {
             boolean isLocal = address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
-            String id = Files.readString(file.isRetired() ? file.retired() : file.path());
+            String id = Utf8.value(Files.readAllBytes(file.isRetired() ? file.retired() : file.path()));
             return isLocal && id.strip().equals(Long.toString(server.id())) ? file : null;
         } catch (IOException notOurs) {
             return null;

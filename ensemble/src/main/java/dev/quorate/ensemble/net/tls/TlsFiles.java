@@ -1,8 +1,8 @@
 package dev.quorate.ensemble.net.tls;
 
+import dev.quorate.admin.Utf8;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -43,12 +43,16 @@ public record TlsFiles(
             return Objects.requireNonNull(byPath.get(file)).array();
         }
 
-        char[] password(Store store) {
+        char[] password(Store store) throws IOException {
             var file = store.passwordFile();
-            var password = file == null
-                    ? store.password()
-                    : new String(of(file), StandardCharsets.UTF_8).replaceAll("^\\uFEFF|[\\r\\n]+\\z", "");
-            return password.toCharArray();
+            if (file == null) {
+                return store.password().toCharArray();
+            }
+            String text = Utf8.decode(of(file));
+            if (!Utf8.isIntact(text)) {
+                throw new IOException("its password file " + file + " " + Utf8.ADVICE);
+            }
+            return text.replaceFirst("[\\r\\n]+\\z", "").toCharArray();
         }
     }
 

@@ -145,7 +145,7 @@ public final class TlsMaterial {
     }
 
     private static List<KeyStore.PrivateKeyEntry> keys(TlsFiles files, TlsFiles.Contents contents)
-            throws GeneralSecurityException {
+            throws GeneralSecurityException, IOException {
         byte[] bytes = contents.of(files.key().file());
         char[] password = contents.password(files.key());
         var certificateFile = files.certificate();

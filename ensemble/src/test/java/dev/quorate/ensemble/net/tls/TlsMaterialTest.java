@@ -53,6 +53,14 @@ class TlsMaterialTest {
     }
 
     @Test
+    void passwordFileThatIsNotUtf8IsRefused() throws Exception {
+        var password = Files.write(keys.resolveSibling("password"), new byte[] {'s', (byte) 0xF6});
+        var files = new TlsFiles(new TlsFiles.Store(keys, "", password), null, null, null);
+        assertThatThrownBy(() -> TlsMaterial.load(files))
+                .hasMessageContainingAll(password.toString(), "save it as UTF-8");
+    }
+
+    @Test
     void jksTrustStoreAndDerCertificateNeedNoPassword() throws Exception {
         ca.writeTrustStore(trust, "JKS", "secret");
         assertThat(load("", "").trusted()).containsExactly(ca.certificate());

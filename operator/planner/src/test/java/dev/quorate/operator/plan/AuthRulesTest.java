@@ -30,6 +30,10 @@ class AuthRulesTest {
         cluster.reconcile();
         assertProblem(Reason.AuthSecretUnusable, "has no value for the key password");
 
+        putSecret("super", Map.of("password", "9g=="));
+        cluster.reconcile();
+        assertProblem(Reason.AuthSecretUnusable, "save it as UTF-8");
+
         putSecret("super", Map.of("password", "eA=="));
         cluster.reconcile();
         assertProblem(Reason.AuthSecretUnusable, "Secret users, which spec.auth.usersSecret names, does not exist");

@@ -1,11 +1,12 @@
 package dev.quorate.operator.plan.rollout;
 
+import dev.quorate.admin.Utf8;
+import dev.quorate.crds.AuthSpec;
 import dev.quorate.operator.desired.config.MemberAuth;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.state.Problem.Reason;
 import io.fabric8.kubernetes.api.model.Secret;
-import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -50,8 +51,10 @@ public final class AuthSecretGate {
             return Optional.empty();
         }
         String encoded = secret.getData() == null ? "" : secret.getData().getOrDefault(mount.key(), "");
-        return new String(Base64.getDecoder().decode(encoded), StandardCharsets.ISO_8859_1).isBlank()
-                ? Optional.of("has no value for the key " + mount.key())
-                : Optional.empty();
+        String value = Utf8.decode(Base64.getDecoder().decode(encoded));
+        if (mount.key().equals(AuthSpec.PASSWORD_KEY) && !Utf8.isIntact(value)) {
+            return Optional.of("has a password that " + Utf8.ADVICE);
+        }
+        return value.isBlank() ? Optional.of("has no value for the key " + mount.key()) : Optional.empty();
     }
 }
