@@ -32,8 +32,6 @@ final class AwsHttpClient implements SdkHttpClient {
     private final SdkHttpClient direct;
     private final SdkHttpClient viaHttpProxy;
     private final SSLSocketFactory tls;
-    /** Spares each later request the wait for a proxy that cannot reach the host. */
-    private final Set<String> unproxiedHosts = ConcurrentHashMap.newKeySet();
 
     /** The SDK creates this by its name, for the clients of STS and single sign-on, which take no other configuration. */
     public static final class Service implements SdkHttpService {
@@ -89,21 +87,12 @@ final class AwsHttpClient implements SdkHttpClient {
 
     @Override
     public ExecutableHttpRequest prepareRequest(HttpExecuteRequest request) {
-        return switch (ProxyRoute.select(request.httpRequest().getUri(), System.getenv(), System.getProperties())) {
-            case ProxyRoute.Direct() -> new EarlyRefusalRetry(direct, request);
-            case ProxyRoute.HttpProxy() -> new EarlyRefusalRetry(viaHttpProxy, request);
-            case ProxyRoute.HttpsProxy(URI proxy) -> prepareTunneled(request, proxy);
+        SdkHttpClient client = switch (ProxyRoute.select(request.httpRequest().getUri(), System.getenv(), System.getProperties())) {
+            case ProxyRoute.Direct() -> direct;
+            case ProxyRoute.HttpProxy() -> viaHttpProxy;
+            case ProxyRoute.HttpsProxy(URI proxy) -> UrlConnectionHttpClient.create(server -> tunnel(server, proxy));
         };
-    }
-
-    private ExecutableHttpRequest prepareTunneled(HttpExecuteRequest request, URI proxy) {
-        var fallback = new EarlyRefusalRetry(viaHttpProxy, request);
-        String host = request.httpRequest().host();
-        if (unproxiedHosts.contains(host)) {
-            return fallback;
-        }
-        SdkHttpClient tunneling = UrlConnectionHttpClient.create(server -> tunnel(server, proxy));
-        return new ProxyFallback(new EarlyRefusalRetry(tunneling, request), fallback, () -> unproxiedHosts.add(host));
+        return new EarlyRefusalRetry(client, request);
     }
 
     private HttpsURLConnection tunnel(URI server, URI proxy) {

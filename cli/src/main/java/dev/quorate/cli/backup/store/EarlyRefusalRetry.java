@@ -10,7 +10,8 @@ import software.amazon.awssdk.http.SdkHttpClient;
 /**
  * Repeats an upload that was refused in response to {@code Expect: 100-continue} without that header, because the JDK
  * drops the body of such a response, which has the reason. Never sending the header would lose even the status on
- * storage that closes the connection instead of reading a refused body.
+ * storage that closes the connection instead of reading a refused body. The SDK's Apache client keeps that
+ * body, but presents a proxy's refusal of a tunnel as the storage's response.
  */
 final class EarlyRefusalRetry implements ExecutableHttpRequest {
     /** The request's signature does not cover this header. */

@@ -343,8 +343,9 @@ final class S3Store implements BackupStore {
                     .collect(Collectors.joining(", "));
             throw new CliException(code, failed + "the storage responded " + ReplyText.shorten(reason), refused);
         } catch (SdkException | UncheckedIOException e) {
+            boolean hasProxy = System.getenv("HTTPS_PROXY") != null || System.getenv("https_proxy") != null;
             throw new CliException(
-                    ExitCode.UNREACHABLE, failed + "the storage is unreachable (" + describe(e) + ")", e);
+                    ExitCode.UNREACHABLE, failed + "the storage is unreachable (" + describe(e) + ")" + (hasProxy ? ". To bypass HTTPS_PROXY, list the storage in NO_PROXY" : ""), e);
         }
     }
 

@@ -84,28 +84,16 @@ class S3ProxyTest {
     }
 
     @Test
-    void storageThatTheProxyDoesNotServeIsReachedDirectly(@TempDir Path folder) throws Exception {
-        var finished = listWithRefusingProxy(folder);
-
-        assertThat(finished.exitCode()).as(finished.output()).isZero();
-    }
-
-    @Test
-    void errorHasTheCausesOfBothRoutes(@TempDir Path folder) throws Exception {
-        server.stop(0);
-
-        var finished = listWithRefusingProxy(folder);
-
-        assertThat(finished.exitCode()).isEqualTo(3);
-        assertThat(finished.output())
-                .containsSubsequence("through HTTPS_PROXY", "407", "without it: Connection refused");
-    }
-
-    private Programs.Finished listWithRefusingProxy(Path folder) throws Exception {
+    void refusedTunnelNamesTheProxyAndTheWayAroundIt(@TempDir Path folder) throws Exception {
         try (var proxy = TestProxy.start(port, request -> false)) {
             ProcessBuilder command = listBackups(folder);
             command.environment().put("HTTPS_PROXY", "http://" + proxy.address());
-            return Programs.run(command, Duration.ofMinutes(2));
+            command.environment().put("NO_PROXY", "sts.test");
+
+            var finished = Programs.run(command, Duration.ofMinutes(2));
+
+            assertThat(finished.exitCode()).as(finished.output()).isEqualTo(3);
+            assertThat(finished.output()).containsSubsequence("407", "list the storage in NO_PROXY");
         }
     }
 
