@@ -7,7 +7,10 @@ import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Parses a duration option such as {@code 500ms}, {@code 1h30m} or {@code 30d}. The numbers must be whole. */
+/**
+ * Parses a duration option such as {@code 500ms}, {@code 1h30m} or {@code 30d}. The numbers must be whole. fabric8's
+ * parser skips what it does not know, and so reads {@code 1.5h} as five hours.
+ */
 final class DurationConverter implements ITypeConverter<Duration> {
     private static final Pattern PART = Pattern.compile("([0-9]{1,9})(ms|s|m|h|d)");
     private static final Duration MAX = Duration.ofDays(36_500);

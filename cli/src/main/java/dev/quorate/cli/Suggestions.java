@@ -112,7 +112,10 @@ final class Suggestions {
         return name.length() < 2 ? Optional.empty() : nearest(name, names).map(found -> "--" + found);
     }
 
-    /** Returns the name with the fewest typing errors, if they are few, or else one that starts with the word. */
+    /**
+     * Returns the name with the fewest typing errors, if they are few, or else one that starts with the word. picocli's own
+     * guesses have no limit: for {@code defrag} it suggests {@code delete}.
+     */
     private static Optional<String> nearest(String word, Collection<String> names) {
         int maxEdits = word.length() < 6 ? 1 : 2;
         return names.stream()

@@ -112,6 +112,8 @@ class MainTest {
             ls / --endpoints a         | Unknown option '--endpoints'. Did you mean --server, which takes the client port?
             defrag                     | Unknown command 'defrag'. See
             tenant a --max-znodes 1k   | '1k' is not a whole number
+            tenant a --max-bytes 64m   | '64m' is not a size
+            tenant a --max-bytes=-1    | '-1' is not a size
             ui --port 99999999999      | '99999999999' is out of range
             """)
     void mistakeGetsTheRightSuggestion(String line, String expected) {

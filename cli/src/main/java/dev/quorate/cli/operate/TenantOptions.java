@@ -4,6 +4,7 @@ import dev.quorate.admin.TenantSpec;
 import dev.quorate.cli.connect.SecretFiles;
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
+import io.fabric8.kubernetes.api.model.Quantity;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -73,18 +74,19 @@ final class TenantOptions {
             description = "Delay the requests above this rate on each member.")
     private @Nullable Long requestsPerSecond;
 
-    /** Reads a number of bytes, with one of Kubernetes' binary suffixes or without. */
+    /** Reads a number of bytes as Kubernetes writes it. */
     static final class ByteCount implements ITypeConverter<Long> {
         @Override
         public Long convert(String text) {
-            if (text.matches("[0-9]{1,18}")) {
-                return Long.parseLong(text);
+            try {
+                long bytes = Quantity.getAmountInBytes(new Quantity(text)).longValueExact();
+                if (bytes >= 0) {
+                    return bytes;
+                }
+            } catch (IllegalArgumentException | ArithmeticException notASize) {
+                // reported below, like a negative size
             }
-            if (!text.matches("[0-9]{1,9}[KMG]i")) {
-                throw new TypeConversionException("'" + text + "' is not a size, such as 65536, 64Ki, 64Mi or 1Gi");
-            }
-            int suffix = text.length() - 2;
-            return Long.parseLong(text.substring(0, suffix)) << (10 * ("KMG".indexOf(text.charAt(suffix)) + 1));
+            throw new TypeConversionException("'" + text + "' is not a size, such as 65536, 64Ki, 64Mi or 1Gi");
         }
     }
 

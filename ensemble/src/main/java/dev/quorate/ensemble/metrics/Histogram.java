@@ -10,7 +10,8 @@ import java.util.concurrent.atomic.AtomicLongArray;
  * and read.
  *
  * <p>Each power of two has four buckets, so a quantile is at most 25% too high. A bucket that contains one of
- * {@link #BOUNDS_NS} is split there into two slots, so the counts for those bounds are exact.
+ * {@link #BOUNDS_NS} is split there into two slots, so the counts for those bounds are exact. HdrHistogram's are
+ * up to 5% off at this size, which counts because each tenant has one.
  */
 public final class Histogram {
     /** The upper bounds of {@link #cumulativeCounts}, from 100 microseconds to 60 seconds. No two share a bucket. */

@@ -10,7 +10,6 @@ import java.net.URI;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
@@ -87,7 +86,8 @@ final class AwsHttpClient implements SdkHttpClient {
 
     @Override
     public ExecutableHttpRequest prepareRequest(HttpExecuteRequest request) {
-        SdkHttpClient client = switch (ProxyRoute.select(request.httpRequest().getUri(), System.getenv(), System.getProperties())) {
+        SdkHttpClient client = switch (ProxyRoute.select(
+                request.httpRequest().getUri(), System.getenv(), System.getProperties())) {
             case ProxyRoute.Direct() -> direct;
             case ProxyRoute.HttpProxy() -> viaHttpProxy;
             case ProxyRoute.HttpsProxy(URI proxy) -> UrlConnectionHttpClient.create(server -> tunnel(server, proxy));

@@ -345,7 +345,10 @@ final class S3Store implements BackupStore {
         } catch (SdkException | UncheckedIOException e) {
             boolean hasProxy = System.getenv("HTTPS_PROXY") != null || System.getenv("https_proxy") != null;
             throw new CliException(
-                    ExitCode.UNREACHABLE, failed + "the storage is unreachable (" + describe(e) + ")" + (hasProxy ? ". To bypass HTTPS_PROXY, list the storage in NO_PROXY" : ""), e);
+                    ExitCode.UNREACHABLE,
+                    failed + "the storage is unreachable (" + describe(e) + ")"
+                            + (hasProxy ? ". To bypass HTTPS_PROXY, list the storage in NO_PROXY" : ""),
+                    e);
         }
     }
 
