@@ -95,9 +95,9 @@ public final class AdminClient implements AutoCloseable {
         return URI.create(scheme + "://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + port);
     }
 
-    /** Fetches the status of a member. */
+    /** Fetches the status of a member. It fails with {@link OldReleaseException} if the release is too old. */
     public CompletableFuture<MemberStatus> status(URI member) {
-        return get(member, Routes.STATUS, MemberStatus.class);
+        return get(member, Routes.STATUS).thenApply(AdminJson::readStatus);
     }
 
     /** Changes the membership. Any member that is in sync accepts the request. */
@@ -207,12 +207,12 @@ public final class AdminClient implements AutoCloseable {
 
     /** Fetches the digests that a serving member has recorded lately. */
     public CompletableFuture<RecentDigests> recentDigests(URI member) {
-        return get(member, "/commands/hash", RecentDigests.class);
+        return get(member, "/commands/hash").thenApply(body -> AdminJson.readResponse(body, RecentDigests.class));
     }
 
-    private <T extends Record> CompletableFuture<T> get(URI member, String route, Class<T> responseType) {
+    private CompletableFuture<String> get(URI member, String route) {
         return send(HttpRequest.newBuilder(member.resolve(route)).build(), statusTimeout, MAX_BODY_BYTES)
-                .thenApply(response -> AdminJson.readResponse(response.body(), responseType));
+                .thenApply(HttpResponse::body);
     }
 
     private <T extends Record> CompletableFuture<T> post(

@@ -47,6 +47,12 @@ public final class AdminJson {
             .enable(DeserializationFeature.READ_UNKNOWN_ENUM_VALUES_USING_DEFAULT_VALUE)
             .build();
 
+    /** The releases before {@link OldReleaseException#OLDEST_SUPPORTED}. */
+    private static final Pattern OLD_RELEASE = Pattern.compile("0\\.[1-7]\\.[-\\w]{1,32}");
+
+    /** The fields that the status of every release has. */
+    private record Sender(int id, String version) {}
+
     private AdminJson() {}
 
     /** Returns the JSON of a request or response, on one line. */
@@ -75,6 +81,23 @@ public final class AdminJson {
             throw new MalformedBodyException("The response is not a JSON object");
         }
         return response;
+    }
+
+    /**
+     * Reads a member's status. One that has all required fields is accepted, whatever its release.
+     *
+     * @throws OldReleaseException if it is malformed, and from an old release
+     * @throws MalformedBodyException if it is malformed otherwise
+     */
+    public static MemberStatus readStatus(String json) {
+        try {
+            return readResponse(json, MemberStatus.class);
+        } catch (MalformedBodyException e) {
+            Sender sender = readResponse(json, Sender.class);
+            throw OLD_RELEASE.matcher(sender.version).matches()
+                    ? new OldReleaseException(sender.id, sender.version, e)
+                    : e;
+        }
     }
 
     /**

@@ -5,8 +5,7 @@ import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The optional body of {@code POST /v1/handover}. A leader of a release before 0.3.0 ignores it, so check
- * {@link MemberStatus#supportsZones} first.
+ * The optional body of {@code POST /v1/handover}.
  *
  * @param to the id of the next leader; if absent, the leader chooses
  */

@@ -23,8 +23,6 @@ public enum Limit {
     OUTSTANDING_BYTES("quorate.outstandingBytesLimit", Kind.SETTING, "bytes", "connections"),
     REQUEST_BYTES("jute.maxbuffer", Kind.SETTING, "bytes", "large requests"),
     REPLY_BYTES("quorate.replyBytesLimit", Kind.SETTING, "bytes", "large reads"),
-    /** Only members before release 0.5.0 refuse clients at this limit. */
-    QUEUED_REPLIES("quorate.clientQueueLimit", Kind.SETTING, "replies", "clients that read too slowly"),
     UNREAD_BYTES("quorate.unreadBytesLimit", Kind.SETTING, "bytes", "clients that read too slowly"),
     SLOW_READER("quorate.slowClientTimeoutMs", Kind.SETTING, "ms", "clients that read too slowly"),
     SESSIONS("sessions", Kind.OTHER, "sessions", "new sessions"),

@@ -6,15 +6,16 @@ import java.util.List;
 import java.util.SortedMap;
 import org.jilt.Builder;
 import org.jilt.BuilderStyle;
+import org.jilt.Opt;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The response to {@code GET /v1/status}: the state of one member at one moment. Its generated builder compiles only
- * if it is given each required component, in this order. The nullable ones follow.
+ * if it is given the plain components, in this order. The nullable ones and those with {@code Opt} follow in any order.
  *
  * @param apiVersion {@link #API_VERSION} in this release
- * @param version the release that the member runs; releases 0.1.0 and 0.2.0 both report {@code 0.1.0-SNAPSHOT}
- * @param commit the Git commit of the member's build; null if it is unknown, and before release 0.3.0
+ * @param version the release that the member runs
+ * @param commit the Git commit of the member's build; null if it is unknown
  * @param clusterId empty if the member is not bootstrapped and has no configured cluster id
  * @param incarnation the random id of the member's data directory, in hexadecimal
  * @param boot the number of starts with this data directory
@@ -29,37 +30,34 @@ import org.jspecify.annotations.Nullable;
  * @param founded whether the member has durably joined a bootstrapped ensemble
  * @param inSync whether the member is in sync with a quorum; see also {@link #isServing}
  * @param stayOutReason why the member is excluded from the quorum, as a sentence; null if it is not excluded
- * @param stayOutCode a stable code for {@code stayOutReason}; null if the member is not excluded or its release has no
- *     codes
+ * @param stayOutCode a stable code for {@code stayOutReason}; null if the member is not excluded
  * @param awaitsReadmission whether a leader has resynchronized the member while its vote still belongs to its previous
  *     data directory
  * @param setAside the member's quarantined data, or null if it has none
  * @param digest the digest of the tree at {@code appliedZxid}, in hexadecimal
  * @param diskShort whether the free space is below the reserve
  * @param writesRefused whether writes that grow the data are refused because no quorum has free space
- * @param treeSize the tree's size and its limit; null if the member's release has no limit
- * @param tls the TLS modes and the loaded certificates; null if the member's release has no TLS
- * @param peerKeyIds the {@link PeerKeyId} of the peer key and then of its alternate; null if the member's release cannot
- *     rotate keys
- * @param heap the use of the JVM's heap; null if the member's release does not report it
- * @param migration the state of a live migration at {@code appliedZxid}; null if the member's release has none
- * @param zone the member's availability zone; empty if it has none, and null before release 0.3.0
+ * @param treeSize the tree's size and its limit
+ * @param tls the TLS modes and the loaded certificates
+ * @param peerKeyIds the {@link PeerKeyId} of the peer key and then of its alternate
+ * @param heap the use of the JVM's heap
+ * @param migration the state of a live migration at {@code appliedZxid}
+ * @param zone the member's availability zone; empty if it has none
  * @param diskSlow whether the member should not lead, because it has handed over for a slow disk and the disk has not
- *     been fast for long since; null before release 0.3.0
- * @param handedOverEpoch the last epoch in which this process accepted a hand-over request, or 0; null before release
- *     0.3.0
- * @param limits the limits that are nearly used up or have recently refused a client; null before release 0.4.0
- * @param divergence the members whose trees differ; null if none is known to, and before release 0.4.0
- * @param slowLinks the member's links that are slow or flapping; null before release 0.6.0
- * @param twins the twins that the member has refused in the last 30 s; null before release 0.6.0
- * @param serverLines how the config file compares with the ensemble; null under the operator, and before release 0.7.0
+ *     been fast for long since
+ * @param handedOverEpoch the last epoch in which this process accepted a hand-over request, or 0
+ * @param limits the limits that are nearly used up or have recently refused a client
+ * @param divergence the members whose trees differ; null if none is known to
+ * @param slowLinks the member's links that are slow or flapping
+ * @param twins the twins that the member has refused in the last 30 s
+ * @param serverLines how the config file compares with the ensemble; null under the operator
  * @param settings the runtime settings that are set, by zoo.cfg key
  */
 @Builder(style = BuilderStyle.STAGED)
 public record MemberStatus(
         String apiVersion,
         String version,
-        @MayBeAbsent @Nullable String commit,
+        @MayBeNull @Nullable String commit,
         int id,
         String clusterId,
         String incarnation,
@@ -82,7 +80,7 @@ public record MemberStatus(
         boolean founded,
         boolean inSync,
         @MayBeNull @Nullable String stayOutReason,
-        @MayBeAbsent @Nullable String stayOutCode,
+        @MayBeNull @Nullable String stayOutCode,
         boolean awaitsReadmission,
         @MayBeNull @Nullable Quarantine setAside,
         String clientAddress,
@@ -94,20 +92,20 @@ public record MemberStatus(
         long diskUsableBytes,
         boolean diskShort,
         boolean writesRefused,
-        @MayBeAbsent @Nullable TreeSize treeSize,
-        @MayBeAbsent @Nullable TlsStatus tls,
-        @MayBeAbsent @Nullable List<String> peerKeyIds,
-        @MayBeAbsent @Nullable Heap heap,
-        @MayBeAbsent @Nullable MemoryBudget memoryBudget,
-        @MayBeAbsent @Nullable MigrationStatus migration,
-        @MayBeAbsent @Nullable String zone,
-        @MayBeAbsent @Nullable Boolean diskSlow,
-        @MayBeAbsent @Nullable Long handedOverEpoch,
-        @MayBeAbsent @Nullable List<LimitStatus> limits,
-        @MayBeAbsent @Nullable Divergence divergence,
-        @MayBeAbsent @Nullable List<SlowLink> slowLinks,
-        @MayBeAbsent @Nullable List<Twin> twins,
-        @MayBeAbsent @Nullable ServerLines serverLines,
+        @Opt TreeSize treeSize,
+        @Opt TlsStatus tls,
+        @Opt List<String> peerKeyIds,
+        @Opt Heap heap,
+        @Opt MemoryBudget memoryBudget,
+        @Opt MigrationStatus migration,
+        @Opt String zone,
+        @Opt Boolean diskSlow,
+        @Opt Long handedOverEpoch,
+        @Opt List<LimitStatus> limits,
+        @MayBeNull @Nullable Divergence divergence,
+        @Opt List<SlowLink> slowLinks,
+        @Opt List<Twin> twins,
+        @MayBeNull @Nullable ServerLines serverLines,
         SortedMap<String, String> settings) {
 
     /** The version of the admin API. */
@@ -116,11 +114,6 @@ public record MemberStatus(
     /** Returns whether the member counts toward the quorum. An excluded member can be in sync, but does not count. */
     public boolean isServing() {
         return inSync && stayOutReason == null;
-    }
-
-    /** Returns whether the member's release has {@code quorate.zone}, a hand-over to a given voter, and rebalancing. */
-    public boolean supportsZones() {
-        return zone != null;
     }
 
     /**
@@ -157,13 +150,10 @@ public record MemberStatus(
      * @param outvoted those of them that a majority of their own release contradicts. They still vote, but serve no
      *     clients unless {@code quorate.onDivergence} is {@code alarm}
      * @param quarantined whether this member has replaced its disputed history, and keeps it until an administrator
-     *     removes it; null before release 0.5.0
+     *     removes it
      */
     public record Divergence(
-            @HexNumber long zxid,
-            List<Integer> members,
-            List<Integer> outvoted,
-            @MayBeAbsent @Nullable Boolean quarantined) {}
+            @HexNumber long zxid, List<Integer> members, List<Integer> outvoted, boolean quarantined) {}
 
     /** The JVM's heap. {@code usedBytes} includes garbage that is not collected yet. */
     public record Heap(long usedBytes, long maxBytes) {}

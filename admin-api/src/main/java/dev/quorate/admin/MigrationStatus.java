@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param empty whether the tree has no sessions, and no znodes but the built-in ones
  * @param contentDigest the digest of the sessions, and of all znodes but {@code /zookeeper/config}
  * @param sessionsNotExportable how many sessions have a password that ZooKeeper would refuse
- * @param support null in the response to a step, and if the member's release does not report it
+ * @param support null in the response to a step
  */
 public record MigrationStatus(
         Phase phase,

@@ -1,7 +1,6 @@
 package dev.quorate.admin;
 
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The response to {@code POST /v1/top}: the operations that this member's own clients sent during the sample. Each
@@ -10,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param approximate whether there were too many clients or paths to track, so that their counts may be too low
  * @param clients the busiest first
  * @param paths the busiest first
- * @param tenants all of them, by name; null before release 0.3.0
+ * @param tenants all of them, by name
  */
 public record TopResponse(
         long durationMs,
@@ -19,7 +18,7 @@ public record TopResponse(
         boolean approximate,
         List<ClientLoad> clients,
         List<PathLoad> paths,
-        @MayBeAbsent @Nullable List<TenantLoad> tenants) {
+        List<TenantLoad> tenants) {
 
     /** The operations of one session. */
     public record ClientLoad(@HexNumber long sessionId, String address, long reads, long writes) {}

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.quorate.testkit.RecordedStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -15,38 +16,36 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks the JSON of the records against the released format. */
 class AdminJsonTest {
-    /** A status as release 0.1.0 writes it. */
-    static final String RELEASED_STATUS = """
-            {"apiVersion":"v1","version":"0.1.0","id":1,"clusterId":"c","incarnation":"ff","boot":3,"level":1,\
-            "supportedLevel":2,"role":"founding","epoch":2,"leader":1,"lastLoggedZxid":"0x8000000200000009",\
-            "committedZxid":"0x200000008","appliedZxid":"0x200000007","configVersion":"0x100000001","highestId":9,\
-            "voters":[1],"observers":[],"members":[{"id":1,"role":"voter","address":"a:1:2","incarnation":"b"}],\
-            "change":null,"learners":[{"id":2,"incarnation":"c","inSync":true,"lag":1}],"founded":true,"inSync":true,\
-            "stayOutReason":null,"awaitsReadmission":false,\
-            "setAside":{"reason":"copy","epoch":2,"lastZxid":"0x200000003","damage":null},"clientAddress":"h:2181",\
-            "sessions":6,"connections":5,"znodes":40,"watches":7,"digest":"abc","diskUsableBytes":4096,\
-            "diskShort":false,"writesRefused":false,"settings":{"snapCount":"500"}}""";
+    static final String RELEASED_STATUS = RecordedStatus.of("0.8.0");
 
     @Test
-    void releasedStatusIsReadAndWrittenWithOnlyOptionalFieldsAdded() {
-        var status = readStatus(RELEASED_STATUS);
+    void releasedStatusIsWrittenAsItWasRead() throws Exception {
+        var json = new ObjectMapper();
+        assertThat(json.readTree(AdminJson.write(readStatus(RELEASED_STATUS))).properties())
+                .containsAll(json.readTree(RELEASED_STATUS).properties());
+    }
+
+    @Test
+    void zxidsAreUnsignedAndRolesKeepTheirNames() {
+        var status = readStatus(RELEASED_STATUS
+                .replace("\"leader\",", "\"founding\",")
+                .replaceFirst("(\"lastLoggedZxid\":\")\\w+", "$10x8000000200000009"));
         assertThat(status.role()).isEqualTo(MemberStatus.Role.BOOTSTRAPPING);
         assertThat(status.lastLoggedZxid()).isEqualTo(0x8000000200000009L);
-        assertThat(AdminJson.write(status))
-                .isEqualTo(RELEASED_STATUS
-                        .replace("\"version\":\"0.1.0\",", "\"version\":\"0.1.0\",\"commit\":null,")
-                        .replace("\"stayOutReason\":null,", "\"stayOutReason\":null,\"stayOutCode\":null,")
-                        .replace(
-                                "\"settings\":",
-                                "\"treeSize\":null,\"tls\":null,\"peerKeyIds\":null,\"heap\":null,"
-                                        + "\"memoryBudget\":null,\"migration\":null,\"zone\":null,\"diskSlow\":null,"
-                                        + "\"handedOverEpoch\":null,\"limits\":null,\"divergence\":null,\"slowLinks\":null,"
-                                        + "\"twins\":null,\"serverLines\":null,\"settings\":"));
+    }
+
+    @Test
+    void oldReleaseIsRefusedOnlyIfItsStatusLacksAField() {
+        assertThatThrownBy(() -> readStatus(RecordedStatus.of("0.6.0")))
+                .isInstanceOf(OldReleaseException.class)
+                .hasMessageContainingAll("Member 1", "0.6.0", "0.8.0", "stop all members");
+        assertThat(readStatus(RELEASED_STATUS.replace("0.8.0", "0.7.0")).version())
+                .isEqualTo("0.7.0");
     }
 
     @Test
     void unknownFieldsAndRolesOfALaterReleaseAreTolerated() {
-        var status = readStatus(RELEASED_STATUS.replace("\"role\":\"founding\"", "\"role\":\"witness\",\"later\":{}"));
+        var status = readStatus(RELEASED_STATUS.replace("\"role\":\"leader\"", "\"role\":\"witness\",\"later\":{}"));
         assertThat(status.role()).isEqualTo(MemberStatus.Role.UNKNOWN);
     }
 
@@ -58,7 +57,8 @@ class AdminJsonTest {
             assertThatThrownBy(() -> readStatus(status.deepCopy().without(name).toString()))
                     .isInstanceOf(MalformedBodyException.class)
                     .hasMessageContaining(name);
-            if (!Set.of("change", "stayOutReason", "setAside").contains(name)) {
+            if (!Set.of("commit", "change", "stayOutReason", "stayOutCode", "setAside", "divergence", "serverLines")
+                    .contains(name)) {
                 assertThatThrownBy(
                                 () -> readStatus(status.deepCopy().putNull(name).toString()))
                         .isInstanceOf(MalformedBodyException.class)
@@ -121,6 +121,6 @@ class AdminJsonTest {
     }
 
     private static MemberStatus readStatus(String json) {
-        return AdminJson.readResponse(json, MemberStatus.class);
+        return AdminJson.readStatus(json);
     }
 }

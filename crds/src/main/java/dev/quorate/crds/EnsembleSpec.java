@@ -231,109 +231,13 @@ public record EnsembleSpec(
         heal = heal == null ? HealSpec.defaults() : heal;
     }
 
-    /** Creates a spec with the fields of release 0.2.0. {@link #toBuilder} sets the others. */
-    public EnsembleSpec(
-            Integer replicas,
-            Integer maxVoters,
-            String image,
-            StorageSpec storage,
-            @Nullable ResourceSpec resources,
-            @Nullable Map<String, String> config,
-            @Nullable PodTemplate podTemplate,
-            Boolean paused,
-            Integer readyTimeoutSeconds,
-            Integer levelSettleSeconds,
-            HealSpec heal,
-            @Nullable MaintenanceSpec maintenance,
-            @Nullable RecoverySpec recovery,
-            @Nullable JvmSpec jvm,
-            @Nullable String restartedAt,
-            @Nullable Boolean hibernated,
-            @Nullable ServicesSpec services,
-            @Nullable Map<String, String> commonLabels,
-            @Nullable Map<String, String> commonAnnotations,
-            @Nullable TlsSpec tls,
-            @Nullable NetworkPolicySpec networkPolicy,
-            @Nullable BackupSpec backup,
-            @Nullable BootstrapSpec bootstrap,
-            @Nullable AuthSpec auth) {
-        this(
-                replicas,
-                maxVoters,
-                image,
-                storage,
-                resources,
-                config,
-                podTemplate,
-                paused,
-                readyTimeoutSeconds,
-                levelSettleSeconds,
-                heal,
-                maintenance,
-                recovery,
-                jvm,
-                restartedAt,
-                hibernated,
-                services,
-                commonLabels,
-                commonAnnotations,
-                tls,
-                networkPolicy,
-                backup,
-                bootstrap,
-                auth,
-                null,
-                null,
-                null,
-                null);
-    }
-
-    /** Creates a spec with the fields of release 0.1.0. {@link #toBuilder} sets the others. */
-    public EnsembleSpec(
-            Integer replicas,
-            Integer maxVoters,
-            String image,
-            StorageSpec storage,
-            @Nullable ResourceSpec resources,
-            @Nullable Map<String, String> config,
-            @Nullable PodTemplate podTemplate,
-            Boolean paused,
-            Integer readyTimeoutSeconds,
-            Integer levelSettleSeconds,
-            HealSpec heal,
-            @Nullable MaintenanceSpec maintenance,
-            @Nullable RecoverySpec recovery) {
-        this(
-                replicas,
-                maxVoters,
-                image,
-                storage,
-                resources,
-                config,
-                podTemplate,
-                paused,
-                readyTimeoutSeconds,
-                levelSettleSeconds,
-                heal,
-                maintenance,
-                recovery,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null);
-    }
-
     /** Returns a spec with the given fields and defaults for all others. */
-    @SuppressWarnings("NullAway") // null selects the default
     public static EnsembleSpec of(int replicas, String image, StorageSpec storage) {
-        return new EnsembleSpec(replicas, null, image, storage, null, null, null, null, null, null, null, null, null);
+        return EnsembleSpecBuilder.empty()
+                .replicas(replicas)
+                .image(image)
+                .storage(storage)
+                .build();
     }
 
     /** Returns a builder that starts with this spec's fields. */

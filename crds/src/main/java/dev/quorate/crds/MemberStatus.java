@@ -26,10 +26,4 @@ public record MemberStatus(
 
         @JsonPropertyDescription("The zone of the member's node. It is absent if the operator does not know one.")
         @Nullable
-        String zone) {
-
-    /** Creates a status without a zone. */
-    public MemberStatus(int id, String pod, String role, boolean ready) {
-        this(id, pod, role, ready, null);
-    }
-}
+        String zone) {}

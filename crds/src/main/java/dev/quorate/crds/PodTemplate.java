@@ -119,98 +119,9 @@ public record PodTemplate(
         @Nullable
         Boolean hostUsers) {
 
-    /** Creates a template with the fields of release 0.2.0. */
-    public PodTemplate(
-            @Nullable Map<String, String> labels,
-            @Nullable Map<String, String> annotations,
-            @Nullable Affinity affinity,
-            @Nullable List<Toleration> tolerations,
-            @Nullable Map<String, String> nodeSelector,
-            @Nullable List<TopologySpreadConstraint> topologySpreadConstraints,
-            @Nullable String priorityClassName,
-            @Nullable List<LocalObjectReference> imagePullSecrets,
-            @Nullable String imagePullPolicy,
-            @Nullable PodSecurityContext securityContext,
-            @Nullable Map<String, Object> containerSecurityContext,
-            @Nullable List<Map<String, Object>> env,
-            @Nullable List<Map<String, Object>> envFrom,
-            @Nullable List<Map<String, Object>> volumes,
-            @Nullable List<Map<String, Object>> volumeMounts,
-            @Nullable List<Map<String, Object>> initContainers,
-            @Nullable List<Map<String, Object>> sidecars,
-            @Nullable String serviceAccountName,
-            @Nullable Boolean automountServiceAccountToken,
-            @Nullable String dnsPolicy,
-            @Nullable Map<String, Object> dnsConfig,
-            @Nullable List<Map<String, Object>> hostAliases) {
-        this(
-                labels,
-                annotations,
-                affinity,
-                tolerations,
-                nodeSelector,
-                topologySpreadConstraints,
-                priorityClassName,
-                imagePullSecrets,
-                imagePullPolicy,
-                securityContext,
-                containerSecurityContext,
-                env,
-                envFrom,
-                volumes,
-                volumeMounts,
-                initContainers,
-                sidecars,
-                serviceAccountName,
-                automountServiceAccountToken,
-                dnsPolicy,
-                dnsConfig,
-                hostAliases,
-                null,
-                null,
-                null);
-    }
-
-    /** Creates a template with only metadata, scheduling and Pod security settings. */
-    public PodTemplate(
-            @Nullable Map<String, String> labels,
-            @Nullable Map<String, String> annotations,
-            @Nullable Affinity affinity,
-            @Nullable List<Toleration> tolerations,
-            @Nullable Map<String, String> nodeSelector,
-            @Nullable List<TopologySpreadConstraint> topologySpreadConstraints,
-            @Nullable String priorityClassName,
-            @Nullable List<LocalObjectReference> imagePullSecrets,
-            @Nullable String imagePullPolicy,
-            @Nullable PodSecurityContext securityContext) {
-        this(
-                labels,
-                annotations,
-                affinity,
-                tolerations,
-                nodeSelector,
-                topologySpreadConstraints,
-                priorityClassName,
-                imagePullSecrets,
-                imagePullPolicy,
-                securityContext,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null);
-    }
-
     /** Returns a template that adds nothing to the operator's defaults. */
     public static PodTemplate empty() {
-        return new PodTemplate(null, null, null, null, null, null, null, null, null, null);
+        return PodTemplateBuilder.empty().build();
     }
 
     /** Returns a builder that starts with this template's fields. */

@@ -17,11 +17,9 @@ import java.util.TreeMap;
  * @param accepted describes the accepted values in words
  * @param pattern the regular expression that a value must match
  * @param live whether a running member applies a change
- * @param supportedLevel the feature level of the release that introduced the setting
  * @param activeLevel the feature level that must be active for the setting to have an effect
  */
-public record ServerSetting(
-        String key, String accepted, String pattern, boolean live, int supportedLevel, int activeLevel) {
+public record ServerSetting(String key, String accepted, String pattern, boolean live, int activeLevel) {
     /** The inclusive bounds of a numeric setting, and the unit to show in messages. */
     public record Range(long min, long max, String unit) {}
 

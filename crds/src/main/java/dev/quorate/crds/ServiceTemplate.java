@@ -47,26 +47,6 @@ public record ServiceTemplate(
         @Nullable
         TrafficDistribution trafficDistribution) {
 
-    /** Creates a template with the fields of release 0.2.0. {@link #toBuilder} sets the others. */
-    public ServiceTemplate(
-            @Nullable Type type,
-            @Nullable Map<String, String> labels,
-            @Nullable Map<String, String> annotations,
-            @Nullable Integer nodePort,
-            @Nullable TrafficPolicy externalTrafficPolicy,
-            @Nullable String loadBalancerClass,
-            @Nullable List<String> loadBalancerSourceRanges) {
-        this(
-                type,
-                labels,
-                annotations,
-                nodePort,
-                externalTrafficPolicy,
-                loadBalancerClass,
-                loadBalancerSourceRanges,
-                null);
-    }
-
     /** The types of Service that select Pods. */
     public enum Type {
         ClusterIP,

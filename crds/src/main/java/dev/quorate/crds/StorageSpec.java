@@ -64,7 +64,7 @@ public record StorageSpec(
 
     /** Returns a spec with the default access mode, which every driver supports. Null selects the default. */
     public static StorageSpec of(@Nullable String size, @Nullable String className, @Nullable ClaimPolicy claimPolicy) {
-        return new StorageSpec(size, className, claimPolicy, null);
+        return new StorageSpec(size, className, claimPolicy, null, null);
     }
 
     /** Creates a spec. Null selects the default. */
@@ -80,15 +80,6 @@ public record StorageSpec(
         this.claimPolicy = claimPolicy == null ? ClaimPolicy.Retain : claimPolicy;
         this.accessMode = accessMode;
         this.log = log;
-    }
-
-    /** Creates a spec without a log volume. Null selects the default. */
-    public StorageSpec(
-            @Nullable String size,
-            @Nullable String className,
-            @Nullable ClaimPolicy claimPolicy,
-            @Nullable AccessMode accessMode) {
-        this(size, className, claimPolicy, accessMode, null);
     }
 
     /** Returns a copy with another log volume, or with none. */

@@ -3,7 +3,7 @@
  * generates the CustomResourceDefinitions in this jar from these classes, so other programs can use the classes or the
  * definitions.
  *
- * <p>The constructors of releases 0.1.0 and 0.2.0 stay. Set later fields through {@code toBuilder()}: a record's
+ * <p>Set fields through the builders and {@code toBuilder()}: a record's
  * canonical constructor changes whenever a field is added. The builders are generated. One that starts empty has null
  * in every field, and does not check that the required ones are set.
  */

@@ -157,20 +157,16 @@ class DefinitionTest {
     }
 
     private static int voters(int replicas, int maxVoters) {
-        return new EnsembleSpec(
-                        replicas,
-                        maxVoters,
-                        "i",
-                        StorageSpec.defaults(),
-                        null,
-                        null,
-                        null,
-                        false,
-                        600,
-                        0,
-                        HealSpec.defaults(),
-                        null,
-                        null)
+        return EnsembleSpecBuilder.empty()
+                .replicas(replicas)
+                .maxVoters(maxVoters)
+                .image("i")
+                .storage(StorageSpec.defaults())
+                .paused(false)
+                .readyTimeoutSeconds(600)
+                .levelSettleSeconds(0)
+                .heal(HealSpec.defaults())
+                .build()
                 .voters();
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import dev.quorate.crds.EnsembleSpec;
+import dev.quorate.crds.ServerSetting;
 import dev.quorate.crds.ServerSetting.Range;
 import dev.quorate.crds.StorageSpec;
 import dev.quorate.ensemble.config.Config;
@@ -41,7 +42,7 @@ class ServerSettingsTest {
     Path folder;
 
     static Stream<Arguments> numbers() {
-        return ServerSettings.RANGES.entrySet().stream().map(entry -> arguments(entry.getKey(), entry.getValue()));
+        return ServerSetting.ranges().entrySet().stream().map(entry -> arguments(entry.getKey(), entry.getValue()));
     }
 
     @ParameterizedTest
@@ -105,8 +106,9 @@ class ServerSettingsTest {
     void bothAgreeOnLiveSettings() throws Exception {
         var text = new StringBuilder("dataDir=" + folder + "\nclientPort=2181\n4lw.commands.whitelist=ruok\n");
         text.append("quorate.logLevel=warn\nquorate.onDivergence=alarm\n");
-        ServerSettings.RANGES.forEach(
-                (key, range) -> text.append(key).append('=').append(range.max()).append('\n'));
+        ServerSetting.ranges()
+                .forEach((key, range) ->
+                        text.append(key).append('=').append(range.max()).append('\n'));
         var config = Config.load(Files.writeString(folder.resolve("zoo.cfg"), text), Map.of(), null);
         assertThat(config.live().given().keySet()).isEqualTo(ServerSettings.LIVE);
     }

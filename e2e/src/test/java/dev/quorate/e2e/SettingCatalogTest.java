@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.quorate.crds.ServerSetting;
 import dev.quorate.ensemble.settings.Setting;
 import dev.quorate.ensemble.settings.Settings;
-import dev.quorate.ensemble.tree.FeatureLevels;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,16 +73,13 @@ class SettingCatalogTest {
                 && !MANAGED.matcher(setting.key()).matches();
     }
 
-    /** A key keeps the feature level of the release that first listed it. */
     private static ServerSetting entry(Setting<?> setting) {
-        ServerSetting before = ServerSetting.all().get(setting.key());
 
         return new ServerSetting(
                 setting.key(),
                 setting.accepted(),
                 pattern(setting),
                 setting.is(Setting.Trait.LIVE),
-                before == null ? FeatureLevels.SUPPORTED.highest() : before.supportedLevel(),
                 setting.is(Setting.Trait.NEEDS_LEVEL_2) ? 2 : 1);
     }
 

@@ -69,11 +69,11 @@ rules:
   - apiGroups: [""]
     resources: [secrets]
     verbs: [get, create, update, patch, delete]
-  # Needed only for spec.tls.issuerRef.
+  # For spec.tls.issuerRef. Every ensemble needs get, to find an object that its spec no longer asks for.
   - apiGroups: [cert-manager.io]
     resources: [certificates]
     verbs: [get, create, patch, delete]
-  # Needed only for spec.networkPolicy.
+  # For spec.networkPolicy. Every ensemble needs get here too.
   - apiGroups: [networking.k8s.io]
     resources: [networkpolicies]
     verbs: [get, create, patch, delete]

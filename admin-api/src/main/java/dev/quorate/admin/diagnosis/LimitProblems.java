@@ -180,7 +180,7 @@ final class LimitProblems {
             case UNAPPLIED_WRITES, OUTSTANDING_BYTES ->
                 "Writes arrive faster than they commit. Check the disks, and find the busiest clients with "
                         + platform.command("top") + ".";
-            case QUEUED_REPLIES, UNREAD_BYTES, SLOW_READER -> log + "Check it for long pauses, and its network.";
+            case UNREAD_BYTES, SLOW_READER -> log + "Check it for long pauses, and its network.";
             case SESSION_WATCH_BYTES -> log + "Let it watch fewer paths, or " + setting;
             case REQUEST_BYTES, REPLY_BYTES -> log + "Let it use smaller znodes or fewer children, or " + setting;
             case QUOTA ->

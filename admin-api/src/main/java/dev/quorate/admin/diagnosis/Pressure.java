@@ -6,7 +6,6 @@ import dev.quorate.admin.MemberStatus;
 import dev.quorate.admin.ReplyText;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,15 +28,12 @@ public record Pressure(String limit, @Nullable String tenant, long max, int perc
 
     private static final int MAX_NAME_CHARS = 128;
 
-    /** Returns the limits that a member is near or at. Before release 0.4.0, a status has only that of the tree. */
+    /** Returns the limits that a member is near or at.  */
     public static List<Pressure> of(MemberStatus status) {
         var pressures = new ArrayList<Pressure>();
-        Objects.requireNonNullElse(status.limits(), List.<LimitStatus>of()).stream()
-                .limit(LimitStatus.MAX_LISTED)
-                .map(Pressure::of)
-                .forEach(pressures::add);
+        status.limits().stream().limit(LimitStatus.MAX_LISTED).map(Pressure::of).forEach(pressures::add);
         MemberStatus.TreeSize tree = status.treeSize();
-        if (tree != null && LimitStatus.isNear(tree.bytes(), tree.limitBytes())) {
+        if (LimitStatus.isNear(tree.bytes(), tree.limitBytes())) {
             int percent = percent(tree.bytes(), tree.limitBytes(), true);
             pressures.add(new Pressure(
                     Limit.TREE_BYTES.id(),

@@ -55,7 +55,7 @@ final class ServiceProblems {
         return problems;
     }
 
-    /** Members before release 0.4.0 do not compare their trees, so the observer's own comparison counts for them. */
+    /** The observer's own comparison counts until the members report a difference themselves. */
     private static Optional<Problem> divergence(List<Observation> members, Platform platform) {
         var named = new TreeSet<Integer>();
         var compared = new TreeSet<Integer>();

@@ -47,7 +47,6 @@ public record Vitals(
      */
     public record Divergence(List<Integer> members, boolean stopped, boolean quarantined) {}
 
-    /** Accepts the status of any release. */
     public static Vitals of(MemberStatus status) {
         String exclusion = status.stayOutReason();
         var lines = status.serverLines();
@@ -59,9 +58,7 @@ public record Vitals(
                 status.diskShort(),
                 status.writesRefused(),
                 Pressure.of(status),
-                status.slowLinks() == null
-                        ? List.of()
-                        : status.slowLinks().stream().limit(MAX_MEMBERS).toList(),
+                status.slowLinks().stream().limit(MAX_MEMBERS).toList(),
                 twins(status),
                 lines == null
                         ? List.of()
@@ -73,13 +70,10 @@ public record Vitals(
     }
 
     private static List<MemberStatus.Twin> twins(MemberStatus status) {
-        return status.twins() == null
-                ? List.of()
-                : status.twins().stream()
-                        .limit(MAX_MEMBERS)
-                        .map(twin ->
-                                new MemberStatus.Twin(twin.member(), ReplyText.shorten(twin.host(), MAX_HOST_CHARS)))
-                        .toList();
+        return status.twins().stream()
+                .limit(MAX_MEMBERS)
+                .map(twin -> new MemberStatus.Twin(twin.member(), ReplyText.shorten(twin.host(), MAX_HOST_CHARS)))
+                .toList();
     }
 
     private static @Nullable Divergence divergence(MemberStatus status) {
@@ -90,18 +84,18 @@ public record Vitals(
         return new Divergence(
                 status.divergence().members().stream().limit(MAX_MEMBERS).toList(),
                 stopped,
-                Boolean.TRUE.equals(status.divergence().quarantined()));
+                status.divergence().quarantined());
     }
 
     boolean isStoppedForItsTree() {
         return divergence != null && divergence.stopped();
     }
 
-    private static Access access(@Nullable MigrationStatus migration) {
-        if (migration != null && migration.phase() == MigrationStatus.Phase.IMPORTING) {
+    private static Access access(MigrationStatus migration) {
+        if (migration.phase() == MigrationStatus.Phase.IMPORTING) {
             return migration.batches() > 0 ? Access.IMPORTING : Access.IMPORT_EMPTY;
         }
-        return migration != null && migration.phase() == MigrationStatus.Phase.FENCED ? Access.FENCED : Access.OPEN;
+        return migration.phase() == MigrationStatus.Phase.FENCED ? Access.FENCED : Access.OPEN;
     }
 
     public boolean isServing() {

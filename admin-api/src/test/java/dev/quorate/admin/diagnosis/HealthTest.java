@@ -9,6 +9,7 @@ import dev.quorate.admin.diagnosis.Observation.Answer;
 import dev.quorate.admin.diagnosis.Observation.Response;
 import dev.quorate.admin.diagnosis.Observation.Silence;
 import dev.quorate.admin.diagnosis.Problem.Code;
+import dev.quorate.testkit.RecordedStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -19,14 +20,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests the diagnosis on statuses as members send them. */
 class HealthTest {
-    /** Has only the fields of release 0.1.0. */
-    private static final String STATUS = """
-            {"apiVersion":"v1","version":"0.1.0-SNAPSHOT","id":1,"clusterId":"c","incarnation":"1","boot":1,"level":LEVEL,
-            "supportedLevel":3,"role":"follower","epoch":1,"leader":1,"lastLoggedZxid":"0x1","committedZxid":"0x1",
-            "appliedZxid":"0x1","configVersion":"0x1","highestId":3,"voters":[1,2,3],"observers":[],"members":[],
-            "change":null,"learners":[],"founded":true,"inSync":true,"stayOutReason":null,"awaitsReadmission":false,
-            "setAside":null,"clientAddress":"a:1","sessions":0,"connections":0,"znodes":2,"watches":0,"digest":"0",
-            "diskUsableBytes":1,"diskShort":false,"writesRefused":false,MORE"settings":{}}""";
+    /** A later field overrides an earlier one of the same name. */
+    private static final String STATUS = RecordedStatus.of("0.8.0")
+            .replace("\"settings\":", "\"level\":LEVEL,\"role\":\"follower\",\"voters\":[1,2,3],MORE\"settings\":");
 
     private static final Response SERVING = answer(3, "");
     private static final Response DOWN = new Silence("connection refused", false);
@@ -61,7 +57,7 @@ class HealthTest {
     }
 
     @Test
-    void membersOfTheFirstReleaseAreHealthy() {
+    void servingMembersAreHealthy() {
         assertThat(diagnose(SERVING, SERVING, SERVING)).isEqualTo(new Health(List.of(), new Tolerance(1, null, null)));
     }
 
@@ -154,8 +150,9 @@ class HealthTest {
 
     @Test
     void wrongTreeOfTheLeaderIsNotBlamedOnItsFollowers() {
-        var vitals =
-                ((Answer) answer(3, "\"divergence\":{\"zxid\":\"0x1\",\"members\":[1],\"outvoted\":[1]},")).vitals();
+        var vitals = ((Answer) answer(
+                        3, "\"divergence\":{\"zxid\":\"0x1\",\"members\":[1],\"outvoted\":[1],\"quarantined\":false},"))
+                .vitals();
         var follower = new Answer(vitals, true, null);
         Problem problem = only(diagnose(new Answer(vitals), follower, follower));
         assertThat(problem.code()).isEqualTo(Code.TreesDiffer);

@@ -192,8 +192,7 @@ public final class BackupCommand extends JobCommand {
             return !tree.hasOwnZnodes();
         }
         return target().admin().members().stream()
-                .map(member -> member.status().migration())
-                .anyMatch(migration -> migration != null && migration.attempt() != 0);
+                .anyMatch(member -> member.status().migration().attempt() != 0);
     }
 
     private OfflineTree readFiles(Path directory) throws IOException {

@@ -3,6 +3,7 @@ package dev.quorate.cli.connect;
 import dev.quorate.admin.AdminClient;
 import dev.quorate.admin.MalformedBodyException;
 import dev.quorate.admin.MemberStatus;
+import dev.quorate.admin.OldReleaseException;
 import dev.quorate.admin.RequestRefusedException;
 import dev.quorate.admin.diagnosis.Health;
 import dev.quorate.admin.diagnosis.Platform;
@@ -28,8 +29,10 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -296,6 +299,9 @@ public final class Admin implements AutoCloseable {
                 || (cause instanceof RequestRefusedException refused && refused.status() == 404)) {
             return "not the admin port of a Quorate member";
         }
+        if (cause instanceof OldReleaseException old) {
+            return old.getMessage();
+        }
         if (failure instanceof TimeoutException) {
             return "request timed out";
         }
@@ -309,24 +315,47 @@ public final class Admin implements AutoCloseable {
                 : description;
     }
 
-    /** Returns one report for each endpoint. Several addresses of one member count once. */
+    /**
+     * Returns one report for each endpoint. Several addresses of one member count once. It fails if a member's release
+     * is too old, so that no command takes that member for down.
+     */
     private List<MemberReport> ask(List<Endpoint> targets) {
+        var tooOld = new ConcurrentSkipListSet<String>();
         var seen = new HashSet<String>();
-        return targets.stream().map(target -> ask(target).thenCompose(this::askByOwnName)).toList().stream()
-                .map(CompletableFuture::join)
-                .filter(report -> report.status() == null
-                        || seen.add(report.id() + "/" + report.status().incarnation()))
-                .toList();
+        List<MemberReport> reports =
+                targets.stream()
+                        .map(target -> ask(target, tooOld::add).thenCompose(this::askByOwnName))
+                        .toList()
+                        .stream()
+                        .map(CompletableFuture::join)
+                        .filter(report -> report.status() == null
+                                || seen.add(report.id() + "/" + report.status().incarnation()))
+                        .toList();
+        if (!tooOld.isEmpty()) {
+            throw new CliException(ExitCode.CONFLICT, tooOld.first());
+        }
+        return reports;
     }
 
+    /** A guessed endpoint may be of another ensemble, so an old release there is only that report's error. */
     private CompletableFuture<MemberReport> ask(Endpoint endpoint) {
+        return ask(endpoint, refusal -> {});
+    }
+
+    private CompletableFuture<MemberReport> ask(Endpoint endpoint, Consumer<String> onOldRelease) {
         return client.status(endpoint.uri())
                 .orTimeout(statusTimeout.toMillis(), TimeUnit.MILLISECONDS)
                 .handleAsync(
-                        (status, failure) -> failure == null
-                                ? new MemberReport(status.id(), endpoint, status, null)
-                                : new MemberReport(
-                                        lastResponders.get(endpoint), endpoint, null, diagnose(endpoint, failure)),
+                        (status, failure) -> {
+                            if (failure == null) {
+                                return new MemberReport(status.id(), endpoint, status, null);
+                            }
+                            if (failure.getCause() instanceof OldReleaseException old) {
+                                onOldRelease.accept(old.getMessage());
+                            }
+                            return new MemberReport(
+                                    lastResponders.get(endpoint), endpoint, null, diagnose(endpoint, failure));
+                        },
                         Thread::startVirtualThread);
     }
 

@@ -233,8 +233,8 @@ final class ClientCalls {
                     .map(this::client)
                     .filter(client -> busiest.contains(client.sessionId()))
                     .forEach(client -> clients.put(client.sessionId(), client));
-        } catch (CliException olderRelease) {
-            remarks.add("Identities are missing: " + olderRelease.getMessage());
+        } catch (CliException e) {
+            remarks.add("Identities are missing: " + e.getMessage());
         }
         return new Load(sample, clients, remarks);
     }

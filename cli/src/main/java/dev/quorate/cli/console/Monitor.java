@@ -217,7 +217,7 @@ final class Monitor {
                 intervals.isEmpty()
                         ? null
                         : intervals.stream()
-                                .mapToDouble(each -> TenantUse.refusals(each::perSecond))
+                                .mapToDouble(each -> each.perSecond("limit_refusals"))
                                 .sum(),
                 rate(intervals, "tenant_requests_delayed"),
                 MemberMetrics.latencyMs(intervals, 0.5),

@@ -14,8 +14,6 @@ import org.jspecify.annotations.Nullable;
  */
 record TenantUse(
         String name, Use znodes, Use bytes, Use connections, Use watches, Use requestsPerSecond, long refused) {
-    private static final List<String> OWN_REFUSALS =
-            List.of("tenant_writes_refused", "tenant_watches_refused", "tenant_connections_refused");
 
     /**
      * @param used null if it is not known yet
@@ -52,14 +50,7 @@ record TenantUse(
                 use.apply("tenant_watches"),
                 new Use(rate, highest.applyAsDouble("tenant_requests_per_second_limit")),
                 (long) members.stream()
-                        .mapToDouble(member -> refusals(metric -> member.get(MemberMetrics.ofTenant(metric, name))))
+                        .mapToDouble(member -> member.get(MemberMetrics.ofTenant("limit_refusals", name)))
                         .sum());
-    }
-
-    /** Release 0.3.0 counts only the refusals by the tenants' own limits. Later ones have those in both metrics. */
-    static double refusals(ToDoubleFunction<String> metrics) {
-        return Math.max(
-                metrics.applyAsDouble("limit_refusals"),
-                OWN_REFUSALS.stream().mapToDouble(metrics).sum());
     }
 }

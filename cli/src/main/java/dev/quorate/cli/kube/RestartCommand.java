@@ -3,8 +3,6 @@ package dev.quorate.cli.kube;
 import dev.quorate.cli.command.ConfirmOption;
 import dev.quorate.cli.command.Examples;
 import dev.quorate.cli.command.OutputOption;
-import dev.quorate.cli.terminal.CliException;
-import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.crds.Ensemble;
 import java.time.Instant;
 import java.util.Map;
@@ -32,10 +30,7 @@ public final class RestartCommand extends KubeCommand {
         confirm.require(terminal(), "Restart all members of " + kube().name() + ", one at a time?");
         String now = Instant.ofEpochMilli(System.currentTimeMillis()).toString();
         Map<String, String> spec = Map.of("restartedAt", now);
-        Object stored = kube().patch(Map.of("spec", spec)).get("spec", "restartedAt");
-        if (!now.equals(stored)) {
-            throw new CliException(ExitCode.CONFLICT, "The CRD has no spec.restartedAt: upgrade the operator");
-        }
+        kube().patch(Map.of("spec", spec));
         noteIfPaused(ensemble);
         output.print(terminal(), spec, "Requested a rolling restart. Follow it with " + statusCommand());
     }

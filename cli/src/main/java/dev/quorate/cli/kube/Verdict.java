@@ -109,7 +109,7 @@ public record Verdict(Level level, String title, List<ProblemStatus> problems) {
                 || (findings != null && findings.stream().anyMatch(Problem::failsStatus))) {
             return own;
         }
-        // An older operator, or one that cannot read the spec, writes its fault only into the conditions.
+        // An operator that cannot read the spec writes its fault only into the conditions.
         String reason = fault.get().reason();
         return List.of(listed.stream()
                 .filter(problem -> problem.code().equals(reason))

@@ -98,10 +98,8 @@ public final class Compatibility {
     }
 
     private boolean allSupport(Predicate<MigrationStatus.Support> test) {
-        return allMembers(member -> Optional.ofNullable(member.migration())
-                .map(MigrationStatus::support)
-                .filter(test)
-                .isPresent());
+        return allMembers(member ->
+                Optional.ofNullable(member.migration().support()).filter(test).isPresent());
     }
 
     private void visit(ZooKeeperState state, String path, DataNode node) {
@@ -147,7 +145,7 @@ public final class Compatibility {
                 }
             }
             case AuthIdentity.X509 -> {
-                if (!allMembers(member -> member.tls() != null && member.tls().client() != null)) {
+                if (!allMembers(member -> member.tls().client() != null)) {
                     add(Kind.SETTING, "secureClientPort and ssl.trustStore.location, for x509 ACLs", path);
                 }
             }

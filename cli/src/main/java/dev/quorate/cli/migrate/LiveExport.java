@@ -71,7 +71,7 @@ final class LiveExport {
     /** Reads the tree while clients are still served. On a fenced ensemble, that would only prolong their pause. */
     void preview(Consumer<OfflineTree> check) {
         MigrationStatus migration = admin.serving().getFirst().status().migration();
-        if (migration != null && migration.phase() != MigrationStatus.Phase.FENCED) {
+        if (migration.phase() != MigrationStatus.Phase.FENCED) {
             check.accept(EnsembleHistory.copy(admin, source, PointInTime.NOW.request(), terminal));
         }
     }
@@ -99,7 +99,7 @@ final class LiveExport {
         while (remaining > 0 && System.nanoTime() - deadlineNs < 0) {
             Thread.sleep(POLL_INTERVAL);
             MigrationStatus status = admin.serving().getFirst().status().migration();
-            remaining = status == null ? remaining : status.sessionsNotExportable();
+            remaining = status.sessionsNotExportable();
         }
         if (remaining > 0 && !allowSessionLoss) {
             throw new CliException(

@@ -7,7 +7,6 @@ import dev.quorate.cli.terminal.Units;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Says whether the members of the new ensemble hold ZooKeeper's tree, and which memory would do. */
@@ -29,7 +28,7 @@ public final class TreeFit {
                 : Optional.empty();
     }
 
-    /** Uses the size limit that the members report, so it holds for every release and for explicit settings. */
+    /** Uses the size limit that the members report, so it holds for explicit settings. */
     public static Optional<Finding> ofMembers(long treeBytes, List<MemberStatus> members) {
         return limitBytes(members).stream()
                 .mapToObj(limitBytes ->
@@ -41,8 +40,7 @@ public final class TreeFit {
     /** Returns the size limit of the members' tree, if they have one. */
     public static OptionalLong limitBytes(List<MemberStatus> members) {
         return members.stream()
-                .flatMap(member -> Stream.ofNullable(member.treeSize()))
-                .mapToLong(MemberStatus.TreeSize::limitBytes)
+                .mapToLong(member -> member.treeSize().limitBytes())
                 .filter(bytes -> bytes > 0)
                 .min();
     }

@@ -147,8 +147,8 @@ public record EnsembleReport(
                 .orElse(null);
     }
 
-    private static @Nullable String heapUse(MemberStatus.@Nullable Heap heap) {
-        return heap == null || heap.maxBytes() <= 0
+    private static @Nullable String heapUse(MemberStatus.Heap heap) {
+        return heap.maxBytes() <= 0
                 ? null
                 : 100 * heap.usedBytes() / heap.maxBytes() + "% of " + Units.bytes(heap.maxBytes());
     }
@@ -168,7 +168,6 @@ public record EnsembleReport(
                 table.row(row.id(), row.endpoint(), "unreachable");
                 continue;
             }
-            var tree = status.treeSize();
             @Nullable
             Object[] cells = {
                 row.id(),
@@ -179,7 +178,7 @@ public record EnsembleReport(
                 row.digest().equals("unknown") ? null : row.digest(),
                 status.connections(),
                 status.znodes(),
-                tree == null ? null : Units.bytes(tree.bytes()),
+                Units.bytes(status.treeSize().bytes()),
                 heapUse(status.heap()),
                 Units.bytes(status.diskUsableBytes()),
                 Observations.zone(status)

@@ -51,11 +51,6 @@ public final class HandOverCommand extends CliCommand {
             output.print(terminal(), new Result(to, to), "Member " + to + " is already the leader");
             return;
         }
-        if (to != null && !before.supportsZones()) {
-            throw new CliException(
-                    ExitCode.CONFLICT,
-                    "The leader, member " + before.id() + ", runs a release without --to: upgrade it, or omit --to");
-        }
         URI uri = leader.endpoint().uri();
         Admin.change(
                 leader.endpoint(),

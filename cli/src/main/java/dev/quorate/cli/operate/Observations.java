@@ -76,7 +76,7 @@ final class Observations {
     }
 
     static @Nullable String zone(@Nullable MemberStatus status) {
-        return status == null || "".equals(status.zone()) ? null : status.zone();
+        return status == null || status.zone().isEmpty() ? null : status.zone();
     }
 
     private boolean isLearnerInSync(MemberReport report) {

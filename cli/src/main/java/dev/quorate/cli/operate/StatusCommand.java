@@ -60,12 +60,11 @@ public final class StatusCommand extends CliCommand {
         }
     }
 
-    /** A member with a loopback address listens only there. Older releases do not report their keys. */
+    /** A member with a loopback address listens only there.  */
     private static boolean hasOpenPeerPort(@Nullable MemberStatus status) {
         return status != null
-                && status.peerKeyIds() != null
                 && status.peerKeyIds().isEmpty()
-                && (status.tls() == null || !status.tls().peerPort().equals(TlsStatus.TLS))
+                && !status.tls().peerPort().equals(TlsStatus.TLS)
                 && status.members().size() > 1
                 && status.members().stream()
                         .anyMatch(member -> !member.address().matches("(localhost|127[.\\d]+|\\[::1]):.*"));

@@ -18,9 +18,7 @@ final class TenantLoads {
     static List<TopResponse.TenantLoad> merge(Collection<TopResponse> responses) {
         var byName = new TreeMap<String, TopResponse.TenantLoad>();
         for (TopResponse response : responses) {
-            if (response.tenants() != null) {
-                response.tenants().forEach(load -> byName.merge(load.name(), load, TenantLoads::sum));
-            }
+            response.tenants().forEach(load -> byName.merge(load.name(), load, TenantLoads::sum));
         }
         return byName.values().stream()
                 .sorted(Comparator.comparingLong(load -> -load.requests()))

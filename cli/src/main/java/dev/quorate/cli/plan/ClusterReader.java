@@ -60,7 +60,7 @@ final class ClusterReader {
                     .list()
                     .getItems());
         }
-        checkStatus(ensemble, warnings, notChecked);
+        checkStatus(ensemble, warnings);
         AccessPolicy policy = AccessPolicy.NONE;
         String image = "(default)";
         Deployment operator = operatorOf(ensemble).orElse(null);
@@ -98,14 +98,9 @@ final class ClusterReader {
                 .orElse(null);
     }
 
-    private void checkStatus(Ensemble ensemble, List<String> warnings, List<String> notChecked) {
+    private void checkStatus(Ensemble ensemble, List<String> warnings) {
         EnsembleStatus status = ensemble.getStatus();
         Optional.ofNullable(OperatorLease.absence(client, ensemble)).ifPresent(warnings::add);
-        // The CRD gives a new Ensemble a default status, which has no cluster id.
-        if (status != null && status.clusterId() != null && status.claimPolicy() == null) {
-            warnings.add("The status is from an operator or a CRD before release 0.5.0");
-            notChecked.add("Whether the tree fits the memory limit, and which ids new members get");
-        }
         if (status != null && status.conditions().stream().anyMatch(ClusterReader::isUnfinished)) {
             warnings.add("The operator has not finished earlier work, which the steps include");
         }

@@ -10,7 +10,6 @@ import dev.quorate.cli.kube.KubernetesErrors;
 import dev.quorate.cli.operate.EnsembleReport;
 import dev.quorate.cli.operate.TenantReport;
 import dev.quorate.cli.terminal.CliException;
-import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
 import dev.quorate.cli.terminal.Terminal;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -43,8 +42,7 @@ final class MemberParts {
             List<MemberReport> reports = admin.poll();
             List<Admin.Member> responding = Admin.responding(reports);
             responding.stream()
-                    .flatMap(member ->
-                            Objects.requireNonNullElse(member.status().peerKeyIds(), List.<String>of()).stream())
+                    .flatMap(member -> member.status().peerKeyIds().stream())
                     .forEach(redactor::alias);
             parts.start("the problems", () -> putStatus(EnsembleReport.diagnose(admin, reports)));
             String token = token(admin);
@@ -118,11 +116,11 @@ final class MemberParts {
         try {
             diagnostics = Admin.read(endpoint, response);
         } catch (CliException e) {
-            String cause = e.exitCode() == ExitCode.CONFLICT ? "its release is older than 0.4.0" : e.getMessage();
             boolean onHost = !(target instanceof KubeTarget);
             throw new CliException(
                     e.exitCode(),
-                    cause + (onHost ? ". On its host, use 'journalctl -u quorate' and 'jcmd PID Thread.print'" : ""),
+                    e.getMessage()
+                            + (onHost ? ". On its host, use 'journalctl -u quorate' and 'jcmd PID Thread.print'" : ""),
                     e);
         }
         parts.put(folder + "settings.json", Json.write(new TreeMap<>(diagnostics.settings())));

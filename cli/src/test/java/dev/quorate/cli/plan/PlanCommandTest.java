@@ -136,15 +136,6 @@ class PlanCommandTest {
                 .contains("release is 9.1.0", "ignores spec.future");
     }
 
-    @ParameterizedTest
-    @CsvSource({"selector, false", "clusterId, true"})
-    void onlyAStatusThatAnOperatorWroteCanBeOld(String field, boolean old) {
-        String stored = ensemble("shop", "").replace("'spec'", "'status': {'" + field + "': 'x'}, 'spec'");
-        replies.put("GET zk", new Reply(200, stored));
-        String out = plan(ensemble("", ""), "", ExitCode.OK).out();
-        assertThat(out.contains("before release 0.5.0")).as(out).isEqualTo(old);
-    }
-
     @Test
     void warnsOnceOfAPolicyThatDeletesData() {
         String deleting = ensemble("shop", "'storage': {'claimPolicy': 'Delete'}");

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleSpec;
+import dev.quorate.crds.EnsembleSpecBuilder;
 import dev.quorate.crds.RecoverySpec;
 import dev.quorate.crds.StorageSpec;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
@@ -94,20 +95,17 @@ record LifecycleScenarios(ModelCluster cluster) {
     void authorizeRecovery(List<Integer> lost) {
         cluster.change(ensemble -> {
             EnsembleSpec spec = ensemble.getSpec();
-            ensemble.setSpec(new EnsembleSpec(
-                    spec.replicas(),
-                    spec.maxVoters(),
-                    spec.image(),
-                    spec.storage(),
-                    null,
-                    null,
-                    null,
-                    false,
-                    600,
-                    0,
-                    spec.heal(),
-                    null,
-                    new RecoverySpec(lost)));
+            ensemble.setSpec(EnsembleSpecBuilder.empty()
+                    .replicas(spec.replicas())
+                    .maxVoters(spec.maxVoters())
+                    .image(spec.image())
+                    .storage(spec.storage())
+                    .paused(false)
+                    .readyTimeoutSeconds(600)
+                    .levelSettleSeconds(0)
+                    .heal(spec.heal())
+                    .recovery(new RecoverySpec(lost))
+                    .build());
         });
     }
 

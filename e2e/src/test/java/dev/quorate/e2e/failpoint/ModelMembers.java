@@ -7,10 +7,12 @@ import dev.quorate.admin.LevelRequest;
 import dev.quorate.admin.MemberStatus;
 import dev.quorate.admin.MemberStatus.Role;
 import dev.quorate.admin.MemberStatusBuilder;
+import dev.quorate.admin.MigrationStatus;
 import dev.quorate.admin.ReconfigRequest;
 import dev.quorate.admin.ReconfigResponse;
 import dev.quorate.admin.RecoverRequest;
 import dev.quorate.admin.RecoverResponse;
+import dev.quorate.admin.TlsStatus;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -203,6 +205,18 @@ final class ModelMembers {
                 .diskShort(false)
                 .writesRefused(false)
                 .settings(new TreeMap<>())
+                .treeSize(new MemberStatus.TreeSize(0, 0, false))
+                .tls(new TlsStatus(0, TlsStatus.PLAIN, TlsStatus.PLAIN, TlsStatus.PLAIN, false, 0, 0, null, null))
+                .peerKeyIds(List.of())
+                .heap(new MemberStatus.Heap(0, 0))
+                .memoryBudget(new MemberStatus.MemoryBudget(0, 0, 0, 0, 0))
+                .migration(new MigrationStatus(MigrationStatus.Phase.NONE, 0, 0, 0, true, 0, 0, null))
+                .zone("")
+                .diskSlow(false)
+                .handedOverEpoch(0L)
+                .limits(List.of())
+                .slowLinks(List.of())
+                .twins(List.of())
                 .build());
     }
 }

@@ -49,7 +49,7 @@ class RemediesPageTest {
             tenant-condition-reason | NamespaceNotAllowed | Add the namespace to the Ensemble's `tenants.namespaces`.
             tenant-condition-reason | NamespaceRecreated | The namespace may now belong to another team. [Decide whether to admit it](../operate/kubernetes-tenants.md#recreate-a-namespace-or-restore).
             tenant-condition-reason | TooManyTenants | [Delete a tenant](../operate/kubernetes-tenants.md#delete-a-tenant) with its data, or raise `tenants.maxPerNamespace`.
-            tenant-condition-reason | LevelTooLow | Upgrade the ensemble to [feature level](../operate/upgrade.md#feature-levels) 3.
+            tenant-condition-reason | LevelTooLow | See why the Ensemble stays below [feature level](../operate/upgrade.md#feature-levels) 3.
             tenant-condition-reason | ForeignObject | The Secret `NAME-tenant` has another owner. Delete it, or choose another name.
             tenant-condition-reason | Refused | Correct what the message quotes.
             tenant-condition-reason | Deleting | Wait, or see [what the deletion needs](../operate/kubernetes-tenants.md#delete-a-tenant).

@@ -109,7 +109,6 @@ public final class Actuator {
             case Step.DeleteObject delete -> delete(delete, names);
             case Step.MarkBootstrapped mark -> markBootstrapped(mark, names, owner);
             case Step.RecordNodes recording -> pvcAnnotations.recordNodes(recording, names, owner);
-            case Step.RecordRequirementsMet met -> annotate(Labels.REQUIREMENTS_MET, met.value(), names, owner);
             case Step.RecordInputs recording -> pvcAnnotations.recordInputs(recording, names, owner);
             case Step.RecordNamespace recording -> recordNamespace(recording, names);
             case Step.SetPvcOwners own -> setOwners(own.pvcs(), names, owner);
@@ -127,7 +126,6 @@ public final class Actuator {
             case Step.EvictMember evict -> members.evict(evict, names, viewCheck);
             case Step.RestartBroken restart -> members.restart(restart, names, viewCheck);
             case Step.RestartUnready restart -> members.restart(restart, names, viewCheck);
-            case Step.StopReplaced stop -> members.stop(stop, names);
             case Step.DeleteRemovedPod deletion -> members.deleteRemovedPod(deletion, names);
             case Step.MarkPvcsRemoved markRemoved -> members.markPvcsRemoved(markRemoved, names);
             case Step.UnmarkPvcs unmark -> members.unmarkPvcs(unmark, names);
@@ -146,7 +144,6 @@ public final class Actuator {
         return step instanceof Step.ChangeMembers
                 || step instanceof Step.RecoverQuorum
                 || step instanceof Step.StopMembers
-                || step instanceof Step.StopReplaced
                 || step instanceof Step.DeleteRemovedPod
                 || step instanceof Step.MarkPvcsRemoved
                 || step instanceof Step.DeletePvc

@@ -15,7 +15,6 @@ import dev.quorate.operator.plan.state.MemberReport.Role;
 import dev.quorate.operator.plan.state.TlsReport;
 import java.util.Collection;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -55,21 +54,20 @@ public final class MemberStatusMapper {
     public static MemberReport toReport(MemberStatus status, String podUid, long atMs) {
         checkMembership(status);
         checkSize("settings", status.settings().entrySet());
-        checkSize("peerKeyIds", Objects.requireNonNullElse(status.peerKeyIds(), List.of()));
+        checkSize("peerKeyIds", status.peerKeyIds());
         String exclusion = status.stayOutReason();
         Set<Flag> flags = Flags.where(Flag.class, flag -> switch (flag) {
             case BOOTSTRAPPED -> status.founded();
             case IN_SYNC -> status.isServing();
             case AWAITS_READMISSION -> status.awaitsReadmission();
             case CLOSED_TO_CLIENTS -> isClosed(status.migration());
-            case TREE_FULL -> status.treeSize() != null && status.treeSize().full();
+            case TREE_FULL -> status.treeSize().full();
             case TREES_DIFFER -> status.divergence() != null;
             case OWN_TREE_DIFFERS ->
                 status.divergence() != null && status.divergence().members().contains(status.id());
             case LOW_ON_DISK -> status.diskShort();
-            case SLOW_DISK -> Boolean.TRUE.equals(status.diskSlow());
+            case SLOW_DISK -> status.diskSlow();
             case SLOW_LINKS -> needsSlowLink(status);
-            case SUPPORTS_ZONES -> status.supportsZones();
             case REFUSES_WRITES -> status.writesRefused();
         });
         return new MemberReport(
@@ -84,7 +82,7 @@ public final class MemberStatusMapper {
                         role(status.role()),
                         status.leader(),
                         exclusion == null ? null : ReplyText.shorten(exclusion),
-                        Objects.requireNonNullElse(status.handedOverEpoch(), 0L)),
+                        status.handedOverEpoch()),
                 new MemberReport.Data(
                         ReplyText.shorten(status.clusterId(), MAX_CLUSTER_ID_CHARS),
                         status.epoch(),
@@ -99,15 +97,14 @@ public final class MemberStatusMapper {
 
     /** A slow link to one sick member does not make the member at its other end a bad leader. */
     private static boolean needsSlowLink(MemberStatus status) {
-        long slowVoters = Stream.ofNullable(status.slowLinks())
-                .flatMap(List::stream)
+        long slowVoters = status.slowLinks().stream()
                 .filter(link -> status.voters().contains(link.member()))
                 .count();
         return slowVoters > 0 && 2 * slowVoters >= status.voters().size();
     }
 
-    private static int treePercent(MemberStatus.@Nullable TreeSize size) {
-        return size == null || size.limitBytes() <= 0 ? 0 : (int) Math.max(0, 100.0 * size.bytes() / size.limitBytes());
+    private static int treePercent(MemberStatus.TreeSize size) {
+        return size.limitBytes() <= 0 ? 0 : (int) Math.max(0, 100.0 * size.bytes() / size.limitBytes());
     }
 
     private static void checkMembership(MemberStatus status) {
@@ -141,10 +138,9 @@ public final class MemberStatusMapper {
                 : members.stream().map(MemberStatus.Member::id).toList();
     }
 
-    private static boolean isClosed(@Nullable MigrationStatus migration) {
-        return migration != null
-                && (migration.phase() == MigrationStatus.Phase.IMPORTING
-                        || migration.phase() == MigrationStatus.Phase.FENCED);
+    private static boolean isClosed(MigrationStatus migration) {
+        return migration.phase() == MigrationStatus.Phase.IMPORTING
+                || migration.phase() == MigrationStatus.Phase.FENCED;
     }
 
     private static Committed committed(MemberStatus status) {
@@ -169,12 +165,11 @@ public final class MemberStatusMapper {
         return data == null ? null : new QuarantinedData(data.epoch(), data.lastZxid(), data.damage() != null);
     }
 
-    private static @Nullable TlsReport tls(@Nullable TlsStatus status) {
-        List<TlsStatus.Loaded> ports = status == null
-                ? List.of()
-                : Stream.concat(Stream.ofNullable(status.quorum()), Stream.ofNullable(status.client()))
-                        .toList();
-        if (status == null || ports.isEmpty()) {
+    private static @Nullable TlsReport tls(TlsStatus status) {
+        List<TlsStatus.Loaded> ports = Stream.concat(
+                        Stream.ofNullable(status.quorum()), Stream.ofNullable(status.client()))
+                .toList();
+        if (ports.isEmpty()) {
             return null;
         }
         for (TlsStatus.Loaded port : ports) {

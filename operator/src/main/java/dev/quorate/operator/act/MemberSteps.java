@@ -8,7 +8,6 @@ import dev.quorate.operator.desired.meta.ResourceNames;
 import dev.quorate.operator.desired.pod.PodStartGate;
 import dev.quorate.operator.desired.storage.StorageRequests;
 import dev.quorate.operator.plan.state.MemberReport;
-import dev.quorate.operator.plan.state.NodeTrouble;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.state.VoterBudget;
 import dev.quorate.operator.plan.step.Step;
@@ -22,7 +21,6 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.policy.v1.EvictionBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientException;
-import io.fabric8.kubernetes.client.readiness.Readiness;
 import java.math.BigDecimal;
 import java.net.HttpURLConnection;
 import java.util.List;
@@ -225,51 +223,6 @@ final class MemberSteps {
                     "The disruption budget does not allow the restart of " + pod
                             + " now. The restart waits until all voters are Ready");
         }
-    }
-
-    boolean stop(Step.StopReplaced step, ResourceNames names) {
-        switch (step.method()) {
-            case EVICT -> {
-                requirePod(names, step.pod(), step.uid());
-                evict(step.pod(), step.uid(), names);
-            }
-            case DELETE -> {
-                Pod pod = requirePod(names, step.pod(), step.uid());
-                String ip = pod.getStatus().getPodIP();
-                if (Readiness.isPodReady(pod)
-                        || (ip != null && commands.isInSync(new Contact(step.id(), step.uid(), ip)))) {
-                    throw new StaleViewException("Member " + step.id() + " is serving now");
-                }
-                delete(pod);
-            }
-            case FORCE -> forceDelete(step.pod(), step.uid(), names);
-        }
-        return true;
-    }
-
-    /** On a Ready node, a Pod that is gone counts as proof that its process has exited. */
-    private void forceDelete(String name, String uid, ResourceNames names) {
-        Pod pod = api.client()
-                .pods()
-                .inNamespace(names.namespace())
-                .withName(name)
-                .get();
-        if (pod == null
-                || !pod.getMetadata().getUid().equals(uid)
-                || new Nodes(api.client())
-                        .trouble(pod.getSpec().getNodeName())
-                        .filter(trouble -> trouble.kind() == NodeTrouble.Kind.NOT_READY)
-                        .isEmpty()) {
-            throw new StaleViewException("Pod " + name + " is gone, or its node is Ready again");
-        }
-        // The client's typed calls cannot combine a grace period with a precondition.
-        var options = new DeleteOptionsBuilder()
-                .withGracePeriodSeconds(0L)
-                .withNewPreconditions()
-                .withUid(uid)
-                .endPreconditions()
-                .build();
-        api.client().raw("/api/v1/namespaces/" + names.namespace() + "/pods/" + name, "DELETE", options);
     }
 
     /**

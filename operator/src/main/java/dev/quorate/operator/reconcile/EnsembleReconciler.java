@@ -1,6 +1,5 @@
 package dev.quorate.operator.reconcile;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.quorate.crds.Condition.Status;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleStatus;
@@ -33,7 +32,6 @@ import dev.quorate.operator.status.StalledCondition;
 import dev.quorate.operator.status.StatusWriter;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
-import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.javaoperatorsdk.operator.api.reconciler.ControllerConfiguration;
 import io.javaoperatorsdk.operator.api.reconciler.EventSourceContext;
@@ -364,25 +362,6 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
      * @return false if a concurrent update caused a conflict, so that the write must be retried
      */
     private boolean update(Ensemble ensemble, EnsembleStatus status, Context<Ensemble> context) {
-        try {
-            return write(ensemble, status, context);
-        } catch (KubernetesClientException e) {
-            if (!Objects.toString(e.getMessage(), "").contains("field not declared in schema")) {
-                throw e;
-            }
-            // An installation that manages its own CRDs may still have those of 0.4.0.
-            return write(ensemble, withoutNewestFields(status, context), context);
-        }
-    }
-
-    private static EnsembleStatus withoutNewestFields(EnsembleStatus status, Context<Ensemble> context) {
-        KubernetesSerialization json = context.getClient().getKubernetesSerialization();
-        return json.convertValue(
-                json.convertValue(status, ObjectNode.class).remove(List.of("operatorLease", "claimPolicy")),
-                EnsembleStatus.class);
-    }
-
-    private boolean write(Ensemble ensemble, EnsembleStatus status, Context<Ensemble> context) {
         EnsembleStatus before = ensemble.getStatus();
         if (status.equals(before)) {
             return true;

@@ -1,6 +1,7 @@
 package dev.quorate.operator.reconcile;
 
 import dev.quorate.admin.MalformedBodyException;
+import dev.quorate.admin.OldReleaseException;
 import dev.quorate.admin.ReplyText;
 import dev.quorate.admin.RequestRefusedException;
 import dev.quorate.crds.Ensemble;
@@ -44,7 +45,8 @@ final class MemberPoller extends AbstractEventSource<MemberReport, Ensemble> imp
     record Periods(Duration busy, Duration settled) {}
 
     /** Why the replies of a Pod cannot be used. */
-    private record InvalidReply(String podUid, String cause) {}
+    private record InvalidReply(
+            String podUid, String cause, @Nullable String oldRelease) {}
 
     /** A condition may quote the cause once for each member. */
     private static final int MAX_CAUSE_CHARS = 200;
@@ -136,7 +138,9 @@ final class MemberPoller extends AbstractEventSource<MemberReport, Ensemble> imp
     ObservedPod withInvalidReply(ResourceID ensemble, ObservedPod pod) {
         PolledEnsemble polled = ensembles.get(ensemble);
         InvalidReply reply = polled == null ? null : polled.invalidReplies.get(pod.id());
-        return reply != null && reply.podUid().equals(pod.uid()) ? pod.withInvalidReply(reply.cause()) : pod;
+        return reply != null && reply.podUid().equals(pod.uid())
+                ? pod.withInvalidReply(reply.cause(), reply.oldRelease())
+                : pod;
     }
 
     /**
@@ -226,7 +230,7 @@ final class MemberPoller extends AbstractEventSource<MemberReport, Ensemble> imp
                         polled.polledAtMs = LONG_AGO_MS; // Clients are sent to the member until a second poll fails.
                     }
                     boolean changed = polled.update(pod.id(), report);
-                    changed |= polled.updateInvalidReply(pod, invalidReplyCause(failure));
+                    changed |= polled.updateInvalidReply(pod, invalidReply(pod, failure));
                     if (changed && ensembles.get(id) == polled && isRunning()) {
                         polled.polledAtMs =
                                 LONG_AGO_MS; // If one member's state has changed, the others' may change too.
@@ -237,12 +241,16 @@ final class MemberPoller extends AbstractEventSource<MemberReport, Ensemble> imp
     }
 
     /** Returns what is wrong with the reply, or null if it is valid or none arrived. */
-    private static @Nullable String invalidReplyCause(@Nullable Throwable failure) {
+    private static @Nullable InvalidReply invalidReply(ObservedPod pod, @Nullable Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof OldReleaseException old) {
+                return new InvalidReply(pod.uid(), "its release " + old.release() + " is too old", old.release());
+            }
             if (cause instanceof MalformedBodyException
                     || cause instanceof RequestRefusedException
                     || cause instanceof ProtocolException) {
-                return ReplyText.shorten(String.valueOf(cause.getMessage()), MAX_CAUSE_CHARS);
+                return new InvalidReply(
+                        pod.uid(), ReplyText.shorten(String.valueOf(cause.getMessage()), MAX_CAUSE_CHARS), null);
             }
         }
         return null;
@@ -308,11 +316,10 @@ final class MemberPoller extends AbstractEventSource<MemberReport, Ensemble> imp
         }
 
         /** Records the cause once the member has no report. Returns whether the recorded cause has changed. */
-        boolean updateInvalidReply(ObservedPod pod, @Nullable String cause) {
-            if (cause == null || reports.containsKey(pod.id())) {
+        private boolean updateInvalidReply(ObservedPod pod, @Nullable InvalidReply reply) {
+            if (reply == null || reports.containsKey(pod.id())) {
                 return invalidReplies.remove(pod.id()) != null;
             }
-            var reply = new InvalidReply(pod.uid(), cause);
             return !reply.equals(invalidReplies.put(pod.id(), reply));
         }
     }

@@ -1,7 +1,6 @@
 package dev.quorate.operator.reconcile;
 
 import dev.quorate.crds.Ensemble;
-import dev.quorate.operator.act.Namespaces;
 import dev.quorate.operator.desired.config.MemberAuth;
 import dev.quorate.operator.desired.meta.ResourceNames;
 import dev.quorate.operator.desired.tls.TlsObjects;
@@ -14,8 +13,6 @@ import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.KubernetesClientException;
-import java.net.HttpURLConnection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -67,7 +64,8 @@ final class OptionalObjectReader {
 
     private ObservedState withNamespace(ObservedState observed) {
         if (namespace == null) {
-            namespace = Namespaces.read(client, observed.names().namespace());
+            namespace =
+                    client.namespaces().withName(observed.names().namespace()).require();
         }
         return observed.withObjects(
                 Stream.concat(observed.objects().stream(), Stream.of(namespace)).toList());
@@ -80,8 +78,8 @@ final class OptionalObjectReader {
         }
         ResourceNames names = observed.names();
         var found = new ArrayList<HasMetadata>();
-        readIfAllowed(NetworkPolicy.class, names, names.networkPolicy()).ifPresent(found::add);
-        readIfAllowed(Certificate.class, names, names.issuedCertificate()).ifPresent(found::add);
+        read(NetworkPolicy.class, names, names.networkPolicy()).ifPresent(found::add);
+        read(Certificate.class, names, names.issuedCertificate()).ifPresent(found::add);
         if (observed.spec().networkPolicy() == null
                 && ObservedTls.spec(observed).issuerRef() == null
                 && found.stream().noneMatch(object -> observed.owner().controls(object.getMetadata()))) {
@@ -89,18 +87,6 @@ final class OptionalObjectReader {
         }
         found.addAll(observed.objects());
         return observed.withObjects(found);
-    }
-
-    /** A Role from before these features lacks the permission. It is missed only when the spec uses them. */
-    private <T extends HasMetadata> Optional<T> readIfAllowed(Class<T> kind, ResourceNames names, String name) {
-        try {
-            return read(kind, names, name);
-        } catch (KubernetesClientException e) {
-            if (e.getCode() != HttpURLConnection.HTTP_FORBIDDEN) {
-                throw e;
-            }
-            return Optional.empty();
-        }
     }
 
     private ObservedState withSecret(ObservedState observed, String name) {

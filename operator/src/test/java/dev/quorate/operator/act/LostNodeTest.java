@@ -1,7 +1,6 @@
 package dev.quorate.operator.act;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpExchange;
 import dev.quorate.operator.act.StubApiServer.Reply;
@@ -20,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Tests the handling of a Pod whose node does not respond. The operator marks it as not Ready only if the leader has
- * also lost the member, and force-deletes it only while the node is not Ready.
+ * also lost the member.
  */
 class LostNodeTest {
     private static final String POD = """
@@ -29,7 +28,6 @@ class LostNodeTest {
              "status":{"conditions":[{"type":"Initialized","status":"True"},{"type":"Ready","status":"True"}]}}""";
 
     private final List<String> writes = new CopyOnWriteArrayList<>();
-    private volatile String nodeReady = "Unknown";
 
     @Test
     void podIsMarkedNotReadyOnlyIfTheLeaderHasLostItToo() throws IOException {
@@ -47,24 +45,6 @@ class LostNodeTest {
                 .contains("\"resourceVersion\":\"7\"", "Initialized", "MemberUnreachable", "\"status\":\"False\"");
     }
 
-    @Test
-    void podIsForceDeletedOnlyWhileItsNodeIsNotReady() throws IOException {
-        var step = new Step.StopReplaced(2, "zk-2", "u", Step.StopReplaced.Method.FORCE);
-        try (var api = new StubApiServer(this::respond)) {
-            nodeReady = "True";
-            assertThatThrownBy(() -> api.perform(step)).isInstanceOf(StaleViewException.class);
-            assertThat(writes).isEmpty();
-
-            nodeReady = "Unknown";
-            api.perform(step);
-        }
-        assertThat(writes)
-                .singleElement()
-                .asString()
-                .startsWith("DELETE /api/v1/namespaces/ns/pods/zk-2")
-                .contains("\"gracePeriodSeconds\":0", "\"uid\":\"u\"");
-    }
-
     private void withdraw(Function<Step.Contact, Set<Integer>> learnersOf) throws IOException {
         var pod = new TestPod(2).uid("u").build();
         var suspects = new Suspects(List.of(pod), new Step.Contact(1, "leader", "127.0.0.1"));
@@ -79,9 +59,6 @@ class LostNodeTest {
             String body = new String(request.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
             writes.add(request.getRequestMethod() + " " + path + " " + body);
         }
-        return Reply.ok(
-                path.contains("/nodes/")
-                        ? "{\"status\":{\"conditions\":[{\"type\":\"Ready\",\"status\":\"" + nodeReady + "\"}]}}"
-                        : POD);
+        return Reply.ok(POD);
     }
 }

@@ -36,11 +36,11 @@ class MemberStatusMapperTest {
                         7,
                         "uid",
                         Set.of(Flag.BOOTSTRAPPED, Flag.IN_SYNC, Flag.LOW_ON_DISK, Flag.TREE_FULL),
-                        new MemberReport.Release("v1", "0.1.0", 2),
+                        new MemberReport.Release("v1", "0.9.0", 2),
                         new MemberReport.Election(Role.FOLLOWER, 1, null, 0),
                         new MemberReport.Data("c", 2, 0x200000007L, null, 95),
                         new Committed(0x200000001L, 1, 5, List.of(1, 2, 3), List.of(4), true, List.of(1, 5), List.of()),
-                        new MemberReport.Loaded(new TreeMap<>(Map.of("snapCount", "500")), null, null),
+                        new MemberReport.Loaded(new TreeMap<>(Map.of("snapCount", "500")), null, List.of()),
                         0,
                         TestReport.vitals("c", report.flags(), null)));
     }
@@ -55,10 +55,10 @@ class MemberStatusMapperTest {
     }
 
     @Test
-    void emptyZoneTellsThisReleaseFromAnOlderOne() {
+    void memberWithASlowDiskIsUnfitToLead() {
         MemberReport report = report("""
-                {"inSync":true,"zone":"","diskSlow":true,"connections":12}""");
-        assertThat(report.flags()).contains(Flag.SUPPORTS_ZONES, Flag.SLOW_DISK);
+                {"inSync":true,"diskSlow":true,"connections":12}""");
+        assertThat(report.flags()).contains(Flag.SLOW_DISK);
         assertThat(report.isFitToLead()).isFalse();
         assertThat(report.connections()).isEqualTo(12);
         assertThat(report.withoutProgress().connections()).isZero();

@@ -116,7 +116,6 @@ class ViewCheckTest {
             for (Step step : List.of(
                     new Step.RecoverQuorum(leader, List.of(1, 3)),
                     new Step.StopMembers(uids),
-                    new Step.StopReplaced(1, "zk-1", "u", Step.StopReplaced.Method.EVICT),
                     new Step.EvictMember(1, "zk-1", "u", next),
                     new Step.RestartBroken(1, "zk-1", "u", false, next),
                     new Step.RestartUnready(1, "zk-1", "u", next, List.of()),

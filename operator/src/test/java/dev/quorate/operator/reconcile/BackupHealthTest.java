@@ -18,8 +18,28 @@ class BackupHealthTest {
     private static final Instant NOW = Instant.parse("2026-03-01T12:00:00Z");
     private static final Condition SOUND =
             new Condition("Degraded", Condition.Status.False, "Sound", "Nothing is broken", NOW.toString(), 1);
-    private static final EnsembleStatus MEMBERS =
-            new EnsembleStatus(1, null, null, 3, 3, null, null, List.of(), null, List.of(), List.of(SOUND));
+    private static final EnsembleStatus MEMBERS = new EnsembleStatus(
+            1,
+            null,
+            null,
+            3,
+            3,
+            null,
+            null,
+            List.of(),
+            null,
+            List.of(),
+            List.of(SOUND),
+            null,
+            null,
+            null,
+            null,
+            null,
+            null,
+            null,
+            null,
+            null,
+            null);
 
     private boolean available = true;
     private BackupHealth health = new BackupHealth(() -> available);

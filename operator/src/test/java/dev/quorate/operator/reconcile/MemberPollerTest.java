@@ -4,20 +4,31 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
+import dev.quorate.crds.EnsembleStatus;
 import dev.quorate.operator.act.AdminClients;
 import dev.quorate.operator.act.MemberStatuses;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.MemberReport.Role;
 import dev.quorate.operator.plan.state.ObservedPod;
+import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.TestPod;
+import dev.quorate.operator.plan.state.TestState;
+import dev.quorate.operator.plan.step.Decision;
+import dev.quorate.operator.plan.step.RuleName;
+import dev.quorate.operator.plan.step.Step;
+import dev.quorate.operator.status.StatusWriter;
 import dev.quorate.testkit.NeedsLinux;
+import dev.quorate.testkit.RecordedStatus;
 import io.javaoperatorsdk.operator.processing.event.ResourceID;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -236,6 +247,38 @@ class MemberPollerTest {
         awaitInvalidReply("HTTP 500");
         member(2).stop();
         await().atMost(LIMIT).until(() -> invalidReply() == null);
+    }
+
+    @Test
+    void statusOfAnOldReleaseIsRefusedInTheEnsemblesStatus() {
+        poller.track(ENSEMBLE, pods(), false);
+        members.forEach(member -> member.reply = RecordedStatus.of("0.6.0"));
+        await().atMost(LIMIT)
+                .until(() -> pods().stream()
+                        .allMatch(pod -> poller.withInvalidReply(ENSEMBLE, pod).runsOldRelease()));
+
+        ObservedState serving = StatusWriterTest.allServing();
+        var pods = new TreeMap<>(serving.pods());
+        pods.replaceAll((id, pod) -> poller.withInvalidReply(ENSEMBLE, pod));
+        ObservedState observed = new TestState(serving)
+                .pods(pods)
+                .reports(poller.latestReports(ENSEMBLE, pods()))
+                .build();
+        EnsembleStatus status = StatusWriter.status(
+                observed, new Decision(RuleName.DONE, new Step.Done()), Optional.empty(), null, 1, Instant.EPOCH, null);
+
+        assertThat(status.version()).isEqualTo("0.6.0");
+        assertThat(status.problems())
+                .singleElement()
+                .satisfies(problem -> assertThat(problem.message())
+                        .contains(
+                                "zk-2 runs release 0.6.0",
+                                "rolling upgrade to 0.8.0",
+                                "operator of 0.8.0",
+                                "stop all members"));
+        assertThat(status.conditions())
+                .map(condition -> condition.type() + " " + condition.status() + " " + condition.reason())
+                .contains("Available Unknown NoContact", "Ready False UpgradeRequired");
     }
 
     private void awaitInvalidReply(String start) {

@@ -72,7 +72,7 @@ class StatusWriterTest {
         EnsembleStatus status = status(observed(SPEC, Set.of(1, 2, 3), 0), DONE, null);
         assertThat(status.leader()).isEqualTo("zk-1");
         assertThat(status.readyMembers()).isEqualTo(3);
-        assertThat(status.version()).isEqualTo("0.1.0");
+        assertThat(status.version()).isEqualTo("0.9.0");
         assertThat(status.clusterId()).isEqualTo("cr");
         assertThat(status.binding()).as("its Secret is not there").isNull();
         assertThat(status.clientEndpoints()).hasSize(3).first().isEqualTo("zk-1.zk-members.ns.svc:2181");
@@ -287,7 +287,7 @@ class StatusWriterTest {
     void causeOfAnInvalidReplyIsNamed(boolean othersRespond) {
         ObservedState observed = observed(SPEC, Set.of(1, 2, 3), 0);
         var pods = new TreeMap<>(observed.pods());
-        pods.computeIfPresent(3, (id, pod) -> pod.withInvalidReply("the response is larger than 512 KiB"));
+        pods.computeIfPresent(3, (id, pod) -> pod.withInvalidReply("the response is larger than 512 KiB", null));
         var reports = new TreeMap<>(observed.reports());
         reports.keySet().removeIf(id -> id == 3 || !othersRespond);
 
@@ -587,6 +587,10 @@ class StatusWriterTest {
                 .filter(condition -> condition.type().equals(type))
                 .findFirst()
                 .orElseThrow();
+    }
+
+    static ObservedState allServing() {
+        return observed(SPEC, Set.of(1, 2, 3), 0);
     }
 
     /** Returns three members, of which the given ones are in sync, with reports of the given age. */

@@ -19,7 +19,7 @@ export type About = { ensemble: string; version: string; allowWrites: boolean };
 export type MemberStatus = {
   version: string;
   role: string;
-  zone: string | null;
+  zone: string;
   epoch: number;
   level: number;
   inSync: boolean;
@@ -32,9 +32,9 @@ export type MemberStatus = {
   watches: number;
   diskUsableBytes: number;
   diskShort: boolean;
-  heap: { usedBytes: number; maxBytes: number } | null;
+  heap: { usedBytes: number; maxBytes: number };
   memoryBudget: { containerBytes: number; treeBytes: number; watchBytes: number } | null;
-  treeSize: { bytes: number; limitBytes: number; full: boolean } | null;
+  treeSize: { bytes: number; limitBytes: number; full: boolean };
 };
 export type Member = {
   row: {

@@ -2,7 +2,6 @@ package dev.quorate.cli.backup.history;
 
 import dev.quorate.admin.HistoryRequest;
 import dev.quorate.admin.MemberStatus;
-import dev.quorate.admin.RequestRefusedException;
 import dev.quorate.cli.connect.Admin;
 import dev.quorate.cli.connect.Endpoint;
 import dev.quorate.cli.terminal.CliException;
@@ -123,15 +122,6 @@ public final class EnsembleHistory {
         try {
             return Admin.read(endpoint, admin.client().history(endpoint.uri(), token, request));
         } catch (CliException e) {
-            if (e.getCause() != null
-                    && e.getCause().getCause() instanceof RequestRefusedException refused
-                    && refused.status() == 404) {
-                throw new CliException(
-                        ExitCode.CONFLICT,
-                        endpoint.name() + " runs a release that cannot send its history: upgrade it, or read its files"
-                                + " with --data-dir",
-                        e);
-            }
             // Reading changes nothing, so a result that did not arrive is not an unknown outcome.
             throw e.exitCode() == ExitCode.OUTCOME_UNKNOWN
                     ? new CliException(ExitCode.UNREACHABLE, e.getMessage(), e)

@@ -48,10 +48,6 @@ final class BridgeOptions {
             description = "For ZooKeeper's quorum SASL: a Secret whose key jaas.conf has the section QuorumLearner.")
     private @Nullable String jaasSecret;
 
-    boolean hasImage() {
-        return image != null;
-    }
-
     /** Returns the bridge of a new migration. */
     BridgeSpec resolve(Container member, Container zooKeeper) {
         long limit = Math.max(MIN_MEMORY_BYTES, Math.max(memoryLimit(member), memoryLimit(zooKeeper)));

@@ -8,7 +8,6 @@ import dev.quorate.cli.kube.KubeCommand;
 import dev.quorate.cli.migrate.kube.MigrationState.Phase;
 import dev.quorate.cli.migrate.live.LiveMigration;
 import dev.quorate.cli.migrate.live.MigrationOptions;
-import dev.quorate.cli.migrate.live.Quorums;
 import dev.quorate.cli.migrate.live.ServerReport;
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
@@ -124,7 +123,6 @@ public final class MigrateStatefulSetCommand extends KubeCommand {
         Survey survey = survey();
         MigrationPlan plan = survey.plan(bridge, nameWait, AdmissionGuard.isPermitted(client));
         requireSecrets(plan.bridge());
-        requireCapableImage(plan);
         if (!Access.allows(client, client.getNamespace(), "discovery.k8s.io", "endpointslices", "create")) {
             throw new CliException(
                     ExitCode.DENIED,
@@ -214,7 +212,7 @@ public final class MigrateStatefulSetCommand extends KubeCommand {
         MemberStatus leader =
                 LiveMigration.awaitQuorum(kube().admin(), terminal()).getFirst().status();
         MigrationStatus migration = leader.migration();
-        if (migration == null || leader.level() < FeatureLevel.TWO) {
+        if (leader.level() < FeatureLevel.TWO) {
             throw new CliException(ExitCode.CONFLICT, "A live migration needs an Ensemble at feature level 2");
         }
         if (migration.phase() != MigrationStatus.Phase.IMPORTING
@@ -222,18 +220,6 @@ public final class MigrateStatefulSetCommand extends KubeCommand {
             throw new CliException(
                     ExitCode.CONFLICT,
                     "The Ensemble " + kube().name() + " must be empty, but it has znodes or sessions");
-        }
-    }
-
-    /** By default the Job is of the members' release. */
-    private void requireCapableImage(MigrationPlan plan) {
-        boolean needsNewer = plan.disk() != null
-                || plan.keepsPods()
-                || !plan.source().quorums().equals(Quorums.of(plan.source().servers(), Map.of()));
-        String version = kube().admin().members().getFirst().status().version();
-        if (needsNewer && !bridge.hasImage() && version.matches("0\\.[123]\\..*")) {
-            throw CliException.usage("The members run release " + version + ", whose Job cannot move this ZooKeeper."
-                    + " Name the tools image of this plugin's release with --image");
         }
     }
 

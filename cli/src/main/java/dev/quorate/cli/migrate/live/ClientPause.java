@@ -90,8 +90,7 @@ final class ClientPause {
     private static @Nullable Census list(Admin admin, List<Admin.Member> members, SourceClients clients) {
         // The lowest id, because the member of a session that has not been resumed reads like that of server.0.
         Admin.Member member = members.stream()
-                .filter(each -> each.status().migration() != null
-                        && each.status().migration().phase() == MigrationStatus.Phase.IMPORTED)
+                .filter(each -> each.status().migration().phase() == MigrationStatus.Phase.IMPORTED)
                 .findFirst()
                 .orElse(null);
         if (member == null || member.status().sessions() > MAX_LISTED_SESSIONS) {
@@ -137,7 +136,7 @@ final class ClientPause {
 
     private static long connectedSessions(Admin.Member member) {
         TlsStatus ports = member.status().tls();
-        return ports == null ? member.status().connections() : (long) ports.plainSessions() + ports.tlsSessions();
+        return (long) ports.plainSessions() + ports.tlsSessions();
     }
 
     private static String admitted(Duration pause) {

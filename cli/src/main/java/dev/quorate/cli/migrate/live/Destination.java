@@ -163,7 +163,7 @@ final class Destination {
                 return describeSilence(report);
             }
             MigrationStatus migration = status.migration();
-            if (!status.isServing() || migration == null || migration.attempt() != attempt) {
+            if (!status.isServing() || migration.attempt() != attempt) {
                 return "member " + status.id() + " is not in sync";
             } else if (status.epoch() <= sourceEpoch) {
                 return "member " + status.id() + " is not yet in an epoch above ZooKeeper's";

@@ -70,7 +70,7 @@ public final class LiveMigration {
         }
         List<Admin.Member> members = awaitQuorum(admin, terminal);
         MigrationStatus state = members.getFirst().status().migration();
-        if (state == null || members.getFirst().status().level() < FeatureLevel.TWO) {
+        if (members.getFirst().status().level() < FeatureLevel.TWO) {
             throw new CliException(ExitCode.CONFLICT, "A live migration needs a Quorate ensemble at feature level 2");
         }
         if (state.phase() != Phase.IMPORTING && state.phase() != Phase.IMPORTED && !state.empty()) {

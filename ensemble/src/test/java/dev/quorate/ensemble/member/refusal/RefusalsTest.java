@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.admin.Limit;
 import dev.quorate.admin.LimitStatus;
 import java.util.Arrays;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -48,10 +47,8 @@ class RefusalsTest {
     }
 
     @Test
-    void everyLimitHasACauseUnlessOnlyOlderMembersReportIt() {
-        assertThat(Arrays.stream(Cause.values()).map(Cause::limit))
-                .containsAll(EnumSet.complementOf(EnumSet.of(Limit.QUEUED_REPLIES)))
-                .doesNotContain(Limit.QUEUED_REPLIES);
+    void everyLimitHasACause() {
+        assertThat(Arrays.stream(Cause.values()).map(Cause::limit)).contains(Limit.values());
     }
 
     @Test

@@ -25,8 +25,12 @@ import org.jspecify.annotations.Nullable;
 /** Forecasts what the operator does once an Ensemble is applied. It reads and writes nothing. */
 public final class Forecaster {
     /** These stop the operator now, for causes that a rehearsal cannot see. */
-    private static final Set<Enum<?>> BLOCKING =
-            Set.of(Code.TreesDiffer, Reason.CredentialsIncomplete, Reason.ForeignObject, Reason.UnknownAdminApi);
+    private static final Set<Enum<?>> BLOCKING = Set.of(
+            Code.TreesDiffer,
+            Reason.CredentialsIncomplete,
+            Reason.ForeignObject,
+            Reason.UnknownAdminApi,
+            Reason.UpgradeRequired);
 
     /** With these, the operator still applies the other fields. */
     private static final Set<Reason> PARTIAL = Set.of(Reason.VolumeCannotGrow, Reason.MemoryLimitTooLow);

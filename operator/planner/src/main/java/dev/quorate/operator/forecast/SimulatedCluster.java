@@ -265,7 +265,6 @@ final class SimulatedCluster {
             case Step.EvictMember restart -> objects.remove(POD, restart.pod());
             case Step.RestartBroken restart -> objects.remove(POD, restart.pod());
             case Step.RestartUnready restart -> objects.remove(POD, restart.pod());
-            case Step.StopReplaced stop -> objects.remove(POD, stop.pod());
             case Step.DeleteRemovedPod delete -> objects.remove(POD, delete.pod());
             case Step.StopMembers stop -> stop.uidsByPod().keySet().forEach(pod -> objects.remove(POD, pod));
             case Step.ChangeMembers change -> members.reconfigure(change);
@@ -295,7 +294,6 @@ final class SimulatedCluster {
                 annotations.put(Labels.FOUNDED, mark.clusterId());
                 mark(mark.pvcs(), Labels.FOUNDED, mark.clusterId());
             }
-            case Step.RecordRequirementsMet met -> annotations.put(Labels.REQUIREMENTS_MET, met.value());
             case Step.RecordNodes nodes -> nodes.notes().forEach(this::recordNode);
             case Step.RecordInputs inputs -> inputs.notes().forEach(this::recordInputs);
             case Step.RecordNamespace _ -> {} // A forecast reads no Namespace.

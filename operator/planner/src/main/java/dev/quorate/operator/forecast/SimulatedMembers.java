@@ -4,7 +4,6 @@ import dev.quorate.admin.diagnosis.Vitals;
 import dev.quorate.crds.EnsembleStatus;
 import dev.quorate.crds.MemberStatus;
 import dev.quorate.operator.desired.config.MemberLine;
-import dev.quorate.operator.desired.config.PodFeatures;
 import dev.quorate.operator.desired.config.PodInputs;
 import dev.quorate.operator.desired.config.ServerSettings;
 import dev.quorate.operator.desired.meta.ClusterIdentity;
@@ -169,7 +168,7 @@ final class SimulatedMembers {
         return new MemberReport(
                 found.nowMs(),
                 Objects.requireNonNull(found.pods().get(id)).uid(),
-                inSync ? Set.of(Flag.BOOTSTRAPPED, Flag.IN_SYNC, Flag.SUPPORTS_ZONES) : Set.of(),
+                inSync ? Set.of(Flag.BOOTSTRAPPED, Flag.IN_SYNC) : Set.of(),
                 new MemberReport.Release(MemberReport.API_VERSION, "", supportedLevel(found, id)),
                 new MemberReport.Election(inSync ? role : Role.LOOKING, leader, null, 0),
                 new MemberReport.Data(clusterId, 1, 0, null, treePercent),
@@ -201,9 +200,7 @@ final class SimulatedMembers {
 
     /** An unknown image is assumed to support the active feature level and the spec, and no more. */
     private int supportedLevel(ObservedState found, int id) {
-        int needed = PodFeatures.requirements(found.spec()).stream()
-                .mapToInt(each -> Math.max(each.supportedLevel(), each.activeLevel()))
-                .reduce(level, Math::max);
+        int needed = ServerSettings.levels(found.spec()).values().stream().reduce(level, Math::max);
         return levelsByImage.getOrDefault(image(found, id), needed);
     }
 

@@ -168,6 +168,7 @@ public final class ObservedStateMapper {
                         exitCode(pod),
                         terminating ? null : (terminal ? rejection(pod) : trouble(pod, unreadyMs)).orElse(null),
                         PodDelays.describe(pod).orElse(null),
+                        null,
                         null),
                 new ObservedPod.MemberLabels(label(pod, Labels.VOTER), label(pod, Labels.ROLE)));
     }

@@ -130,8 +130,7 @@ final class Blockers {
                     Reason.CredentialsIncomplete,
                     "Secret " + observed.names().credentials()
                             + " is gone. Members and the operator authenticate with its keys. Running members keep serving, "
-                            + "but none can be started or changed. The operator cannot replace it, because a member runs release 0.1.0 "
-                            + "or does not respond. Restore the Secret from a backup. Without one, plan a short "
+                            + "but none can be started or changed. The operator cannot replace it, because a member sends no status that it can read. Restore the Secret from a backup. Without one, plan a short "
                             + "outage as \"Replace a lost Secret\" in the manual describes"));
         }
         return observed.live("Secret", observed.names().credentials())
@@ -144,14 +143,12 @@ final class Blockers {
     }
 
     /**
-     * From release 0.2.0 on, a member reloads its Secret and keeps its links. One that is down loads it when it starts, but
+     * A member reloads its Secret and keeps its links. One that is down loads it when it starts, but
      * its silence counts only if the operator reaches another member.
      */
     private static boolean loadsNewCredentials(ObservedState observed, ObservedPod pod) {
         return pod.ours()
-                && observed.report(pod.id())
-                        .map(report -> report.loaded().peerKeyIds() != null)
-                        .orElseGet(
-                                () -> !pod.ready() && !observed.freshReports().isEmpty());
+                && (observed.report(pod.id()).isPresent()
+                        || (!pod.ready() && !observed.freshReports().isEmpty()));
     }
 }

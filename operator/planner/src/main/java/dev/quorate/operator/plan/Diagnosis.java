@@ -16,9 +16,9 @@ import dev.quorate.operator.plan.pods.PodCauses;
 import dev.quorate.operator.plan.recovery.QuorumLoss;
 import dev.quorate.operator.plan.rollout.AuthSecretGate;
 import dev.quorate.operator.plan.rollout.MemoryLimitGate;
+import dev.quorate.operator.plan.rollout.OldReleases;
 import dev.quorate.operator.plan.rollout.RollingUpdate;
 import dev.quorate.operator.plan.rollout.TreeSizeRules;
-import dev.quorate.operator.plan.rollout.UpgradeGate;
 import dev.quorate.operator.plan.state.Explanation;
 import dev.quorate.operator.plan.state.IdentityResolver;
 import dev.quorate.operator.plan.state.MemberReport;
@@ -89,7 +89,7 @@ public final class Diagnosis {
             problems.add(Hibernation.problem(observed));
             return problems;
         }
-        UpgradeGate.problem(requested).ifPresent(problems::add);
+        OldReleases.problem(observed).ifPresent(problems::add);
         Optional<ClusterIdentity> identity = IdentityResolver.of(observed);
         if (identity.isPresent()) {
             Membership membership = Membership.of(observed, identity.get());
@@ -135,9 +135,6 @@ public final class Diagnosis {
                 newcomer(observed, identity.get(), id).ifPresent(problems::add);
             }
         }
-        // The gate may pause the plan, but the user did not.
-        problems.removeIf(problem ->
-                problem.reason() == Reason.Paused && !requested.spec().paused());
         problems.sort(Comparator.comparing(Problem::severity));
         return problems;
     }
@@ -265,6 +262,9 @@ public final class Diagnosis {
     }
 
     private static Optional<Problem> report(ObservedState observed, ClusterIdentity identity, ObservedPod pod) {
+        if (pod.runsOldRelease()) {
+            return Optional.empty(); // One problem names all such members.
+        }
         MemberReport any = observed.reports().get(pod.id());
         if (any != null && !any.release().apiVersion().equals(MemberReport.API_VERSION)) {
             return Optional.of(new Problem(

@@ -58,10 +58,8 @@ final class PendingChanges {
             }
             VolumeRules.problem(observed, membership).ifPresent(problems::add);
             deferred(observed, membership, halted.isEmpty() ? outdated : List.of(), problems);
-            FeatureLevelRules.held(observed, membership)
-                    .or(() -> FeatureLevelRules.blocked(observed, membership))
-                    .or(() -> FeatureLevelRules.settling(observed, membership))
-                    .ifPresent(problems::add);
+            FeatureLevelRules.awaitedBySettings(observed, membership).ifPresent(problems::add);
+            FeatureLevelRules.whyNotRaised(observed, membership).ifPresent(problems::add);
         }
         return problems;
     }

@@ -31,7 +31,6 @@ import dev.quorate.operator.plan.rollout.MemoryLimitGate;
 import dev.quorate.operator.plan.rollout.RollingUpdateRules;
 import dev.quorate.operator.plan.rollout.SettingRules;
 import dev.quorate.operator.plan.rollout.StartupSpecSelector;
-import dev.quorate.operator.plan.rollout.UpgradeGate;
 import dev.quorate.operator.plan.state.IdentityResolver;
 import dev.quorate.operator.plan.state.Membership;
 import dev.quorate.operator.plan.state.ObservedState;
@@ -168,7 +167,6 @@ public final class Planner {
                     ALSO_IN_HIBERNATION,
                     ALSO_BESIDE_FOREIGN_OBJECT),
             rule(RuleName.LABELS, MemberRules::labels, ALSO_ON_INVALID_SPEC, ALSO_BESIDE_FOREIGN_OBJECT),
-            rule(RuleName.NOTE_REQUIREMENTS, UpgradeGate::recordOpen),
             rule(
                     RuleName.NOTE_INPUTS,
                     StartupSpecSelector::recordInputs,
@@ -251,7 +249,7 @@ public final class Planner {
 
     /** Returns the observed state with the spec that members can be given now, on the way to the requested one. */
     static ObservedState applicable(ObservedState requested) {
-        return TlsRollout.apply(UpgradeGate.apply(MemoryLimitGate.apply(AuthSecretGate.apply(requested))));
+        return TlsRollout.apply(MemoryLimitGate.apply(AuthSecretGate.apply(requested)));
     }
 
     /** PVCs that disagree may belong to another ensemble, and so may their Pods. */

@@ -161,8 +161,12 @@ public record StatusWriter(
     }
 
     private @Nullable String version() {
-        String versions = observed.freshReports().stream()
-                .map(report -> report.release().version())
+        String versions = Stream.concat(
+                        observed.freshReports().stream()
+                                .map(report -> report.release().version()),
+                        observed.pods().values().stream()
+                                .filter(ObservedPod::runsOldRelease)
+                                .flatMap(pod -> Stream.ofNullable(pod.status().oldRelease())))
                 .distinct()
                 .sorted()
                 .collect(Collectors.joining(", "));
@@ -261,7 +265,11 @@ public record StatusWriter(
                         "Available",
                         Status.Unknown,
                         StatusReason.NoContact.name(),
-                        "Members are running but do not respond to the operator, so their availability is unknown")
+                        "Members are running but "
+                                + (membership.voters().stream().anyMatch(observed::isUnsupported)
+                                        ? "the operator cannot read their status"
+                                        : "do not respond to the operator")
+                                + ", so their availability is unknown")
                 : condition(
                         "Available", Status.False, StatusReason.NoQuorum.name(), "No quorum of members serves clients");
     }

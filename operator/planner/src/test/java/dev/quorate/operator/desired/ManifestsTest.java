@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.crds.EnsembleSpec;
 import dev.quorate.crds.PodTemplate;
+import dev.quorate.crds.PodTemplateBuilder;
 import dev.quorate.crds.ResourceSpec;
 import dev.quorate.crds.StorageSpec;
 import dev.quorate.crds.StorageSpec.AccessMode;
@@ -47,20 +48,19 @@ class ManifestsTest {
 
     @Test
     void oneMemberWithAllOptionsMatchesGoldenFile() throws IOException {
-        var template = new PodTemplate(
-                Map.of("team", "a"),
-                Map.of("note", "b"),
-                null,
-                List.of(new TolerationBuilder()
+        var template = PodTemplateBuilder.empty()
+                .labels(Map.of("team", "a"))
+                .annotations(Map.of("note", "b"))
+                .tolerations(List.of(new TolerationBuilder()
                         .withKey("dedicated")
                         .withOperator("Exists")
-                        .build()),
-                Map.of("disk", "ssd"),
-                List.of(),
-                "high",
-                null,
-                "Always",
-                new PodSecurityContext());
+                        .build()))
+                .nodeSelector(Map.of("disk", "ssd"))
+                .topologySpreadConstraints(List.of())
+                .priorityClassName("high")
+                .imagePullPolicy("Always")
+                .securityContext(new PodSecurityContext())
+                .build();
         var resources = new ResourceSpec(Map.of("cpu", "500m", "memory", "1Gi"), Map.of("memory", "1Gi"));
         golden("one-member", desired(spec(1, Map.of("tickTime", "3000"), resources, template)), false);
     }
@@ -88,7 +88,10 @@ class ManifestsTest {
     }
 
     private static Affinity affinity(Affinity own, @Nullable List<TopologySpreadConstraint> spread) {
-        var template = new PodTemplate(null, null, own, null, null, spread, null, null, null, null);
+        var template = PodTemplateBuilder.empty()
+                .affinity(own)
+                .topologySpreadConstraints(spread)
+                .build();
         return desired(spec(3, null, null, template))
                 .pod(1, "pvc-uid", true, List.of())
                 .getSpec()
@@ -137,7 +140,7 @@ class ManifestsTest {
                         3,
                         null,
                         null,
-                        new PodTemplate(Map.of("a", "b"), null, null, null, null, null, null, null, null, null))))
+                        PodTemplateBuilder.empty().labels(Map.of("a", "b")).build())))
                 .isNotEqualTo(hash);
     }
 
@@ -168,7 +171,7 @@ class ManifestsTest {
             @Nullable ResourceSpec resources,
             @Nullable PodTemplate template) {
         var storage = replicas == 1
-                ? new StorageSpec("1Gi", "fast", ClaimPolicy.Delete, AccessMode.ReadWriteOncePod)
+                ? new StorageSpec("1Gi", "fast", ClaimPolicy.Delete, AccessMode.ReadWriteOncePod, null)
                 : StorageSpec.of("1Gi", "fast", ClaimPolicy.Retain);
         return EnsembleSpec.of(replicas, "quorate/ensemble:0.1.0", storage).toBuilder()
                 .resources(resources)

@@ -3,7 +3,7 @@ package dev.quorate.operator.desired;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.crds.EnsembleSpec;
-import dev.quorate.crds.PodTemplate;
+import dev.quorate.crds.PodTemplateBuilder;
 import dev.quorate.crds.ResourceSpec;
 import dev.quorate.crds.StorageSpec;
 import dev.quorate.operator.desired.config.PodInputs;
@@ -34,23 +34,24 @@ class PodInputsTest {
                 .endRequiredDuringSchedulingIgnoredDuringExecution()
                 .endNodeAffinity()
                 .build();
-        var template = new PodTemplate(
-                Map.of("b", "1", "a", "2"),
-                Map.of("note", "\"quoted\""),
-                affinity,
-                List.of(new TolerationBuilder()
+        var template = PodTemplateBuilder.empty()
+                .labels(Map.of("b", "1", "a", "2"))
+                .annotations(Map.of("note", "\"quoted\""))
+                .affinity(affinity)
+                .tolerations(List.of(new TolerationBuilder()
                         .withKey("k")
                         .withOperator("Exists")
-                        .build()),
-                Map.of("disk", "fast"),
-                List.of(new TopologySpreadConstraintBuilder()
+                        .build()))
+                .nodeSelector(Map.of("disk", "fast"))
+                .topologySpreadConstraints(List.of(new TopologySpreadConstraintBuilder()
                         .withMaxSkew(1)
                         .withTopologyKey("zone")
-                        .build()),
-                "high",
-                List.of(new LocalObjectReference("pull")),
-                "Always",
-                new PodSecurityContext());
+                        .build()))
+                .priorityClassName("high")
+                .imagePullSecrets(List.of(new LocalObjectReference("pull")))
+                .imagePullPolicy("Always")
+                .securityContext(new PodSecurityContext())
+                .build();
         PodInputs given = PodInputs.of(EnsembleSpec.of(3, "i:1", StorageSpec.defaults()).toBuilder()
                 .resources(new ResourceSpec(Map.of("cpu", "1"), Map.of("memory", "1Gi")))
                 .config(Map.of("tickTime", "2000"))

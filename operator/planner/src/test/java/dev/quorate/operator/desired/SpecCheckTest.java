@@ -6,9 +6,10 @@ import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleSpec;
 import dev.quorate.crds.MaintenanceSpec;
 import dev.quorate.crds.PodTemplate;
+import dev.quorate.crds.PodTemplateBuilder;
 import dev.quorate.crds.ResourceSpec;
+import dev.quorate.crds.ServerSetting;
 import dev.quorate.crds.StorageSpec;
-import dev.quorate.operator.desired.config.ServerSettings;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +36,7 @@ class SpecCheckTest {
 
     @Test
     void crdAcceptsEverySettingThatTheOperatorKnows() {
-        assertThat(ServerSettings.RANGES.keySet())
+        assertThat(ServerSetting.ranges().keySet())
                 .isNotEmpty()
                 .allMatch(key -> Ensemble.definitionYaml().contains("'" + key + "'"));
     }
@@ -113,17 +114,10 @@ class SpecCheckTest {
         assertThat(problems(
                         null,
                         null,
-                        new PodTemplate(
-                                Map.of("quorate.dev/voter", "false"),
-                                Map.of("app.kubernetes.io/instance", "x"),
-                                null,
-                                null,
-                                null,
-                                null,
-                                null,
-                                null,
-                                null,
-                                null)))
+                        PodTemplateBuilder.empty()
+                                .labels(Map.of("quorate.dev/voter", "false"))
+                                .annotations(Map.of("app.kubernetes.io/instance", "x"))
+                                .build()))
                 .hasSize(2);
     }
 

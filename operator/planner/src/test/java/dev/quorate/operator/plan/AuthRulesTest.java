@@ -74,25 +74,6 @@ class AuthRulesTest {
     }
 
     @Test
-    void membersOfTheFirstReleaseGetNeitherAuthNorNewCredentials() {
-        cluster.reconcile();
-        List<String> pods = podUids();
-        Secret before = credentials();
-        putSecret("users", Map.of());
-        cluster.spec = cluster.spec.toBuilder()
-                .auth(new AuthSpec(null, "users", null, true))
-                .build();
-        cluster.annotations.put(Credentials.ROTATE, "1");
-        cluster.reconcile();
-
-        assertThat(problems())
-                .extracting(Problem::reason)
-                .containsExactly(Reason.UpgradeRequired, Reason.CredentialRotationUnsupported);
-        assertThat(podUids()).isEqualTo(pods);
-        assertThat(credentials().getData()).isEqualTo(before.getData());
-    }
-
-    @Test
     void rotationWaitsForTheSlowestMemberInEveryPhaseAndRestartsNone() {
         List<String> pods = startCurrentRelease();
         Map<String, String> before = credentials().getData();

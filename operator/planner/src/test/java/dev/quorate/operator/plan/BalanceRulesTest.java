@@ -93,18 +93,6 @@ class BalanceRulesTest {
     }
 
     @Test
-    void olderReleaseGetsNoZoneAndNoNewCommand() {
-        ClusterModel old = start(ModelBalance.WITHOUT_ZONES);
-        prefer(old, "c");
-        old.spec = old.spec.toBuilder().rebalanceClients(true).build();
-        old.balance.connections.put(1, 300);
-
-        assertThat(run(old, 200)).isEmpty();
-        assertThat(settings(old, 1)).isEmpty();
-        assertThat(whyNotPreferred(old)).contains("release before 0.3.0");
-    }
-
-    @Test
     void leaderMovesOnceToTheBestZoneAfterAMinuteAndNoMemberRestarts() {
         prefer(cluster, "elsewhere", "c", "b");
         assertThat(run(40)).isEmpty();

@@ -84,6 +84,8 @@ final class ClusterModel {
     static final String LATER = "i:later";
     /** An image that supports feature level 3. */
     static final String LATEST = "i:latest";
+    /** An image whose status the operator cannot read. Its members and those of all other images refuse each other. */
+    static final String OLD = "i:old";
     /** A StorageClass that does not support expansion. */
     static final String FIXED = "fixed";
 
@@ -153,6 +155,9 @@ final class ClusterModel {
 
     boolean treeFull;
 
+    /** Whether the operator still reads the status of {@link #OLD}. */
+    boolean operatorIsOld;
+
     /** The size of the tree as a share of its limit. */
     int treePercent;
 
@@ -164,6 +169,17 @@ final class ClusterModel {
     ClusterModel(int replicas, Owner owner) {
         this.spec = Specs.spec(replicas, "i:1");
         this.owner = owner;
+    }
+
+    /** Returns an ensemble that an earlier operator has started on {@link #OLD}. */
+    static ClusterModel ofOldRelease(int replicas) {
+        var cluster = new ClusterModel(replicas, new Owner("zk", "cr"));
+        cluster.spec = Specs.spec(replicas, OLD);
+        cluster.level = supportedLevel(OLD);
+        cluster.operatorIsOld = true;
+        cluster.reconcile();
+        cluster.operatorIsOld = false;
+        return cluster;
     }
 
     String uid() {
@@ -349,7 +365,7 @@ final class ClusterModel {
 
     static int supportedLevel(String image) {
         return switch (image) {
-            case LATEST -> 3;
+            case LATEST, OLD -> 3;
             case LATER -> 2;
             default -> 1;
         };
@@ -369,7 +385,18 @@ final class ClusterModel {
                 && pvc.diskOf != null
                 && quorumRuns()
                 && !cutOff.contains(id)
+                && !isRefused(id)
                 && (isMember(id) || id > highestId);
+    }
+
+    boolean runsOldRelease(int id) {
+        return runs(id) && image(Objects.requireNonNull(pods.get(id))).equals(OLD);
+    }
+
+    /** Whether the member is on the other side of {@link #OLD} than a possible quorum. */
+    private boolean isRefused(int id) {
+        return runsOldRelease(id)
+                != (voters.stream().filter(this::runsOldRelease).count() > voters.size() / 2);
     }
 
     boolean isReady(int id) {
@@ -399,6 +426,7 @@ final class ClusterModel {
                 .filter(id -> runs(id)
                         && pvcs.containsKey(id)
                         && !cutOff.contains(id)
+                        && !isRefused(id)
                         && Objects.requireNonNull(pvcs.get(id)).diskOf != null)
                 .count();
     }

@@ -120,7 +120,28 @@ class FleetRulesTest {
         Problem first = Diagnosis.of(observed).getFirst();
         var ready = new Condition(
                 "Ready", Condition.Status.False, first.reason().name(), first.message(), Instant.EPOCH.toString(), 1);
-        var status = new EnsembleStatus(1, null, null, 2, 3, null, null, List.of(), null, List.of(), List.of(ready));
+        var status = new EnsembleStatus(
+                1,
+                null,
+                null,
+                2,
+                3,
+                null,
+                null,
+                List.of(),
+                null,
+                List.of(),
+                List.of(ready),
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null);
         return Observations.of(observed, cluster.spec, status, Instant.EPOCH);
     }
 

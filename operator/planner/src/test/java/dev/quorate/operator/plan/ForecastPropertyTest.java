@@ -27,8 +27,7 @@ import org.junit.jupiter.api.Test;
 class ForecastPropertyTest {
     private static final int SEEDS = Integer.getInteger("quorate.seeds", 30);
     private static final int CHANGES = 4;
-    private static final Set<Reason> REFUSALS =
-            Set.of(Reason.InvalidSpec, Reason.MemoryLimitTooLow, Reason.UpgradeRequired);
+    private static final Set<Reason> REFUSALS = Set.of(Reason.InvalidSpec, Reason.MemoryLimitTooLow);
     private static final Set<StepReason> COMPARED = Set.of(
             StepReason.EvictMember,
             StepReason.RestartBroken,

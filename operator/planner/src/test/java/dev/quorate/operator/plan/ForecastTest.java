@@ -150,19 +150,6 @@ class ForecastTest {
     }
 
     @Test
-    void oldImageRefusesTlsUnlessTheImageChangesToo() {
-        cluster = new ClusterModel(3, new Owner("zk", "cr"));
-        cluster.reconcile();
-        assertThat(forecast("tls", "{}").refusals())
-                .extracting(Obstacle::reason)
-                .containsExactly("UpgradeRequired");
-        Forecast both = ModelExport.forecast(
-                cluster, SpecChange.set(Specs.withImage(cluster.spec, ClusterModel.LATER), "tls", "{}"));
-        assertThat(both.verdict()).isEqualTo(Verdict.Disruptive);
-        assertThat(both.fields()).extracting(Forecast.Field::effect).containsOnly(Effect.RollingRestart);
-    }
-
-    @Test
     void joiningARolloutRestartsUnlessItIsKnownToHaveTheSameImage() {
         Map.of("main", Verdict.Live, "next", Verdict.Disruptive, "unknown", Verdict.Disruptive)
                 .forEach((name, verdict) -> {

@@ -99,7 +99,6 @@ final class ModelActuator {
             case Step.IssueCertificate issue -> cluster.tls.write(CertificateIssuer.issue(issue));
             case Step.OfferCredentials offer ->
                 cluster.tls.write(Credentials.withAlternates(offer.secret(), cluster::uid));
-            case Step.RecordRequirementsMet met -> cluster.annotations.put(Labels.REQUIREMENTS_MET, met.value());
             case Step.WriteSecret write -> cluster.tls.write(write.secret());
             case Step.RequestBackup request -> put(request.backup());
             case Step.CreateObject create -> put(create.object());
@@ -173,7 +172,6 @@ final class ModelActuator {
                     cluster.deletePod(restart.id());
                 }
             }
-            case Step.StopReplaced stop -> stop(stop);
             case Step.DeleteRemovedPod end -> {
                 if (isLeader(end.leader()) && !cluster.isMember(end.id()) && has(end.id(), end.uid())) {
                     cluster.deletePod(end.id());
@@ -202,9 +200,7 @@ final class ModelActuator {
         }
         var lost = new TreeSet<>(before);
         lost.removeAll(cluster.serving());
-        boolean restarts = step instanceof Step.EvictMember
-                || step instanceof Step.RestartUnready
-                || (step instanceof Step.StopReplaced stop && stop.method() == Step.StopReplaced.Method.EVICT);
+        boolean restarts = step instanceof Step.EvictMember || step instanceof Step.RestartUnready;
         int most = restarts ? 1 : 0;
         boolean left = step instanceof ChangeMembers;
         boolean alone = restarts && cluster.voters.size() == 1;
@@ -218,26 +214,6 @@ final class ModelActuator {
                 step + " left a quorum that depends on a terminating Pod");
         ClusterModel.check(
                 cluster.voters.isEmpty() || cluster.voters.size() % 2 == 1, "Even number of voters: " + cluster.voters);
-    }
-
-    private void stop(Step.StopReplaced step) {
-        if (!has(step.id(), step.uid())) {
-            return;
-        }
-        switch (step.method()) {
-            case EVICT -> cluster.evict(step.id());
-            case DELETE -> {
-                if (!cluster.inSync(step.id())) {
-                    cluster.deletePod(step.id());
-                }
-            }
-            case FORCE -> {
-                if (cluster.nodeState(Objects.requireNonNull(cluster.pods.get(step.id())).node)
-                        == NodeState.NOT_READY) {
-                    cluster.podDeleted(step.id());
-                }
-            }
-        }
     }
 
     private void adopt(Step.Adopt.Orphan orphan) {

@@ -3,7 +3,6 @@ package dev.quorate.operator.plan;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.quorate.crds.EnsembleSpec;
-import dev.quorate.operator.desired.meta.Labels;
 import io.fabric8.kubernetes.api.model.Affinity;
 import io.fabric8.kubernetes.api.model.AffinityBuilder;
 import io.fabric8.kubernetes.api.model.LabelSelector;
@@ -37,12 +36,6 @@ final class ModelAntiAffinity {
                 .endRequiredDuringSchedulingIgnoredDuringExecution()
                 .endPodAntiAffinity()
                 .build();
-    }
-
-    /** Makes the Pod look as if release 0.1.0 had created it, which copied the spec's terms unchanged. */
-    static void removeExemptions(Pod pod) {
-        pod.getSpec().setAffinity(onePerZone());
-        pod.getMetadata().getLabels().keySet().removeIf(key -> key.startsWith(Labels.REPLACES));
     }
 
     /** Whether a required term of the first Pod selects the second. */

@@ -3,7 +3,6 @@ package dev.quorate.operator.plan;
 import dev.quorate.operator.plan.step.Step;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -11,8 +10,6 @@ import java.util.TreeSet;
 
 /** The part of a {@link ClusterModel} that has epochs, slow disks and client connections. */
 final class ModelBalance {
-    /** An image of a release before 0.3.0. */
-    static final String WITHOUT_ZONES = "i:old";
 
     /** Members that report a slow disk. As leaders they hand over, like those that are low on disk space. */
     final Set<Integer> slow = new TreeSet<>();
@@ -69,7 +66,6 @@ final class ModelBalance {
     /** Applies the live checks of the actuator and of the leader. */
     void moveLeader(Step.MoveLeader step) {
         int successor = step.successor().id();
-        checkRelease(step.leader());
         if (step.epoch() == epoch() && isFit(successor) && cluster.voters.contains(successor)) {
             epochLeader = 0;
             cluster.leader = refusing.contains(successor) ? cluster.leader : successor;
@@ -83,7 +79,6 @@ final class ModelBalance {
     /** Each member closes up to a tenth of its connections, and the clients spread over the other members. */
     void rebalance(Step.RebalanceClients step) {
         for (Step.Contact member : step.members()) {
-            checkRelease(member);
             List<Integer> others =
                     cluster.serving().stream().filter(id -> id != member.id()).toList();
             int own = connections(member.id());
@@ -93,14 +88,5 @@ final class ModelBalance {
                 connections.merge(others.get((own + i) % others.size()), 1, Integer::sum);
             }
         }
-    }
-
-    private void checkRelease(Step.Contact contact) {
-        ClusterModel.Member member = cluster.pods.get(contact.id());
-        ClusterModel.check(
-                member == null
-                        || !Objects.equals(member.uid, contact.podUid())
-                        || !ClusterModel.image(member).equals(WITHOUT_ZONES),
-                "Member " + contact.id() + " gets a command that its release lacks");
     }
 }

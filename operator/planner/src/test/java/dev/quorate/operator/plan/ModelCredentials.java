@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /** The peer keys that the members of a {@link ClusterModel} have loaded from their Secret. */
 final class ModelCredentials {
@@ -24,11 +23,7 @@ final class ModelCredentials {
     }
 
     /** Lets the member reload the Secret, and returns what it reports. */
-    @Nullable
     List<String> keyIds(int id, ClusterModel.Member member) {
-        if (ClusterModel.supportedLevel(ClusterModel.image(member)) < 2) {
-            return null;
-        }
         Secret secret = cluster.tls.secret(ClusterModel.NAMES.credentials());
         if (secret != null && Credentials.isComplete(secret) && !stale.contains(id)) {
             loaded.put(member.uid, Credentials.peerKeyIds(secret));

@@ -53,7 +53,7 @@ final class ModelObserver {
         var reports = new TreeMap<Integer, MemberReport>();
         cluster.pods.forEach((id, member) -> {
             pods.put(id, pod(id, member));
-            if (cluster.runs(id)) {
+            if (cluster.runs(id) && !isUnreadable(id)) {
                 reports.put(id, report(id, member));
             }
         });
@@ -74,6 +74,10 @@ final class ModelObserver {
                 "operators",
                 logPvcs,
                 Refusals.NONE));
+    }
+
+    private boolean isUnreadable(int id) {
+        return cluster.runsOldRelease(id) && !cluster.operatorIsOld;
     }
 
     private ObservedPvc pvc(int id, String name, ModelPvc pvc) {
@@ -155,7 +159,8 @@ final class ModelObserver {
                 cluster.isTooOld(ClusterModel.image(member)) ? BUILD_TOO_OLD : null,
                 trouble == null ? null : Explanation.of(trouble),
                 null,
-                null);
+                null,
+                isUnreadable(id) ? "0.6.0" : null);
         var labels = new ObservedPod.MemberLabels(member.voterLabel, null);
         return new ObservedPod(id, ClusterModel.NAMES.pod(id), member.uid, member.node, flags, origin, status, labels);
     }
@@ -238,7 +243,6 @@ final class ModelObserver {
             case LOW_ON_DISK -> cluster.full.contains(id);
             case SLOW_LINKS -> cluster.balance.slowLinks.contains(id);
             case SLOW_DISK -> cluster.balance.slow.contains(id);
-            case SUPPORTS_ZONES -> !ClusterModel.image(member).equals(ModelBalance.WITHOUT_ZONES);
             case REFUSES_WRITES -> cluster.full.size() > cluster.voters.size() / 2;
         });
         int level = ClusterModel.supportedLevel(ClusterModel.image(member));
@@ -246,7 +250,7 @@ final class ModelObserver {
                 cluster.nowMs,
                 member.uid,
                 flags,
-                new MemberReport.Release(cluster.newer.contains(id) ? "v2" : "v1", "0.1.0", level),
+                new MemberReport.Release(cluster.newer.contains(id) ? "v2" : "v1", "0.9.0", level),
                 new MemberReport.Election(role, inSync ? cluster.leader : 0, exclusion, 0),
                 new MemberReport.Data(
                         pvc.identity.clusterId(), cluster.balance.epoch(), pvc.logged, null, cluster.treePercent),

@@ -8,8 +8,6 @@ import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.plan.membership.Replacements;
 import dev.quorate.operator.plan.state.Problem;
-import dev.quorate.operator.plan.step.RuleName;
-import dev.quorate.operator.plan.step.Step;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import java.util.List;
@@ -60,45 +58,12 @@ class PlacementRulesTest {
     }
 
     @Test
-    void replacementThatHungUnderAnOlderOperatorFinishes() {
-        createdByOlderOperator();
-        cluster.replace.add(1);
-        operator.roundsWithout(RuleName.UNBLOCK_PLACEMENT);
-        createdByOlderOperator();
-        assertThat(cluster.voters).containsExactly(1, 2, 3);
-
-        assertThat(operator.rounds())
-                .filteredOn(Step.StopReplaced.class::isInstance)
-                .hasSize(1);
-        assertOnePerZone(2, 3, 4);
-    }
-
-    @Test
-    void memberThatLosesItsPvcIsReplacedBeforeOneThatNeedsAnEviction() {
-        ModelAntiAffinity.removeExemptions(pod(2));
-        cluster.replace.add(2);
-        operator.roundsWithout(RuleName.UNBLOCK_PLACEMENT);
-        assertThat(cluster.runs(4)).isFalse();
-
-        cluster.pvcDeleted(3);
-        for (int round = 0; round < 80; round++) {
-            operator.round();
-            cluster.settle();
-            if (cluster.voters.contains(3)) {
-                assertThat(cluster.serving()).containsExactly(1, 2, 3);
-            }
-        }
-        assertOnePerZone(1, 5, 6);
-    }
-
-    @Test
     void scheduledSuccessorIsKeptIfAnotherMemberLosesItsPvc() {
         cluster.replace.add(2);
         for (int round = 0; round < 20 && !cluster.runs(4); round++) {
             operator.round();
             cluster.settle();
         }
-        ModelAntiAffinity.removeExemptions(pod(2));
         assertThat(cluster.voters).containsExactly(1, 2, 3);
 
         cluster.pvcDeleted(3);
@@ -118,19 +83,6 @@ class PlacementRulesTest {
         operator.rounds();
 
         assertThat(cluster.voters).hasSize(3).doesNotContain(id).isSubsetOf(1, 2, 3, 4);
-    }
-
-    @Test
-    void oldPodOnALostNodeIsRemovedWithoutRestartingItsMember() {
-        createdByOlderOperator();
-        cluster.nodeFails(2);
-        cluster.replace.add(2);
-        operator.rounds();
-        assertThat(cluster.pods).containsOnlyKeys(1, 3, 4);
-
-        cluster.nodesReturn();
-        operator.rounds();
-        assertOnePerZone(1, 3, 4);
     }
 
     @Test
@@ -205,10 +157,6 @@ class PlacementRulesTest {
         cluster.nowMs += Replacements.PVC_GRACE_SECONDS * 1000L;
         operator.rounds();
         assertOnePerZone(1, 3, 4);
-    }
-
-    private void createdByOlderOperator() {
-        cluster.pods.values().forEach(member -> ModelAntiAffinity.removeExemptions(member.pod));
     }
 
     private Pod pod(int id) {

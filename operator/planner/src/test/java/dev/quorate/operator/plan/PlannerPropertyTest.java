@@ -72,7 +72,7 @@ class PlannerPropertyTest {
         assertThat(recoveries.sum()).as("recoveries from permanent quorum loss").isPositive();
     }
 
-    /** Three members in three zones leave no place for a fourth Pod. Half of the seeds start from an older operator. */
+    /** Three members in three zones leave no place for a fourth Pod.  */
     @Test
     @Tag("integration")
     void replacementsFinishUnderRequiredAntiAffinity() {
@@ -83,9 +83,6 @@ class PlannerPropertyTest {
         var cluster = new ClusterModel(3, new Owner("zk", "first"));
         cluster.spec = ModelAntiAffinity.onePerZone(cluster.spec);
         converge(cluster);
-        if (random.nextInt(1000) % 2 == 0) {
-            cluster.pods.values().forEach(member -> ModelAntiAffinity.removeExemptions(member.pod));
-        }
         Deque<ObservedState> observedStates = new ArrayDeque<>();
         for (int round = 0; round < ROUNDS; round++) {
             injectReplacementFault(cluster, random);
@@ -162,6 +159,60 @@ class PlannerPropertyTest {
         }
         assertThat(converge(cluster)).isInstanceOf(Step.Done.class);
         assertThat(cluster.serving()).hasSize(cluster.spec.replicas());
+    }
+
+    @Test
+    void oldMembersAreKeptRunningUntilAStopOfAllUpgradesThem() {
+        Seeds.playAll(0, VARIANT_SEEDS / 4, seed -> playOldRelease(new Random(seed)));
+    }
+
+    /** One member always keeps its Pod and its node, because the loss of all is itself a stop of all. */
+    private void playOldRelease(Random random) {
+        var cluster = ClusterModel.ofOldRelease(random.nextBoolean() ? 3 : 5);
+        Set<Integer> voters = Set.copyOf(cluster.voters);
+        cluster.spec = cluster.spec.toBuilder().heal(new HealSpec(HEAL_SECONDS)).build();
+        for (int round = 0; round < ROUNDS; round++) {
+            int id = random.nextInt(voters.size() - 1) + 2;
+            switch (random.nextInt(16)) {
+                case 0, 1 -> cluster.podDeleted(id);
+                case 2 -> cluster.podTerminates(id);
+                case 3 -> cluster.nodeFails(random.nextBoolean() ? 0 : 2);
+                case 4, 5 -> cluster.nodesReturn();
+                case 6 -> cluster.spec = Specs.withImage(cluster.spec, ClusterModel.LATEST);
+                case 7 -> cluster.spec = Specs.withLostMembers(cluster.spec, List.of(1, id));
+                case 8 -> cluster.nowMs += cluster.spec.readyTimeoutSeconds() * 1000L;
+                default -> cluster.settle();
+            }
+            Step step = planWithRefusals(cluster.observe(), random);
+            assertThat(step)
+                    .isNotInstanceOfAny(Step.RecoverQuorum.class, Step.AddLearners.class, Step.EvictMember.class);
+            new ModelActuator(cluster).perform(step);
+            assertThat(cluster.images()).containsExactly(ClusterModel.OLD);
+        }
+        cluster.nodesReturn();
+        assertThat(converge(cluster))
+                .isInstanceOfSatisfying(
+                        Step.Wait.class,
+                        wait -> assertThat(wait.until().reason()).isEqualTo(Reason.UpgradeRequired));
+        assertThat(cluster.serving()).isEqualTo(voters);
+
+        cluster.spec = cluster.spec.toBuilder()
+                .image(ClusterModel.LATEST)
+                .hibernated(true)
+                .build();
+        converge(cluster);
+        cluster.spec = cluster.spec.toBuilder().hibernated(false).build();
+        for (int round = 0; round < ROUNDS / 2; round++) {
+            switch (random.nextInt(6)) {
+                case 0 -> cluster.podDeleted(random.nextInt(voters.size()) + 1);
+                case 1, 2 -> cluster.settle();
+                default -> {}
+            }
+            new ModelActuator(cluster).perform(planWithRefusals(cluster.observe(), random));
+            assertThat(cluster.images()).doesNotContain(ClusterModel.OLD);
+        }
+        assertThat(converge(cluster)).isInstanceOf(Step.Done.class);
+        assertThat(cluster.serving()).isEqualTo(voters);
     }
 
     /** Users also orphan the ensemble's objects, and other controllers take some of them. */

@@ -6,23 +6,18 @@ import dev.quorate.crds.EnsembleSpec;
 import dev.quorate.crds.EnsembleSpecBuilder;
 import dev.quorate.crds.PodTemplate;
 import dev.quorate.operator.desired.SpecYaml;
-import dev.quorate.operator.desired.config.PodInputs;
-import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.step.Step;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
-import java.util.stream.Stream;
 
 /**
  * A helper for randomized planner tests. It changes optional spec fields of a {@link ClusterModel} at random, such as
  * hibernation, Services and the log volume, and checks the planner's steps and the final state against them.
  */
 final class SpecOptions {
-    /** Only an image that supports feature level 2 offers this setting. */
-    private static final String NEW_SETTING = "readonlymode.enabled";
+    private static final String SETTING = "readonlymode.enabled";
 
     private static final EnsembleSpec ALL = SpecYaml.spec("""
             jvm: {heapPercent: 50}, podTemplate: {sidecars: [{name: side, image: side}]},
@@ -41,7 +36,7 @@ final class SpecOptions {
             case 3 -> spec.services(on ? ALL.services() : null);
             case 4, 5 ->
                 spec.storage(before.storage().withLog(on ? ALL.storage().log() : null));
-            case 6, 7 -> spec.config(on ? Map.of(NEW_SETTING, "true") : null);
+            case 6, 7 -> spec.config(on ? Map.of(SETTING, "true") : null);
             case 8 -> spec.hibernated(true);
             case 9, 10, 11, 12, 13 -> spec.hibernated(null);
             case 14 -> cluster.logPvcDeleted(random.nextInt(12) + 1);
@@ -55,19 +50,6 @@ final class SpecOptions {
             assertThat(step).isNotInstanceOfAny(Step.StartMembers.class, Step.ChangeMembers.class);
         } else {
             assertThat(step).isNotInstanceOf(Step.StopMembers.class);
-        }
-        boolean oldMember = observed.freshReports().stream()
-                .anyMatch(report -> report.release().supportedLevel() < 2);
-        List<PodInputs> proven = observed.memberPvcs().stream()
-                .flatMap(pvc -> Stream.ofNullable(pvc.recorded().inputs()))
-                .toList();
-        if (step instanceof Step.EvictMember evict
-                && oldMember
-                && !proven.isEmpty()
-                && proven.stream().noneMatch(inputs -> inputs.text().contains(NEW_SETTING))) {
-            assertThat(evict.next().getMetadata().getAnnotations().get(Labels.INPUTS))
-                    .as("restarted for a setting that a member lacks")
-                    .doesNotContain(NEW_SETTING);
         }
     }
 

@@ -20,10 +20,9 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Tests how the planner applies optional spec fields: restart requests, hibernation, Services and log volumes. Also
- * tests that it withholds a setting until the members' image and feature level support it.
+ * tests that it reports a setting that needs a higher feature level.
  */
 class SpecOptionsTest {
-    private static final String NEW_SETTING = "config: {readonlymode.enabled: 'true'}";
 
     private final ClusterModel cluster = new ClusterModel(3, new Owner("zk", "cr"));
 
@@ -124,70 +123,23 @@ class SpecOptionsTest {
     }
 
     @Test
-    void settingThatTheImageLacksRestartsNoMember() {
-        apply("");
-        List<String> pods = podUids();
-        apply(
-                "config: {readonlymode.enabled: 'true', quorate.logLevel: debug, snapCount: '500'}, jvm: {heapPercent: 50}");
-        assertThat(podUids()).isEqualTo(pods);
-        assertThat(cluster.pods.values()).allMatch(member -> member.settings.equals(Map.of("snapCount", "500")));
-        assertThat(problem().reason()).isEqualTo(Reason.UpgradeRequired);
-        assertThat(problem().message()).contains("i:1", "readonlymode.enabled", "feature level 2");
-    }
-
-    @Test
-    void lostAndNewMembersStartWithoutTheSettingThatTheImageLacks() {
-        apply("");
-        apply(NEW_SETTING);
-        List.of(1, 2, 3).forEach(cluster::podDeleted);
-        apply(NEW_SETTING + ", replicas: 5");
-        assertThat(cluster.serving()).hasSize(5);
-        assertThat(configs()).containsOnly(Map.of());
-    }
-
-    @Test
-    void imageIsUpdatedBeforeTheSettingThatNeedsIt() {
-        apply("");
-        cluster.spec = Specs.withImage(spec(NEW_SETTING), ClusterModel.LATER);
-        assertThat(problem().reason()).isEqualTo(Reason.UpgradePending);
-        assertThat(cluster.reconcile().stream().filter(Step.EvictMember.class::isInstance))
-                .extracting(step -> config(((Step.EvictMember) step).next()).size())
-                .as("the last old member restarts only once, because no other member lacks the setting by then")
-                .containsExactly(0, 0, 0, 1, 1);
-        assertThat(configs()).containsOnly(Map.of("readonlymode.enabled", "true"));
-    }
-
-    @Test
-    void updateToAnotherOldImageStopsAtTheFirstMember() {
-        apply("");
-        cluster.spec = Specs.withImage(spec(NEW_SETTING), "i:2");
-        assertThat(cluster.reconcile())
-                .filteredOn(Step.EvictMember.class::isInstance)
-                .hasSize(1);
-        assertThat(cluster.serving()).hasSize(3);
-        assertThat(Diagnosis.of(cluster.observe())).extracting(Problem::reason).containsExactly(Reason.UpgradeRequired);
-    }
-
-    @Test
     void settingWaitsForItsFeatureLevel() {
         cluster.spec = Specs.withImage(spec(""), ClusterModel.LATER);
         cluster.reconcile();
         cluster.spec = Specs.with(cluster.spec, Map.of("enforceQuota", "true"));
         cluster.reconcile();
-        assertThat(configs()).containsOnly(Map.of());
-        assertThat(problem().message()).contains("feature level 2", "enforceQuota");
+        assertThat(configs()).containsOnly(Map.of("enforceQuota", "true"));
+        assertThat(problem().reason()).isEqualTo(Reason.UpgradePending);
+        assertThat(problem().message()).contains("feature level 2", "enforceQuota", "when they have served for");
+
+        cluster.treeFull = true;
         cluster.spec = cluster.spec.toBuilder().levelSettleSeconds(0).build();
         cluster.reconcile();
-        assertThat(configs()).containsOnly(Map.of("enforceQuota", "true"));
-    }
+        assertThat(problem().message()).contains("enforceQuota", "stays at feature level 1", "Delete znodes");
 
-    @Test
-    void newEnsembleWithAnOldImageNamesTheUpgrade() {
-        assertThat(apply(NEW_SETTING)).noneMatch(Step.EvictMember.class::isInstance);
-        assertThat(problem().reason()).isEqualTo(Reason.UpgradeRequired);
-        cluster.spec = Specs.withImage(cluster.spec, ClusterModel.LATER);
-        cluster.reconcile();
-        assertThat(cluster.images()).containsExactly(ClusterModel.LATER);
+        cluster.treeFull = false;
+        assertThat(cluster.reconcile()).noneMatch(Step.EvictMember.class::isInstance);
+        assertThat(Diagnosis.of(cluster.observe())).isEmpty();
     }
 
     private static EnsembleSpec spec(String fields) {

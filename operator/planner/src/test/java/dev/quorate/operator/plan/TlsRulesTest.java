@@ -7,7 +7,6 @@ import dev.quorate.admin.tls.Certificates;
 import dev.quorate.crds.NetworkPolicySpec;
 import dev.quorate.crds.TlsSpec;
 import dev.quorate.crds.TlsSpec.ClientMode;
-import dev.quorate.crds.TlsSpec.PeerMode;
 import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.desired.tls.TlsAnnotations;
 import dev.quorate.operator.desired.tls.TlsModes;
@@ -174,20 +173,6 @@ class TlsRulesTest {
     }
 
     @Test
-    void membersOfTheFirstReleaseAreUpgradedBeforeTheyGetTls() {
-        var cluster = new ClusterModel(3, new Owner("zk", "first"));
-        cluster.reconcile();
-
-        List<Step> steps = change(cluster, "{peers: Optional, clients: Optional}");
-        assertThat(steps).noneMatch(Step.EvictMember.class::isInstance);
-        assertThat(problem(steps).reason()).isEqualTo(Reason.UpgradeRequired);
-
-        cluster.spec = cluster.spec.toBuilder().image(ClusterModel.LATER).build();
-        after(cluster, Duration.ZERO);
-        assertThat(cluster.tls.modes()).extracting(TlsModes::peers).containsExactly(PeerMode.Optional);
-    }
-
-    @Test
     void certificateIsRenewedByAgeAndOnRequestWithoutRestarts() {
         var cluster = running(3, TlsSpec.defaults());
         CertificateBundle first = cluster.tls.loaded(1);
@@ -240,6 +225,28 @@ class TlsRulesTest {
         assertThat(after(cluster, Duration.ZERO).getLast()).isInstanceOf(Step.Done.class);
         assertThat(cluster.tls.loaded(2).authorities()).hasSize(1).doesNotContain(first.issuer());
         assertThat(phase(cluster)).isEqualTo("Current");
+    }
+
+    @Test
+    void certificateAndCaOfOldMembersAreRenewedWithoutTheirReports() {
+        var cluster = ClusterModel.ofOldRelease(3);
+        cluster.operatorIsOld = true;
+        change(cluster, "{caOverlapSeconds: 0}");
+        cluster.operatorIsOld = false;
+        CertificateBundle first = cluster.tls.loaded(1);
+
+        assertThat(problem(after(cluster, Duration.ofDays(61))).reason()).isEqualTo(Reason.UpgradeRequired);
+        assertThat(cluster.tls.loaded(1).notAfter()).isAfter(first.notAfter());
+
+        cluster.annotations.put(TlsAnnotations.ROTATE_CA, "now");
+        after(cluster, Duration.ZERO);
+        assertThat(cluster.tls.mounted().issuer())
+                .as("before the kubelet has had its time")
+                .isEqualTo(first.issuer());
+        after(cluster, Duration.ofHours(1));
+        assertThat(cluster.tls.loaded(1).issuer()).isNotEqualTo(first.issuer());
+        after(cluster, Duration.ofHours(1));
+        assertThat(cluster.tls.loaded(1).authorities()).hasSize(1);
     }
 
     @Test

@@ -55,10 +55,7 @@ class TreeSizeRulesTest {
         cluster.treeFull = true;
         cluster.spec = Specs.spec(3, ClusterModel.LATEST);
         cluster.reconcile();
-        assertThat(Diagnosis.of(cluster.observe()))
-                .filteredOn(problem -> problem.reason() == Reason.TreeFull)
-                .singleElement()
-                .satisfies(problem -> assertThat(problem.message()).contains("Feature level 3 raises"));
+        assertThat(problems()).contains(Reason.TreeFull);
         cluster.nowMs += 3_600_000;
         cluster.reconcile();
         assertThat(cluster.level).isEqualTo(3);

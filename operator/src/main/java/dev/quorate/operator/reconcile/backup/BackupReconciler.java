@@ -20,7 +20,6 @@ import dev.quorate.operator.reconcile.StatusWrites;
 import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
@@ -109,17 +108,8 @@ public final class BackupReconciler implements Reconciler<EnsembleBackup> {
                 .withPatchType(PatchType.JSON_MERGE)
                 .withFieldManager(Actuator.FIELD_MANAGER)
                 .build();
-        try {
-            SavedResults.toSave(backup, status)
-                    .ifPresent(patch -> client.resource(backup).patch(merge, patch));
-        } catch (KubernetesClientException e) {
-
-            // A Role from before release 0.6.0 lacks the permission. The backup itself is unaffected.
-            LOG.warn(
-                    "Failed to annotate EnsembleBackup {} with its result: {}",
-                    backup.getMetadata().getName(),
-                    e.getMessage());
-        }
+        SavedResults.toSave(backup, status)
+                .ifPresent(patch -> client.resource(backup).patch(merge, patch));
     }
 
     private static boolean isFinal(@Nullable EnsembleBackupStatus status) {

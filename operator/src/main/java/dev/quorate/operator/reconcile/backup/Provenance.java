@@ -1,7 +1,6 @@
 package dev.quorate.operator.reconcile.backup;
 
 import dev.quorate.crds.Ensemble;
-import dev.quorate.operator.act.Namespaces;
 import dev.quorate.operator.desired.meta.Copy;
 import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.meta.NamespaceId;
@@ -27,7 +26,8 @@ record Provenance(boolean known, @Nullable Copy copy) {
             return ORIGINAL;
         }
         var names = new ResourceNames(metadata.getNamespace(), metadata.getName());
-        var namespace = NamespaceId.of(Namespaces.read(client, names.namespace()));
+        var namespace =
+                NamespaceId.of(client.namespaces().withName(names.namespace()).require());
         List<PersistentVolumeClaim> pvcs = client
                 .persistentVolumeClaims()
                 .inNamespace(names.namespace())

@@ -238,7 +238,9 @@ class JobStartTest {
     void copyInAnotherClusterNeverUsesTheFoldersOfTheOriginal() {
         String uid = "11111111-2222-3333-4444-555555555555";
         objects.put(
-                "ns", "{\"kind\": \"Namespace\", \"apiVersion\": \"v1\", \"metadata\": {\"uid\": \"" + uid + "\"}}");
+                "ns",
+                "{\"kind\": \"Namespace\", \"apiVersion\": \"v1\", \"metadata\": {\"name\": \"ns\", \"uid\": \"" + uid
+                        + "\"}}");
         Ensemble copy = ensemble(STORAGE, "");
         Job restored = job(copy);
         restored.getMetadata().setOwnerReferences(List.of());

@@ -14,8 +14,6 @@ import org.jspecify.annotations.Nullable;
  * copies no password, and a changed Secret restarts no member.
  */
 public final class MemberAuth implements PodFeature {
-    /** The feature level of the release that introduced SASL. */
-    private static final int RELEASE_LEVEL = 2;
 
     /**
      * A Secret that the spec names.
@@ -85,11 +83,6 @@ public final class MemberAuth implements PodFeature {
                 .withReadOnly(true)
                 .build());
         parts.settings.put(mount.setting(), mount.key() == null ? directory : directory + "/" + mount.key());
-    }
-
-    @Override
-    public List<Requirement> requirements(EnsembleSpec spec) {
-        return mounts(spec).isEmpty() ? List.of() : List.of(Requirement.release("spec.auth", RELEASE_LEVEL));
     }
 
     @Override

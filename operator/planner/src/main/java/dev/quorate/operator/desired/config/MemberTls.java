@@ -10,7 +10,6 @@ import dev.quorate.operator.desired.tls.TlsModes;
 import dev.quorate.operator.desired.tls.TlsObjects;
 import io.fabric8.kubernetes.api.model.VolumeBuilder;
 import io.fabric8.kubernetes.api.model.VolumeMountBuilder;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
@@ -21,9 +20,6 @@ import java.util.Map;
 final class MemberTls implements PodFeature {
     private static final String DIRECTORY = "/etc/quorate/tls";
     private static final String VOLUME = "member-certs";
-
-    /** The feature level of the release that introduced TLS. */
-    private static final int RELEASE_LEVEL = 2;
 
     @Override
     public void addTo(PodParts parts, ResourceNames names, EnsembleSpec spec) {
@@ -79,10 +75,5 @@ final class MemberTls implements PodFeature {
         settings.put(prefix + "certFile", DIRECTORY + "/" + TlsObjects.CERTIFICATE);
         settings.put(prefix + "keyFile", DIRECTORY + "/" + TlsObjects.KEY);
         settings.put(prefix + "caFile", DIRECTORY + "/" + TlsObjects.CA);
-    }
-
-    @Override
-    public List<Requirement> requirements(EnsembleSpec spec) {
-        return TlsModes.of(spec.tls()).usesTls() ? List.of(Requirement.release("spec.tls", RELEASE_LEVEL)) : List.of();
     }
 }

@@ -14,11 +14,6 @@ import java.util.List;
 public interface PodFeature {
     void addTo(PodParts parts, ResourceNames names, EnsembleSpec spec);
 
-    /** Returns what the feature needs from the members' release and feature level. */
-    default List<Requirement> requirements(EnsembleSpec spec) {
-        return List.of();
-    }
-
     /** Returns the validation errors that the CRD's schema cannot detect. Each says how to fix it. */
     default List<String> problems(EnsembleSpec spec) {
         return List.of();

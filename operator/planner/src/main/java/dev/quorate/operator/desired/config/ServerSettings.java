@@ -5,7 +5,6 @@ import dev.quorate.crds.ServerSetting;
 import dev.quorate.crds.ServerSetting.Range;
 import java.math.BigInteger;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -13,7 +12,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,58 +37,20 @@ public final class ServerSettings {
     private static final int MIN_SESSION_TICKS = 2;
     private static final int MAX_SESSION_TICKS = 20;
 
-    /** The ranges that are narrower in release 0.1.0, whose members exit at startup on any other value. */
-    private static final Map<String, Range> RELEASE_0_1_RANGES = Map.ofEntries(
-            Map.entry(TICK_TIME, new Range(1, 3_600_000, "ms")),
-            Map.entry(MIN_SESSION_TIMEOUT, new Range(-1, 86_400_000, "ms")),
-            Map.entry(MAX_SESSION_TIMEOUT, new Range(-1, 86_400_000, "ms")),
-            Map.entry("snapCount", new Range(100, 1_000_000_000, "transactions")),
-            Map.entry("jute.maxbuffer", new Range(1024, 64 << 20, "bytes")));
-
-    /** The numeric settings and their ranges. */
-    public static final SortedMap<String, Range> RANGES = ranges();
-
     private ServerSettings() {}
-
-    private static SortedMap<String, Range> ranges() {
-        var ranges = new TreeMap<>(ServerSetting.ranges());
-        ranges.putAll(RELEASE_0_1_RANGES);
-        return Collections.unmodifiableSortedMap(ranges);
-    }
-
-    /** Returns what the settings in the spec need beyond release 0.1.0. */
-    static List<Requirement> requirements(EnsembleSpec spec) {
-        Map<String, String> config = Objects.requireNonNullElse(spec.config(), Map.of());
-        return config.keySet().stream()
-                .sorted()
-                .flatMap(key -> Stream.ofNullable(ServerSetting.all().get(key)))
-                .filter(setting -> setting.supportedLevel() > 1)
-                .map(setting -> new Requirement(field(setting.key()), setting.supportedLevel(), setting.activeLevel()))
-                .toList();
-    }
-
-    private static String field(String key) {
-        return key + " in spec.config";
-    }
 
     /** Returns the dynamic settings in the spec. */
     public static SortedMap<String, String> live(EnsembleSpec spec) {
         return part(spec, true);
     }
 
-    /**
-     * Returns the settings of {@code base} with the dynamic settings of {@code spec} that do not wait for one of the
-     * requirements, or null if there are none.
-     */
-    public static @Nullable SortedMap<String, String> withLiveOf(
-            EnsembleSpec base, EnsembleSpec spec, List<Requirement> unmet) {
-        SortedMap<String, String> settings = part(base, false);
-        live(spec).forEach((key, value) -> {
-            if (unmet.stream().noneMatch(requirement -> requirement.field().equals(field(key)))) {
-                settings.put(key, value);
-            }
-        });
-        return settings.isEmpty() ? null : settings;
+    /** Returns the feature level from which each setting in the spec has an effect, by key. */
+    public static SortedMap<String, Integer> levels(EnsembleSpec spec) {
+        var levels = new TreeMap<String, Integer>();
+        ServerSetting.all().values().stream()
+                .filter(setting -> spec.config() != null && spec.config().containsKey(setting.key()))
+                .forEach(setting -> levels.put(setting.key(), setting.activeLevel()));
+        return levels;
     }
 
     /** Returns the settings in the spec that require a restart, or null if there are none. */
@@ -110,7 +70,7 @@ public final class ServerSettings {
         var problems = new ArrayList<String>();
         new TreeMap<>(settings).forEach((key, value) -> {
             ServerSetting setting = ServerSetting.all().get(key);
-            Range range = RANGES.get(key);
+            Range range = ServerSetting.ranges().get(key);
             if (setting == null) {
                 problems.add("spec.config: '" + key + "' is not a supported setting: remove it or use one of "
                         + String.join(", ", ServerSetting.all().keySet()));

@@ -91,9 +91,6 @@ public final class Labels {
      */
     public static final String FOUND_AGAIN = "quorate.dev/found-again";
 
-    /** Annotation on Ensembles with one member: an image, and the feature levels that the member met with it. */
-    public static final String REQUIREMENTS_MET = "quorate.dev/requirements-met";
-
     /** Annotation on Ensembles: the ids of members to replace, such as {@code 2} or {@code 2,3}. */
     public static final String REPLACE = EnsembleNames.REPLACE_ANNOTATION;
 

@@ -7,7 +7,7 @@ import java.util.Optional;
 /**
  * Identifies a namespace across Kubernetes clusters.
  *
- * @param uid empty if the operator may not read the Namespace
+ * @param uid empty in a record of an operator that could not read the Namespace
  */
 public record NamespaceId(String name, String uid) {
     public static NamespaceId of(HasMetadata namespace) {

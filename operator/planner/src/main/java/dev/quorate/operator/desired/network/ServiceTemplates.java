@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.quorate.crds.EnsembleSpec;
 import dev.quorate.crds.ServiceMetadata;
 import dev.quorate.crds.ServiceTemplate;
+import dev.quorate.crds.ServiceTemplateBuilder;
 import dev.quorate.crds.ServicesSpec;
 import dev.quorate.operator.desired.config.InputHash;
 import dev.quorate.operator.desired.meta.CommonMetadata;
@@ -66,7 +67,10 @@ public final class ServiceTemplates {
     }
 
     private static ServiceTemplate headless(ServiceMetadata given) {
-        return new ServiceTemplate(null, given.labels(), given.annotations(), null, null, null, null);
+        return ServiceTemplateBuilder.empty()
+                .labels(given.labels())
+                .annotations(given.annotations())
+                .build();
     }
 
     /** Returns the objects with the templates applied to the Services among them. */

@@ -31,12 +31,11 @@ public final class AntiAffinity {
      * What a Pod's required anti-affinity allows.
      *
      * @param exclusive whether the spec gave the Pod required anti-affinity terms
-     * @param repelsSuccessor whether those terms also apply to its successor, because an older operator created the Pod
      * @param replaces the ids of the members next to which the Pod may run
      */
-    public record Placement(boolean exclusive, boolean repelsSuccessor, Set<Integer> replaces) {
+    public record Placement(boolean exclusive, Set<Integer> replaces) {
         /** The placement of a Pod without required anti-affinity that replaces no member. */
-        public static final Placement ANYWHERE = new Placement(false, false, Set.of());
+        public static final Placement ANYWHERE = new Placement(false, Set.of());
     }
 
     private static final Pattern REPLACES = Pattern.compile(Pattern.quote(Labels.REPLACES) + ".+-([0-9]{1,9})");
@@ -93,15 +92,12 @@ public final class AntiAffinity {
         PodTemplate template = inputs == null ? null : inputs.podTemplate();
         boolean exclusive = template != null
                 && selectingTerms(template.affinity()).findAny().isPresent();
-        boolean toleratesSuccessor = selectingTerms(pod.getSpec().getAffinity())
-                .flatMap(term -> term.getLabelSelector().getMatchExpressions().stream())
-                .anyMatch(expression -> successorLabel(pod).equals(expression.getKey()));
         Set<Integer> replaces = pod.getMetadata().getLabels().keySet().stream()
                 .map(REPLACES::matcher)
                 .filter(Matcher::matches)
                 .map(label -> Integer.valueOf(label.group(1)))
                 .collect(Collectors.toUnmodifiableSet());
-        return new Placement(exclusive, exclusive && !toleratesSuccessor, replaces);
+        return new Placement(exclusive, replaces);
     }
 
     private static String successorLabel(Pod pod) {

@@ -2,7 +2,6 @@ package dev.quorate.operator.plan.balance;
 
 import dev.quorate.admin.RebalanceRequest;
 import dev.quorate.operator.desired.DesiredState;
-import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.Membership;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.step.MemberContacts;
@@ -38,7 +37,7 @@ public final class ClientBalance {
     private static List<Step.Contact> above(long target, ObservedState observed, Membership membership) {
         return membership.all().stream()
                 .filter(id -> observed.report(id)
-                        .filter(report -> report.is(MemberReport.Flag.SUPPORTS_ZONES) && report.connections() > target)
+                        .filter(report -> report.connections() > target)
                         .isPresent())
                 .flatMap(id ->
                         MemberContacts.of(Objects.requireNonNull(observed.pods().get(id))).stream())

@@ -39,7 +39,7 @@ public final class LeaderPreference {
         }
         long epoch = observed.report(leader.id()).orElseThrow().data().epoch();
         return betterVoters(observed, membership).stream()
-                .filter(pod -> obstacle(observed, leader.id(), pod).isEmpty())
+                .filter(pod -> obstacle(observed, pod).isEmpty())
                 .flatMap(pod -> MemberContacts.of(pod).stream())
                 .findFirst()
                 .map(successor -> new Step.MoveLeader(
@@ -61,7 +61,7 @@ public final class LeaderPreference {
         ObservedPod best = better.getFirst();
         String wait = observed.spec().paused()
                 ? "spec.paused is true"
-                : obstacle(observed, leader.id(), best)
+                : obstacle(observed, best)
                         .orElse("the operator waits until no change is in progress and all members have served for "
                                 + QuietPeriod.MIN_MS / 1000 + " s");
         return Optional.of(new Problem(
@@ -96,15 +96,10 @@ public final class LeaderPreference {
     }
 
     /** Returns why the leadership must not move to this Pod now, even in a quiet period. */
-    private static Optional<String> obstacle(ObservedState observed, int leader, ObservedPod pod) {
+    private static Optional<String> obstacle(ObservedState observed, ObservedPod pod) {
         MemberReport report = observed.report(pod.id()).orElse(null);
         if (report == null || !observed.isReady(pod.id())) {
             return Optional.of("that member is not Ready");
-        }
-        // An older leader would choose the successor itself, and an older successor does not report a slow disk.
-        if (!report.is(Flag.SUPPORTS_ZONES)
-                || !observed.report(leader).orElseThrow().is(Flag.SUPPORTS_ZONES)) {
-            return Optional.of("the members run a release before 0.3.0. Upgrade them");
         }
         if (report.is(Flag.SLOW_LINKS)) {
             return Optional.of("that member's links are slow or flapping");

@@ -2,22 +2,17 @@ package dev.quorate.operator.plan.membership;
 
 import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.pod.AntiAffinity;
-import dev.quorate.operator.plan.rollout.RollingUpdate;
-import dev.quorate.operator.plan.state.MaintenanceWindows;
 import dev.quorate.operator.plan.state.Membership;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedState;
-import dev.quorate.operator.plan.step.MemberContacts;
 import dev.quorate.operator.plan.step.Step;
-import dev.quorate.operator.plan.step.Step.StopReplaced.Method;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
  * Lets the Pod of a replacement member be scheduled despite required anti-affinity when there is no spare zone or node.
- * It selects the members next to which a Pod may run, and unblocks a pending Pod by recreating it or by stopping the
- * member that it replaces.
+ * It selects the members next to which a Pod may run, and unblocks a pending Pod by recreating it.
  *
  * <p>Normally {@link AntiAffinity} lets the new Pod run next to the old one, which serves until the reconfiguration.
  * The rule here repairs Pods that were created without that exemption.
@@ -56,7 +51,7 @@ public final class PlacementRules {
                 .map(ObservedPod::id);
     }
 
-    /** Recreates a Pod that anti-affinity keeps pending, or stops the predecessor whose own terms repel it. */
+    /** Recreates a Pod that anti-affinity keeps pending. */
     public static Optional<Step> unblock(ObservedState observed, DesiredState desired, Membership membership) {
         if (membership.changing() || observed.spec().paused()) {
             return Optional.empty();
@@ -86,36 +81,6 @@ public final class PlacementRules {
             return Optional.of(new Step.DeleteObject(
                     "Pod", pending.name(), pending.uid(), "it is recreated to run next to a member that is leaving"));
         }
-        return predecessors.stream()
-                .filter(pod -> membership.known() && pod.origin().placement().repelsSuccessor())
-                .flatMap(pod -> stop(observed, membership, pod).stream())
-                .findFirst();
-    }
-
-    /** The member starts again at once, in a Pod that tolerates its successor, unless its PVC or node is gone. */
-    private static Optional<Step> stop(ObservedState observed, Membership membership, ObservedPod pod) {
-        int id = pod.id();
-        if (pod.terminating()) {
-            // The PVC keeps the node annotation, so no second process starts on the volume.
-            return observed.planningInputs().isNodeNotReady(id) && !observed.serves(id)
-                    ? Optional.of(new Step.StopReplaced(id, pod.name(), pod.uid(), Method.FORCE))
-                    : Optional.empty();
-        }
-        if (!observed.serves(id)) {
-            long inSync =
-                    membership.voters().stream().filter(observed::staysInSync).count();
-            return inSync >= membership.quorum()
-                    ? Optional.of(new Step.StopReplaced(id, pod.name(), pod.uid(), Method.DELETE))
-                    : Optional.empty();
-        }
-        // A member whose PVC is being deleted does not come back, so it must not hold the only vote.
-        boolean allowed = observed.losesVolume(id)
-                ? !membership.voters().equals(List.of(id))
-                : MaintenanceWindows.isOpen(observed);
-        if (!allowed || !RollingUpdate.areInSync(observed, membership) || !observed.areReady(membership, id)) {
-            return Optional.empty();
-        }
-        return MemberContacts.afterHandOver(
-                observed, membership, id, new Step.StopReplaced(id, pod.name(), pod.uid(), Method.EVICT));
+        return Optional.empty();
     }
 }

@@ -133,9 +133,10 @@ public final class Replacements {
      */
     private static boolean comesBack(ObservedState observed, Membership membership, int id, long limitMs) {
         ObservedPod pod = observed.pods().get(id);
-        boolean runs = observed.report(id)
-                .filter(report -> report.election().exclusionReason() == null)
-                .isPresent();
+        boolean runs = observed.isUnsupported(id)
+                || observed.report(id)
+                        .filter(report -> report.election().exclusionReason() == null)
+                        .isPresent();
         boolean learns = runs && observed.planningInputs().cutOffMs(id) < limitMs;
         return learns
                 || (pod != null
@@ -154,26 +155,12 @@ public final class Replacements {
                 .filter(id -> observed.serves(id)
                         && isRequested(observed, id)
                         && (begun || mayBegin(observed, membership, id)))
-                .min(Comparator.<Integer>comparingInt(id -> isUnderWay(observed, membership, id) ? 0 : 1)
+                .min(Comparator.<Integer>comparingInt(
+                                id -> successor(observed, membership, id).isPresent() ? 0 : 1)
                         .thenComparingInt(id -> observed.losesVolume(id) ? 0 : 1)
                         .thenComparingInt(id -> MemberContacts.isLeader(observed, id) ? 1 : 0)
                         .thenComparingInt(id -> membership.voters().contains(id) ? 1 : 0)
                         .thenComparing(Comparator.reverseOrder()));
-    }
-
-    /**
-     * Whether the member has a successor that can start. One that needs the member's eviction cannot while another
-     * voter's PVC is being deleted, because the budget refuses it.
-     */
-    private static boolean isUnderWay(ObservedState observed, Membership membership, int id) {
-        ObservedPod pod = observed.pods().get(id);
-        boolean blocksSuccessor = pod != null
-                && pod.origin().placement().repelsSuccessor()
-                && ScaleRules.allowsNoEviction(observed, membership);
-        return successor(observed, membership, id)
-                .map(next -> observed.pods().get(next))
-                .filter(next -> next.node() != null || !blocksSuccessor)
-                .isPresent();
     }
 
     /** While the member that was replaced last still runs, Services may not lead to its successor yet. */

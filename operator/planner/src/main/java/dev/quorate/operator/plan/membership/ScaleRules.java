@@ -160,16 +160,12 @@ public final class ScaleRules {
         return voters.size() + (closed ? 1 : 0);
     }
 
-    /** A Pod that repels its successor is an exception, because only its eviction lets the replacement start. */
-    static boolean allowsNoEviction(ObservedState observed, Membership membership) {
-        List<ObservedPod> losing = membership.voters().stream()
-                .filter(observed::losesVolume)
-                .flatMap(id -> Stream.ofNullable(observed.pods().get(id)))
-                .filter(pod -> !pod.terminating() && !pod.terminal())
-                .toList();
-        boolean needsEviction = membership.voters().size() > 1
-                && losing.stream().anyMatch(pod -> pod.origin().placement().repelsSuccessor());
-        return observed.isBootstrapped() && !losing.isEmpty() && !needsEviction;
+    private static boolean allowsNoEviction(ObservedState observed, Membership membership) {
+        return observed.isBootstrapped()
+                && membership.voters().stream()
+                        .filter(observed::losesVolume)
+                        .flatMap(id -> Stream.ofNullable(observed.pods().get(id)))
+                        .anyMatch(pod -> !pod.terminating() && !pod.terminal());
     }
 
     /** Returns the number of voters that the live budget covers. It is kept while the membership is unknown. */

@@ -69,7 +69,7 @@ public record TargetMembership(List<Integer> voters, List<Integer> observers, Li
 
     /** Lower ranks are kept first: members with an unsupported admin API, which may be healthy, then Ready members. */
     private static int rank(ObservedState observed, int id) {
-        return observed.hasUnsupportedApi(id) ? 0 : observed.isReady(id) ? 1 : 2;
+        return observed.isUnsupported(id) ? 0 : observed.isReady(id) ? 1 : 2;
     }
 
     /**

@@ -92,15 +92,6 @@ public final class CredentialRotation {
             return Optional.empty();
         }
         boolean pending = isPending(observed);
-        if (pending
-                && observed.freshReports().stream()
-                        .anyMatch(report -> report.loaded().peerKeyIds() == null)) {
-            return Optional.of(new Problem(
-                    Reason.CredentialRotationUnsupported,
-                    "The annotation " + Credentials.ROTATE + " asks for new credentials, but members run a release"
-                            + " that cannot rotate them. Set spec.image to a release that supports feature level 2,"
-                            + " or remove the annotation"));
-        }
         List<ObservedPod> waiting = lagging(observed, secret).stream()
                 .filter(pod -> pending
                         || (ObservedTls.annotation(secret, Credentials.ROTATE) != null

@@ -129,7 +129,8 @@ public final class MemberRules {
         var starts = new ArrayList<Step.StartMembers.Start>();
         for (ObservedPvc pvc : startable(observed, membership)) {
             DesiredState selected = StartupSpecSelector.of(observed, desired, membership, pvc.id(), starts.isEmpty());
-            if (!observed.refusals().allowsPod(selected.spec())) {
+            if (!observed.refusals().allowsPod(selected.spec())
+                    || StartupSpecSelector.awaitsTrial(observed, selected, membership, pvc.id(), starts.isEmpty())) {
                 continue;
             }
             if (observed.live(selected.config()).isEmpty()) {

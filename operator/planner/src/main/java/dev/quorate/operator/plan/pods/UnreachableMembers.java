@@ -28,7 +28,7 @@ public final class UnreachableMembers {
     public static Optional<Suspects> of(ObservedState observed) {
         List<ObservedPod> silent = observed.pods().values().stream()
                 .filter(pod -> pod.ours() && pod.ready() && !pod.terminating())
-                .filter(pod -> observed.report(pod.id()).isEmpty() && !observed.hasUnsupportedApi(pod.id()))
+                .filter(pod -> observed.report(pod.id()).isEmpty() && !observed.isUnsupported(pod.id()))
                 .filter(pod -> observed.planningInputs().steadyMs(pod.id()) >= FIRST_REPORT_MS)
                 .toList();
         boolean othersServe =

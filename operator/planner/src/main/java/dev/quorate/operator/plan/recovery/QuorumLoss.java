@@ -132,7 +132,7 @@ public final class QuorumLoss {
             // The first sentence is the cause. The rest is advice that would compete with the operator's.
             return Explanation.of("it is excluded from the quorum: " + exclusion.replaceFirst("(?s)\\. .*", ""));
         }
-        if (mayStillStart(observed, pod)) {
+        if (observed.isUnsupported(id) || mayStillStart(observed, pod)) {
             return null;
         }
         return pod.status().trouble() == null

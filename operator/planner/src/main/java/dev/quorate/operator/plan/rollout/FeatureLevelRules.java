@@ -1,6 +1,7 @@
 package dev.quorate.operator.plan.rollout;
 
 import dev.quorate.operator.desired.DesiredState;
+import dev.quorate.operator.desired.config.ServerSettings;
 import dev.quorate.operator.plan.state.LevelHold;
 import dev.quorate.operator.plan.state.Membership;
 import dev.quorate.operator.plan.state.ObservedState;
@@ -8,12 +9,14 @@ import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.state.Problem.Reason;
 import dev.quorate.operator.plan.step.MemberContacts;
 import dev.quorate.operator.plan.step.Step;
+import java.util.Collections;
 import java.util.Optional;
+import java.util.SortedMap;
 
 /**
  * Raises the ensemble's feature level once every member has served for {@code levelSettleSeconds} on a release that
- * supports the next one. A rollback to the previous release is possible until then, and never afterwards. After an
- * upgrade that skips a release, the levels follow each other at once, because a raise restarts no member.
+ * supports the next one. A rollback to the previous release is possible until then, and never afterwards. Members of
+ * this release reach level 3 by themselves, usually before these rules apply.
  */
 public final class FeatureLevelRules {
     private FeatureLevelRules() {}
@@ -43,7 +46,7 @@ public final class FeatureLevelRules {
     }
 
     /** Reports a hold that keeps a higher level from the members. A missing rollout is always reported. */
-    public static Optional<Problem> held(ObservedState observed, Membership membership) {
+    private static Optional<Problem> held(ObservedState observed, Membership membership) {
         return Optional.ofNullable(observed.ensemble().levelHold())
                 .map(LevelHold::problem)
                 .filter(hold -> hold.reason() == Reason.RolloutNotFound || supportsNextLevel(observed, membership));
@@ -76,14 +79,37 @@ public final class FeatureLevelRules {
     }
 
     /** Reports that the size of the tree keeps the operator from raising the feature level. */
-    public static Optional<Problem> blocked(ObservedState observed, Membership membership) {
+    private static Optional<Problem> blocked(ObservedState observed, Membership membership) {
         return supportsNextLevel(observed, membership)
                 ? TreeSizeRules.blocksNextLevel(observed, membership)
                 : Optional.empty();
     }
 
+    /** Reports the settings that members have been given, but that have no effect at the active feature level. */
+    public static Optional<Problem> awaitedBySettings(ObservedState observed, Membership membership) {
+        SortedMap<String, Integer> waiting = ServerSettings.levels(observed.spec());
+        waiting.values().removeIf(level -> level <= membership.level());
+        if (waiting.isEmpty() || !membership.known() || membership.level() == 0) {
+            return Optional.empty();
+        }
+        return Optional.of(new Problem(
+                Reason.UpgradePending,
+                "Waiting for feature level " + Collections.max(waiting.values()) + " to apply "
+                        + String.join(", ", waiting.keySet()) + " in spec.config. "
+                        + whyNotRaised(observed, membership)
+                                .map(Problem::message)
+                                .orElse("The level is raised when all members are Ready")));
+    }
+
+    /** Reports what keeps the next feature level from members that are all ready for it. */
+    public static Optional<Problem> whyNotRaised(ObservedState observed, Membership membership) {
+        return held(observed, membership)
+                .or(() -> blocked(observed, membership))
+                .or(() -> settling(observed, membership));
+    }
+
     /** Reports that a rollback is still possible, and for how long. */
-    public static Optional<Problem> settling(ObservedState observed, Membership membership) {
+    private static Optional<Problem> settling(ObservedState observed, Membership membership) {
         return supportsNextLevel(observed, membership) && !hasSettled(observed, membership)
                 ? Optional.of(new Problem(
                         Reason.LevelSettling,

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * Keeps the members on their {@code spec.resources} while the new memory limit is too low for the tree, and reports
  * that. A member with that limit would make the ensemble refuse writes, or could not load the tree.
  *
- * <p>The operator runs images of any release, so it does not know how they divide their memory. It relies only on this:
+ * <p>The members may run another release than the operator, so it does not know how they divide their memory. It relies only on this:
  * a member with a fraction of the memory holds at most that fraction of the tree. So the gate never holds back a limit
  * that would do, but it may pass one that is too low by a member's fixed costs.
  */

@@ -91,6 +91,9 @@ public final class RollingUpdateRules {
             boolean lasts = membership.voters().stream().noneMatch(observed::isTerminating);
             return (lasts && observed.report(pod.id()).isPresent()) || isQuorumWithout(observed, membership, pod.id());
         }
+        if (pod.runsOldRelease()) {
+            return false; // It may only be waiting for peers, which would refuse it on a newer image.
+        }
         // Give an election time to finish. If no Pod is Ready after that, a restart risks nothing. Each member follows
         // as soon as the previous one responds, so that they can bootstrap together.
         long limitMs = observed.spec().readyTimeoutSeconds() * 1000L;

@@ -2,7 +2,6 @@ package dev.quorate.operator.plan.rollout;
 
 import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.config.ServerSettings;
-import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.Membership;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.step.MemberContacts;
@@ -47,7 +46,6 @@ public final class SettingRules {
     private static SortedMap<String, String> wanted(ObservedState observed, int id) {
         SortedMap<String, String> settings = ServerSettings.live(observed.spec());
         observed.report(id)
-                .filter(report -> report.is(MemberReport.Flag.SUPPORTS_ZONES))
                 .map(report -> report.loaded().settings())
                 .flatMap(given -> observed.zone(id).or(() -> Optional.ofNullable(given.get(ZONE))))
                 .ifPresent(zone -> settings.put(ZONE, zone));

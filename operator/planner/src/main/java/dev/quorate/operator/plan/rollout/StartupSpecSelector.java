@@ -12,6 +12,7 @@ import dev.quorate.operator.plan.step.MemberContacts;
 import dev.quorate.operator.plan.step.Step;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -23,6 +24,10 @@ import java.util.stream.Stream;
  * <p>No member tries a new spec while it is paused or waits for a maintenance window. Otherwise, a spec with which no
  * member has been Ready is tried by one member at a time, as in a rolling update, and members that are lost in the
  * meantime restart with their previous spec. A bad image therefore cannot cost the quorum when nodes come and go.
+ *
+ * <p>The previous image may be unable to run beside the new one. So if no member runs it any more, as after
+ * hibernation, the others wait for the one that tries the new image. They follow it if it responds, and return to the
+ * previous image if it fails.
  */
 public final class StartupSpecSelector {
     private StartupSpecSelector() {}
@@ -43,11 +48,49 @@ public final class StartupSpecSelector {
     }
 
     /**
+     * Whether a member that would return to another image does not start yet, because the spec's image is being tried.
+     *
+     * @param selected the result of {@link #of} for the member
+     * @param first see {@link #of}
+     */
+    public static boolean awaitsTrial(
+            ObservedState observed, DesiredState selected, Membership membership, int id, boolean first) {
+        List<ObservedPod> updated = RollingUpdate.updated(observed, membership);
+        return !selected.spec().image().equals(observed.spec().image())
+                && !isHeldBack(observed, membership, id)
+                && RollingUpdate.outdated(observed, membership).isEmpty()
+                && (!first || !updated.isEmpty())
+                && updated.stream().allMatch(pod -> isHealthy(observed, pod) || isStarting(observed, pod));
+    }
+
+    /** A Pod without a node may wait for an autoscaler, which is likely after hibernation. */
+    private static boolean isStarting(ObservedState observed, ObservedPod pod) {
+        return !isLate(observed, pod)
+                && !(RollingUpdate.isFailing(pod) && pod.node() != null)
+                && !pod.ready()
+                && !pod.terminating()
+                && !observed.isUnsupported(pod.id())
+                && !observed.planningInputs().nodes().troubles().containsKey(pod.id());
+    }
+
+    private static boolean isLate(ObservedState observed, ObservedPod pod) {
+        return pod.status().unreadyMs() > observed.spec().readyTimeoutSeconds() * 1000L;
+    }
+
+    /** Whether the ensemble may depend on members that the operator cannot update, and that may refuse a newer one. */
+    private static boolean needsOldRelease(ObservedState observed, Membership membership) {
+        return RollingUpdate.outdated(observed, membership).stream()
+                .anyMatch(pod -> pod.runsOldRelease()
+                        && (pod.ready() || MemberContacts.leader(observed).isEmpty()));
+    }
+
+    /**
      * Maintenance windows protect serving members. A member that cannot run with its previous spec does not wait for
      * one.
      */
     private static boolean isHeldBack(ObservedState observed, Membership membership, int id) {
         return observed.spec().paused()
+                || needsOldRelease(observed, membership)
                 || (!MaintenanceWindows.isOpen(observed)
                         && (membership.joining().contains(id)
                                 || ranWith(observed, id).isPresent()));
@@ -153,12 +196,12 @@ public final class StartupSpecSelector {
      * be transient, so it counts only after the ready timeout. The same applies to a member that is in sync.
      */
     private static boolean needsChange(ObservedState observed, ObservedPod pod) {
-        boolean late = pod.status().unreadyMs() > observed.spec().readyTimeoutSeconds() * 1000L;
         return !observed.spec().paused()
                 && !pod.ready()
+                && !pod.runsOldRelease()
                 && !observed.isCurrent(pod)
                 && ((RollingUpdate.isFailing(pod) && pod.node() != null)
-                        || (late
+                        || (isLate(observed, pod)
                                 && (observed.isInSync(pod.id())
                                         || MemberContacts.leader(observed).isEmpty())));
     }

@@ -14,9 +14,6 @@ public final class TreeSizeRules {
     /** The feature level from which members enforce the limit. */
     private static final int LIMIT_LEVEL = 2;
 
-    /** The feature level that raises the default limit. A full tree is therefore no reason to delay it. */
-    private static final int LARGER_LIMIT_LEVEL = 3;
-
     private static final String REMEDY = "Delete znodes, or raise spec.resources.limits.memory";
 
     private TreeSizeRules() {}
@@ -29,18 +26,7 @@ public final class TreeSizeRules {
         return ObservedHealth.of(observed).problems().stream()
                 .filter(problem -> Limit.TREE_BYTES.id().equals(problem.limit()))
                 .findFirst()
-                .map(problem ->
-                        new Problem(Reason.TreeFull, problem.withNextStep() + largerLimit(observed, membership)));
-    }
-
-    private static String largerLimit(ObservedState observed, Membership membership) {
-        return membership.level() < LARGER_LIMIT_LEVEL
-                        && observed.freshReports().stream()
-                                .allMatch(report -> report.release().supportedLevel() >= LARGER_LIMIT_LEVEL)
-                ? ". Feature level " + LARGER_LIMIT_LEVEL
-                        + " raises the default limit. To activate it sooner, and give up"
-                        + " the rollback to the previous release, lower spec.levelSettleSeconds"
-                : "";
+                .map(problem -> new Problem(Reason.TreeFull, problem.withNextStep()));
     }
 
     /** Returns a problem if the next feature level would make the ensemble refuse writes that it accepts now. */
@@ -48,9 +34,8 @@ public final class TreeSizeRules {
         return membership.level() + 1 == LIMIT_LEVEL && isFull(observed)
                 ? Optional.of(new Problem(
                         Reason.TreeTooLargeForLevel,
-                        "The operator does not activate feature level "
-                                + LIMIT_LEVEL
-                                + ", because the tree is near or above the size limit that this level enforces. "
+                        "The ensemble stays at feature level " + membership.level()
+                                + ", because the tree is near or above the size limit that the next level enforces. "
                                 + REMEDY))
                 : Optional.empty();
     }

@@ -54,8 +54,6 @@ public record MemberReport(
         SLOW_DISK,
         /** It reaches no quorum without a slow or flapping link. */
         SLOW_LINKS,
-        /** Its release has the setting {@code quorate.zone}, a hand-over to a given voter, and rebalancing. */
-        SUPPORTS_ZONES,
         /** It rejects writes that grow the data, because no quorum has space for them. */
         REFUSES_WRITES
     }
@@ -64,7 +62,7 @@ public record MemberReport(
      * The release that the member runs.
      *
      * @param apiVersion the version of the admin API
-     * @param supportedLevel the highest feature level that the release supports, or 0 if not reported
+     * @param supportedLevel the highest feature level that the release supports
      */
     public record Release(String apiVersion, String version, int supportedLevel) {}
 
@@ -93,14 +91,12 @@ public record MemberReport(
     /**
      * What the member can load without a restart.
      *
-     * @param settings the dynamic settings that it was given, or null if its release has none
+     * @param settings the dynamic settings that it was given
      * @param tls null if it uses no TLS
-     * @param peerKeyIds the fingerprints of its peer key and the alternate, or null if its release cannot rotate keys
+     * @param peerKeyIds the fingerprints of its peer key and the alternate
      */
     public record Loaded(
-            @Nullable SortedMap<String, String> settings,
-            @Nullable TlsReport tls,
-            @Nullable List<String> peerKeyIds) {}
+            SortedMap<String, String> settings, @Nullable TlsReport tls, List<String> peerKeyIds) {}
 
     public MemberReport {
         flags = Set.copyOf(flags);

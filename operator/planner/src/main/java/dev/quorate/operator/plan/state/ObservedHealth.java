@@ -14,10 +14,12 @@ import java.util.stream.Stream;
 public final class ObservedHealth {
     private ObservedHealth() {}
 
-    /** An ensemble has no problems while none of its members is expected to serve. */
+    /** An ensemble has no problems while none of its members is expected to serve. Nothing is concluded either while
+     * a member runs an old release, which would count as unreachable. */
     public static Health of(ObservedState observed) {
         boolean expected = observed.isBootstrapped()
-                && !Boolean.TRUE.equals(observed.spec().hibernated());
+                && !Boolean.TRUE.equals(observed.spec().hibernated())
+                && observed.pods().values().stream().noneMatch(ObservedPod::runsOldRelease);
         List<Observation> members = IdentityResolver.of(observed)
                 .filter(identity -> expected)
                 .map(identity -> members(observed, Membership.of(observed, identity)))

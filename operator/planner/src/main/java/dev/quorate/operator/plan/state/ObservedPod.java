@@ -74,6 +74,7 @@ public record ObservedPod(
      * @param trouble why it is not running, or null if Kubernetes gives no reason
      * @param detail what Kubernetes says about a delay that is no trouble yet, or null
      * @param invalidReply why the member's replies to status requests cannot be used, or null if they can or it sends none
+     * @param oldRelease the member's release if that is too old for the operator to read its status, or null
      */
     public record Status(
             @Nullable String ip,
@@ -81,7 +82,8 @@ public record ObservedPod(
             @Nullable Integer exitCode,
             @Nullable Explanation trouble,
             @Nullable String detail,
-            @Nullable String invalidReply) {}
+            @Nullable String invalidReply,
+            @Nullable String oldRelease) {}
 
     /** The values of the voter label, which the PodDisruptionBudget selects, and of the role label. */
     public record MemberLabels(
@@ -92,18 +94,30 @@ public record ObservedPod(
     }
 
     public ObservedPod withTrouble(Explanation trouble) {
-        var troubled =
-                new Status(status.ip, status.unreadyMs, status.exitCode, trouble, status.detail, status.invalidReply);
+        var troubled = new Status(
+                status.ip,
+                status.unreadyMs,
+                status.exitCode,
+                trouble,
+                status.detail,
+                status.invalidReply,
+                status.oldRelease);
         return new ObservedPod(id, name, uid, node, flags, origin, troubled, labels);
     }
 
-    public ObservedPod withInvalidReply(String cause) {
-        var invalid = new Status(status.ip, status.unreadyMs, status.exitCode, status.trouble, status.detail, cause);
+    public ObservedPod withInvalidReply(String cause, @Nullable String oldRelease) {
+        var invalid = new Status(
+                status.ip, status.unreadyMs, status.exitCode, status.trouble, status.detail, cause, oldRelease);
         return new ObservedPod(id, name, uid, node, flags, origin, invalid, labels);
     }
 
     public boolean ours() {
         return flags.contains(Flag.OURS);
+    }
+
+    /** Whether this is a member whose release is too old for the operator to read its status. */
+    public boolean runsOldRelease() {
+        return ours() && status.oldRelease != null;
     }
 
     public boolean ready() {

@@ -298,10 +298,12 @@ public record ObservedState(
     }
 
     /**
-     * Whether the member responds with an admin API version that the operator does not support. It may well be serving.
+     * Whether the member responds, but its release is too old or too new for the operator. It may well be serving.
      */
-    public boolean hasUnsupportedApi(int id) {
-        return freshReport(id).isPresent() && report(id).isEmpty();
+    public boolean isUnsupported(int id) {
+        ObservedPod pod = pods.get(id);
+        return (pod != null && pod.runsOldRelease())
+                || (freshReport(id).isPresent() && report(id).isEmpty());
     }
 
     private Optional<MemberReport> freshReport(int id) {

@@ -68,7 +68,6 @@ public record Problem(Reason reason, Explanation explanation) {
         MemoryLimitTooLow(BROKEN),
         Paused(NEEDS_ACTION),
         CertificateExpiring(NEEDS_ACTION),
-        CredentialRotationUnsupported(NEEDS_ACTION),
         WaitingForClients(NEEDS_ACTION),
         VolumeCannotGrow(NEEDS_ACTION),
         MemberNotReady(TRANSIENT),

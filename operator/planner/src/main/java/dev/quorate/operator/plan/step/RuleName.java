@@ -42,7 +42,6 @@ public enum RuleName {
     BINDING,
     NETWORK_POLICY,
     LABELS,
-    NOTE_REQUIREMENTS,
     NOTE_INPUTS,
     RESTART_BROKEN,
     RETIRE_LOG,

@@ -249,19 +249,6 @@ public sealed interface Step {
         }
     }
 
-    /** Sets {@link Labels#REQUIREMENTS_MET} on the Ensemble. */
-    record RecordRequirementsMet(String value) implements Action {
-        @Override
-        public Impact impact() {
-            return Impact.reversible(StepReason.NoteInputs, Effect.None);
-        }
-
-        @Override
-        public String summary() {
-            return "Recording that the member's release can run the spec";
-        }
-    }
-
     /** Records on PVCs the inputs with which their members are Ready. */
     record RecordInputs(List<ReadyWith> notes) implements Action {
         /** The inputs to record on one PVC. Null removes the annotation. */
@@ -572,29 +559,6 @@ public sealed interface Step {
         @Override
         public String summary() {
             return "Restarting " + pod + ", which is in sync but not Ready, with the current spec";
-        }
-    }
-
-    /** Stops a member that is being replaced, because the anti-affinity of its Pod keeps the new member pending. */
-    record StopReplaced(int id, String pod, String uid, Method method) implements Action {
-        /** How the Pod is stopped. */
-        public enum Method {
-            /** The member is serving, so the PodDisruptionBudget must allow it. */
-            EVICT,
-            /** The Pod is deleted if the member is still not serving. */
-            DELETE,
-            /** The Pod is terminating on a node that is not Ready, and is removed without the node's confirmation. */
-            FORCE
-        }
-
-        @Override
-        public Impact impact() {
-            return Impact.reversible(StepReason.StopReplaced, Effect.Live);
-        }
-
-        @Override
-        public String summary() {
-            return "Stopping " + pod + ", whose anti-affinity keeps its replacement from being scheduled";
         }
     }
 

@@ -59,8 +59,6 @@ public enum StepReason {
     RestartBroken,
     /** The operator restarts a member that is in sync but not Ready to apply a spec change. */
     RestartUnready,
-    /** The operator stops a Pod whose anti-affinity keeps its replacement from being scheduled. */
-    StopReplaced,
     /** The operator deletes the Pod of a removed member. */
     EndRemoved,
     /** The operator marks the PVCs of removed members. */

@@ -137,7 +137,7 @@ public final class TenantPlanner {
             return Optional.of(new Report(
                     TenantReason.LevelTooLow,
                     "Tenants need feature level " + TenantState.REQUIRED_LEVEL + ", and Ensemble "
-                            + state.spec().ensemble() + " is at " + served.level() + ". Ask its owner to upgrade it"));
+                            + state.spec().ensemble() + " is at " + served.level() + ". Its condition Ready says why"));
         }
         String namespace = state.name().namespace();
         List<String> existing = served.listing().tenants().keySet().stream()

@@ -158,12 +158,18 @@ public final class CertificateUpdate {
 
     /**
      * Returns the Pods that use TLS and have not reported the contents of the members' Secret. A Pod that has not
-     * started yet, or never runs again, loads no earlier contents.
+     * started yet, or never runs again, loads no earlier contents. A member whose status the operator cannot read is
+     * given the time that the kubelet needs.
      */
     static List<ObservedPod> lagging(ObservedState observed, CertificateBundle current) {
         Set<String> certificate = CertificateBundle.fingerprints(List.of(current.certificate()));
         Set<String> authorities = CertificateBundle.fingerprints(current.authorities());
+        boolean isDelivered = ObservedTls.mounted(observed)
+                .flatMap(CertificateUpdate::overlapStart)
+                .filter(start -> observed.planningInputs().time().isBefore(start.plus(MIN_MARGIN)))
+                .isEmpty();
         return observed.memberPvcs().stream()
+                .filter(pvc -> !(isDelivered && observed.isUnsupported(pvc.id())))
                 .flatMap(pvc -> Optional.ofNullable(observed.pods().get(pvc.id())).stream())
                 .filter(pod -> pod.ours() && pod.started() && !pod.terminal())
                 .filter(pod -> PodInputs.tlsModes(pod.origin().inputs()).usesTls())

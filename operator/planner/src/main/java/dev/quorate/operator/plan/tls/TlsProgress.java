@@ -190,7 +190,7 @@ public final class TlsProgress {
         }
         TlsModes next = TlsModes.of(applicable.spec().tls());
         if (used.equals(List.of(next))) {
-            // A missing certificate and an old release also hold the change back. They are problems of their own.
+            // A missing certificate also holds the change back. That is a problem of its own.
             return next.clients() == ClientMode.Optional && ClientPortGate.isClosed(observed)
                     ? Optional.of(waitingForClients(observed, wanted.clients()))
                     : Optional.empty();

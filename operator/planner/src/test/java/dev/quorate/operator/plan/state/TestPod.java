@@ -18,7 +18,7 @@ public final class TestPod {
     private String uid;
     private @Nullable String node = "n";
     private Origin origin = new Origin(Instant.EPOCH, null, null, null, null, null, Placement.ANYWHERE);
-    private Status status = new Status(null, 0, null, null, null, null);
+    private Status status = new Status(null, 0, null, null, null, null, null);
     private MemberLabels labels = new MemberLabels("true", null);
 
     public TestPod(int id) {
@@ -57,13 +57,19 @@ public final class TestPod {
 
     public TestPod ip(String ip) {
         status = new Status(
-                ip, status.unreadyMs(), status.exitCode(), status.trouble(), status.detail(), status.invalidReply());
+                ip,
+                status.unreadyMs(),
+                status.exitCode(),
+                status.trouble(),
+                status.detail(),
+                status.invalidReply(),
+                status.oldRelease());
         return this;
     }
 
     public TestPod unreadyFor(long ms) {
         flags.remove(Flag.READY);
-        status = new Status(status.ip(), ms, null, null, null, null);
+        status = new Status(status.ip(), ms, null, null, null, null, null);
         return this;
     }
 

@@ -15,6 +15,7 @@ import dev.quorate.operator.plan.state.MemberReport.Role;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Builds a {@link MemberReport}. By default the member is in sync in cluster "cr", whose voters are 1 to 3. */
@@ -92,7 +93,7 @@ public final class TestReport {
     }
 
     public MemberReport build() {
-        var release = new Release("v1", "0.1.0", 1);
+        var release = new Release("v1", "0.9.0", 1);
         return new MemberReport(
                 atMs,
                 podUid,
@@ -101,7 +102,7 @@ public final class TestReport {
                 election,
                 data,
                 committed,
-                new Loaded(null, null, null),
+                new Loaded(new TreeMap<>(), null, List.of()),
                 0,
                 vitals(data.clusterId(), flags, election.exclusionReason()));
     }
