@@ -183,8 +183,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: Member {{ $labels.instance }} and a server in its zoo.cfg serve separate trees
-          description: A lock can have several holders. Run quorate status on that host for the next step.
+          summary: Member {{ $labels.instance }} and a server in its zoo.cfg have separate trees
+          description: The member refuses clients. Run quorate status on that host for the next step.
       - alert: QuorateServerLinesNotApplied
         expr: quorate_problem{code="ServerLinesNotApplied"}
         for: 15m

@@ -135,7 +135,7 @@ public record MemberStatus(
      * The {@code server.N} lines with which a member has started.
      *
      * @param unapplied the ids of the lines that were added, changed or deleted without effect
-     * @param separateTrees the ids of the listed servers that serve another tree than this lone member
+     * @param separateTrees the ids of the listed servers that have another tree, so that this one refuses clients
      */
     public record ServerLines(List<Line> listed, List<Integer> unapplied, List<Integer> separateTrees) {
         /** @param address the text after {@code server.N=} */

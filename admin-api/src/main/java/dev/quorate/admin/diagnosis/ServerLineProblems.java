@@ -2,6 +2,7 @@ package dev.quorate.admin.diagnosis;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** Finds where the members' config files contradict the ensemble. Each kind is one problem, however many report it. */
@@ -12,6 +13,7 @@ final class ServerLineProblems {
 
     static List<Problem> of(List<Observation> members) {
         var separate = new TreeSet<Integer>();
+        var hosts = new TreeMap<Integer, String>();
         var lines = new TreeSet<Integer>();
         var editors = new TreeSet<Integer>();
         for (Observation member : members) {
@@ -19,7 +21,10 @@ final class ServerLineProblems {
                 Vitals vitals = answer.vitals();
                 if (!vitals.separateTrees().isEmpty()) {
                     separate.add(member.id());
-                    separate.addAll(vitals.separateTrees());
+                    for (var line : vitals.separateTrees()) {
+                        separate.add(line.id());
+                        hosts.putIfAbsent(line.id(), "server." + line.id() + "=" + line.address());
+                    }
                 }
                 if (!vitals.unappliedLines().isEmpty()) {
                     editors.add(member.id());
@@ -33,10 +38,12 @@ final class ServerLineProblems {
                     Problem.Code.SeparateTrees,
                     null,
                     "Servers " + Words.list(separate)
-                            + " are listed as one ensemble, but do not all serve the same tree,"
-                            + " so a lock can have several holders",
+                            + " are listed as one ensemble, but have separate trees ("
+                            + String.join(", ", hosts.values())
+                            + "). Clients are refused, because a lock could have several holders",
                     "Save each tree with 'quorate backup', and choose the one to keep. Stop the servers of the other trees,"
-                            + " move their data away except for myid, and start them. Then run " + COMMAND + "."));
+                            + " and it serves again. Move their data away except for myid, and start them. Then run "
+                            + COMMAND + "."));
         }
         if (!lines.isEmpty()) {
             problems.add(Problem.warning(

@@ -1,6 +1,7 @@
 package dev.quorate.admin.diagnosis;
 
 import dev.quorate.admin.MemberStatus;
+import dev.quorate.admin.MemberStatus.ServerLines.Line;
 import dev.quorate.admin.MigrationStatus;
 import dev.quorate.admin.ReplyText;
 import java.util.List;
@@ -24,7 +25,7 @@ public record Vitals(
         List<MemberStatus.SlowLink> slowLinks,
         List<MemberStatus.Twin> twins,
         List<Integer> unappliedLines,
-        List<Integer> separateTrees,
+        List<Line> separateTrees,
         @Nullable Divergence divergence) {
 
     private static final int MAX_CLUSTER_ID_CHARS = 256;
@@ -63,10 +64,16 @@ public record Vitals(
                 lines == null
                         ? List.of()
                         : lines.unapplied().stream().limit(MAX_MEMBERS).toList(),
-                lines == null
-                        ? List.of()
-                        : lines.separateTrees().stream().limit(MAX_MEMBERS).toList(),
+                lines == null ? List.of() : separateTrees(lines),
                 divergence(status));
+    }
+
+    private static List<Line> separateTrees(MemberStatus.ServerLines lines) {
+        return lines.listed().stream()
+                .filter(line -> lines.separateTrees().contains(line.id()))
+                .limit(MAX_MEMBERS)
+                .map(line -> new Line(line.id(), ReplyText.shorten(line.address())))
+                .toList();
     }
 
     private static List<MemberStatus.Twin> twins(MemberStatus status) {

@@ -136,14 +136,14 @@ class LoneMembersTest {
 
     @Test
     @Tag("full")
-    void usedMembersKeepServingAndReportTheWayOut() throws Exception {
+    void usedMembersRefuseClientsAndReportTheWayOut() throws Exception {
         startWithData(1, 2, 3);
         hosts.start(1, 2, 3);
         for (int id : List.of(1, 2, 3)) {
             await().atMost(Hosts.LIMIT)
                     .untilAsserted(() -> assertThat(hosts.quorate(id, "status").assertExit(ExitCode.UNHEALTHY))
                             .contains("Servers 1, 2 and 3", "SeparateTrees", "quorate backup"));
-            assertThat(hosts.create(id, "/of-" + id)).isFalse();
+            assertThat(hosts.get(id, "/readyz")).contains("Refusing clients");
             hosts.quorate(id, "backup", hosts.data(id).resolveSibling("tree.qbk"))
                     .assertExit(ExitCode.OK);
         }

@@ -76,7 +76,7 @@ public final class AdminPages {
     }
 
     private static void sendReadiness(MemberView view, Reply reply) {
-        if (view.isServing() && !view.shuttingDown()) {
+        if (view.acceptsClients() && !view.shuttingDown()) {
             reply.send(200, TEXT, view.status().disk().isLow() ? "ok, but low on disk space\n" : "ok\n");
         } else {
             reply.send(503, TEXT, view.notServingReason() + "\n");

@@ -141,7 +141,7 @@ public final class CommandPages {
     }
 
     private static String render(Page page, String name, MemberView view) {
-        return view.isServing() || view.isReadOnly() || page.traits().contains(Trait.ALWAYS)
+        return view.acceptsClients() || view.isReadOnly() || page.traits().contains(Trait.ALWAYS)
                 ? json(page.fields().apply(view), page.names().getFirst(), null)
                 : json(Map.of(), name, Diagnostics.NOT_SERVING);
     }

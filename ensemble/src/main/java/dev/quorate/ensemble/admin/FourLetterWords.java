@@ -57,9 +57,11 @@ public final class FourLetterWords {
             case "envi" -> "Environment:\n" + lines(Environment.describe(member.version), "", "=");
             case "gtmk" -> Long.toString(member.traceMask);
             case "stmk" -> setTraceMask(argument);
-            case "isro" -> view.isReadOnly() ? "ro" : view.isServing() ? "rw" : "null";
+            case "isro" -> view.isReadOnly() ? "ro" : view.acceptsClients() ? "rw" : "null";
             default ->
-                view.isServing() || view.isReadOnly() ? renderWhileServing(word, view) : Diagnostics.NOT_SERVING + "\n";
+                view.acceptsClients() || view.isReadOnly()
+                        ? renderWhileServing(word, view)
+                        : Diagnostics.NOT_SERVING + "\n";
         };
     }
 

@@ -7,6 +7,7 @@ import dev.quorate.ensemble.metrics.Histogram;
 import dev.quorate.ensemble.zab.MemberIds;
 import dev.quorate.ensemble.zab.PeerView;
 import dev.quorate.ensemble.zab.Zxid;
+import java.util.List;
 
 /**
  * The state of a member at one moment, from which all admin responses are rendered.
@@ -35,9 +36,19 @@ public record MemberView(
      */
     public record Traffic(int connections, int outstanding, long received, long sent, Histogram latencyNs) {}
 
-    /** Returns whether the member serves clients as part of a quorum. */
+    /** Returns whether the member is part of a quorum, and so takes admin commands. See also {@link #acceptsClients}. */
     public boolean isServing() {
         return status.peer().inSync() && status.peer().exclusion() == null;
+    }
+
+    /** Returns whether the member {@link #isServing}, and does not refuse clients because of a separate tree. */
+    boolean acceptsClients() {
+        return isServing() && separateTrees().isEmpty();
+    }
+
+    private List<Integer> separateTrees() {
+        var lines = status.serverLines();
+        return lines == null ? List.of() : lines.separateTrees();
     }
 
     /** Returns whether the member has no quorum and serves clients in read-only mode. */
@@ -65,6 +76,10 @@ public record MemberView(
         var exclusion = status.peer().exclusion();
         if (exclusion != null) {
             return ExclusionReason.of(exclusion).message().replaceAll("\\s+", " ");
+        }
+        if (!separateTrees().isEmpty()) {
+            return "Refusing clients: servers " + MemberIds.numbers(separateTrees())
+                    + " in the config file have separate trees";
         }
         if (status.peer().role() == PeerView.RoleName.BOOTSTRAPPING) {
             return "Waiting for voters "

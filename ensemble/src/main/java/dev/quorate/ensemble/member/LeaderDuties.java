@@ -88,9 +88,9 @@ final class LeaderDuties implements RoleDuties {
     }
 
     @Override
-    public void tick(long nowMs) {
+    public void tick(long nowMs, boolean holdsExpiry) {
         Peer peer = driver.peer();
-        leadership.tick(peer.hasFreshQuorum(), nowMs, clock.wallMs());
+        leadership.tick(peer.hasFreshQuorum() && !holdsExpiry, nowMs, clock.wallMs());
         if (peer.hasFreshQuorum()) {
             reporter.lease().renew(peer.quorumHeardMs());
         }

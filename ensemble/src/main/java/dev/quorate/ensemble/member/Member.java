@@ -174,7 +174,7 @@ public final class Member implements Loop.Handler {
         history.tick(nowMs);
         health.tick(catchUp.isSending(), nowMs);
         digests.tick();
-        roles.duties().tick(nowMs);
+        roles.duties().tick(nowMs, serverLines != null && serverLines.holdsExpiry());
         if (roles.view().inSync()) {
             capacity.announceIfChanged(nowMs);
         }
@@ -201,7 +201,8 @@ public final class Member implements Loop.Handler {
                 roles.nextTickMs(),
                 capacity.nextTickMs(),
                 forcedRecovery.nextTickMs(),
-                clients.nextTickMs());
+                clients.nextTickMs(),
+                serverLines == null ? Deadline.NEVER : serverLines.nextTickMs());
     }
 
     @Override
@@ -209,6 +210,7 @@ public final class Member implements Loop.Handler {
         if (!driver.isRunning()) {
             return;
         }
+        clients.setBesideSeparateTree(serverLines != null && serverLines.refusesClients());
         clients.serveWaiting();
         if (growth != null) {
             growth.endBatch();

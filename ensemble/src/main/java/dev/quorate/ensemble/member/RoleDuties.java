@@ -20,7 +20,8 @@ sealed interface RoleDuties permits LeaderDuties, LearnerDuties {
     /** Reports to the leader which sessions have been active since the last report. */
     void reportSessions(long nowMs);
 
-    default void tick(long nowMs) {}
+    /** @param holdsExpiry whether no session, container or TTL znode may expire, as without a quorum */
+    default void tick(long nowMs, boolean holdsExpiry) {}
 
     default long nextTickMs() {
         return Deadline.NEVER;

@@ -20,8 +20,10 @@ import dev.quorate.ensemble.tree.model.TenantUsage;
 import dev.quorate.ensemble.tree.model.Tenants;
 import dev.quorate.ensemble.tree.model.Txn;
 import dev.quorate.ensemble.tree.model.WatchSink;
+import dev.quorate.ensemble.tree.model.ZnodeState;
 import dev.quorate.ensemble.zab.Configuration;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  * the event loop.
  */
 public final class DataTree {
+    private static final List<String> SYSTEM_PATHS =
+            List.of(ZnodePaths.ROOT, ZnodePaths.ZOOKEEPER, ZnodePaths.CONFIG, ZnodePaths.QUOTA);
+
     private final TreeState state;
     private final FeatureLevels levels;
     private final WatchManager watches;
@@ -291,11 +296,17 @@ public final class DataTree {
 
     /** Returns whether no client or administrator has ever changed the content. Sessions and failed writes do not count. */
     public boolean isUnused() {
-        return znodeCount() == TreeState.SYSTEM_ZNODES
+        return holdsNoData()
                 && tenants().version() == 0
+                && SYSTEM_PATHS.stream().allMatch(path -> systemZnode(path).pzxid() == 0);
+    }
+
+    /** Returns whether there is no tenant or migration, and only the system znodes, with their initial data and ACLs. */
+    public boolean holdsNoData() {
+        return znodeCount() == TreeState.SYSTEM_ZNODES
+                && tenants().isEmpty()
                 && migration().equals(Migration.NONE)
-                && Stream.of(ZnodePaths.ROOT, ZnodePaths.ZOOKEEPER, ZnodePaths.CONFIG, ZnodePaths.QUOTA)
-                        .allMatch(this::isUnchanged);
+                && SYSTEM_PATHS.stream().allMatch(this::isUnchanged);
     }
 
     private boolean isUnchanged(String systemPath) {
@@ -303,8 +314,11 @@ public final class DataTree {
         long initialMzxid = systemPath.equals(ZnodePaths.CONFIG) ? configVersion() : 0;
         return znode != null
                 && znode.state().mzxid() == initialMzxid
-                && znode.state().pzxid() == 0
                 && znode.state().aversion() == 0;
+    }
+
+    private ZnodeState systemZnode(String path) {
+        return Objects.requireNonNull(znodes().find(path)).state();
     }
 
     public @Nullable Session session(long sessionId) {

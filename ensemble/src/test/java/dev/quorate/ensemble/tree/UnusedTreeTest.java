@@ -26,11 +26,13 @@ class UnusedTreeTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"/lock", "/zookeeper/quota/app"})
-    void deletedZnodeIsUse(String path) throws Exception {
+    void deletedZnodeIsUseButNoData(String path) throws Exception {
         tree.create(path);
         assertUsed();
         tree.delete(path);
-        assertUsed();
+        tree.reloadFromSnapshot();
+        assertThat(tree.tree.isUnused()).isFalse();
+        assertThat(tree.tree.holdsNoData()).isTrue();
     }
 
     @ParameterizedTest
@@ -50,5 +52,6 @@ class UnusedTreeTest {
     private void assertUsed() throws Exception {
         tree.reloadFromSnapshot();
         assertThat(tree.tree.isUnused()).isFalse();
+        assertThat(tree.tree.holdsNoData()).isFalse();
     }
 }

@@ -88,6 +88,7 @@ public final class ClientTable implements ClientListener {
     private final RequestExecutor executor;
     private long lastExportRoundMs;
     private boolean hasWatchesToPurge;
+    private boolean besideSeparateTree;
 
     /** As of the end of the last batch. */
     private volatile long freeTreeBytes;
@@ -378,6 +379,17 @@ public final class ClientTable implements ClientListener {
         readOnly.setExcluded(excluded);
     }
 
+    /** Sets whether a listed server has a tree of its own. This member then has no clients. Their sessions stay open. */
+    public void setBesideSeparateTree(boolean beside) {
+        if (beside && !besideSeparateTree) {
+            for (Client client : List.copyOf(byConnection.values())) {
+                refusals.onSeparateTrees(client);
+                close(client);
+            }
+        }
+        besideSeparateTree = beside;
+    }
+
     /** Whether this member is in read-only mode. */
     public boolean isReadOnly() {
         return readOnly.isActive();
@@ -536,6 +548,10 @@ public final class ClientTable implements ClientListener {
     private boolean admit(ClientConnection connection, long sessionId) {
         if (replica.tree().migration().isClosed()) {
             refusals.onClosedForMigration(connection, sessionId, replica.tree().migration());
+            return false;
+        }
+        if (besideSeparateTree) {
+            refusals.onSeparateTrees(connection, sessionId);
             return false;
         }
         if (tenants.conflictsWithSkipAcl()) {

@@ -49,6 +49,14 @@ final class RefusalLog {
         report(Cause.NOT_SERVING, connection, sessionId);
     }
 
+    void onSeparateTrees(ClientConnection connection, long sessionId) {
+        report(Cause.SEPARATE_TREES_AT_CONNECT, connection, sessionId);
+    }
+
+    void onSeparateTrees(Client client) {
+        report(Cause.SEPARATE_TREES, client);
+    }
+
     void onClosedForMigration(ClientConnection connection, long sessionId, Migration migration) {
         report(Cause.MIGRATION_AT_CONNECT, connection, sessionId, closedReason(migration));
     }

@@ -6,41 +6,52 @@ import dev.quorate.ensemble.member.port.TreeInquiries;
 import dev.quorate.ensemble.member.port.TreeInquiries.Answer;
 import dev.quorate.ensemble.member.port.TreeInquiries.TreeUse;
 import dev.quorate.ensemble.tree.model.ServerLine;
+import dev.quorate.ensemble.zab.Deadline;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Keeps a lone member from serving a tree beside those of the servers in its config file. It asks them for their trees,
- * and then yields, waits or reports.
+ * Keeps a lone member and its learners from serving a tree beside those of the servers in their config files. It asks
+ * those servers for their trees, and then yields, waits or refuses clients.
  *
  * <ul>
- * <li>A server yields only while its tree is unused, which is checked in the same input of the loop that halts it.
- * <li>A member yields only to a used tree or to a lower id, so two members never yield to each other.
- * <li>An unused member proposes nothing after its start while another server may still have a tree of its own. That
- * server yields or turns out to be used. The wait is limited, so that a server that does not answer stops no member.
+ * <li>A server yields only while its tree has no znodes, which is checked in the same input of the loop that halts it.
+ * <li>A member yields only to a tree that has more to lose, or as much and a lower id. It does so only once its own state
+ * has lasted, so that the other has no older answer in transit. Two members thus never yield to each other.
+ * <li>A server refuses clients beside a used tree, and while it is about to yield.
+ * <li>A member proposes nothing after its start while another server may still serve a tree of its own.
+ * <li>The wait and the refusal are limited, so that a server that does not answer stops no member.
  * </ul>
  */
 final class SeparateTreeGuard {
     private static final int ASK_INTERVAL_MS = 1000;
     private static final int WAIT_LIMIT_MS = 5000;
-    private static final int REPORT_MS = 30_000;
+    private static final int SILENCE_MS = 4000;
 
-    /** The state of this server. */
+    /** The state of this server. Those of a lone member correspond to its {@link TreeUse}. */
     enum State {
         /** It has no reason to ask. */
         SETTLED,
         UNUSED_ALONE,
+        SESSIONS_ALONE,
         USED_ALONE,
+        /** It has no vote, and serves the tree of a lone member. */
+        LEARNER,
         /** It has no vote, no used tree and no leader. The member that it has joined may have yielded. */
-        STRANDED
+        STRANDED;
+
+        boolean isAlone() {
+            return this == UNUSED_ALONE || this == SESSIONS_ALONE || this == USED_ALONE;
+        }
     }
 
     /** The member that this guard protects. */
     interface Local {
         State state();
 
-        boolean hasLearner(int id);
+        /** Returns whether that server is the leader or a learner of this one. */
+        boolean replicatesWith(int id);
 
         /** Halts the member at once, and restarts it with an empty disk of that ensemble. */
         void yieldTo(String clusterId);
@@ -49,6 +60,7 @@ final class SeparateTreeGuard {
     private static final class Listed {
         final ServerLine line;
         boolean asking;
+        boolean hasBeenSilent;
 
         @Nullable
         Answer answer;
@@ -68,7 +80,13 @@ final class SeparateTreeGuard {
     private final Clock clock;
     private final Logger log;
 
+    private State state = State.SETTLED;
+    private long stateSinceMs;
+    /** The servers because of which this one refuses clients. */
+    private List<Listed> rivals = List.of();
+
     private boolean waiting;
+    private long lastTickMs;
     private long waitEndMs;
     private long nextAskMs;
     /** When this server last had a sign that its ensemble exists. */
@@ -87,8 +105,11 @@ final class SeparateTreeGuard {
     /** Must be called before the member can propose. */
     void start() {
         long nowMs = clock.monotonicMs();
-        waiting = !others.isEmpty() && local.state() == State.UNUSED_ALONE;
+        state = local.state();
+        stateSinceMs = nowMs - ASK_INTERVAL_MS; // this process has answered no inquiry yet
+        waiting = !others.isEmpty() && state.isAlone();
         waitEndMs = nowMs + WAIT_LIMIT_MS;
+        lastTickMs = nowMs;
         nextAskMs = nowMs;
         ensembleSeenMs = nowMs;
     }
@@ -97,18 +118,65 @@ final class SeparateTreeGuard {
         return waiting;
     }
 
+    boolean refusesClients() {
+        return !rivals.isEmpty();
+    }
+
+    /**
+     * Returns whether sessions, containers and TTL znodes must not expire, because their clients cannot reach them. The
+     * sessions of a tree without znodes do expire, and it then yields.
+     */
+    boolean holdsExpiry() {
+        return waiting || (refusesClients() && state == State.USED_ALONE);
+    }
+
+    /** Returns the ids of the listed servers because of which this one refuses clients. */
+    List<Integer> separateTrees() {
+        return rivals.stream().map(other -> other.line.id()).toList();
+    }
+
+    long nextTickMs() {
+        return Deadline.nowIf(waiting || refusesClients());
+    }
+
+    /** Must be called whenever this server tells another how it uses its tree. */
+    void updateState() {
+        State current = local.state();
+        if (current != state) {
+            stateSinceMs = clock.monotonicMs();
+            nextAskMs = state == State.SETTLED ? stateSinceMs : nextAskMs;
+            state = current;
+        }
+    }
+
     void tick(long nowMs) {
-        waiting = waiting && nowMs < waitEndMs && others.stream().anyMatch(this::mayHaveOwnTree);
-        if (nowMs < nextAskMs || others.isEmpty()) {
+        if (others.isEmpty()) {
             return;
         }
-        nextAskMs = nowMs + ASK_INTERVAL_MS;
-        State state = local.state();
+        if (nowMs - lastTickMs > ASK_INTERVAL_MS) {
+            rivals.forEach(other -> other.answeredMs = nowMs); // a pause of this process is not their silence
+        }
+        lastTickMs = nowMs;
+        updateState();
+        if (nowMs >= nextAskMs) {
+            nextAskMs = nowMs + ASK_INTERVAL_MS;
+            ask(nowMs);
+        }
+        if (refusesClients()) {
+            updateRivals(nowMs);
+        }
+        waiting = waiting
+                && nowMs < waitEndMs
+                && !refusesClients()
+                && others.stream().anyMatch(this::mayServeOwnTree);
+    }
+
+    private void ask(long nowMs) {
         if (state != State.STRANDED) {
             ensembleSeenMs = nowMs;
         }
         for (Listed other : others) {
-            if (state == State.SETTLED || local.hasLearner(other.line.id())) {
+            if (state == State.SETTLED || local.replicatesWith(other.line.id())) {
                 other.answer = null;
             } else if (!other.asking && (state != State.STRANDED || nowMs - ensembleSeenMs > ASK_INTERVAL_MS)) {
                 other.asking = true;
@@ -118,61 +186,81 @@ final class SeparateTreeGuard {
         }
     }
 
-    private boolean mayHaveOwnTree(Listed other) {
-        return !local.hasLearner(other.line.id())
-                && (other.answer == null || (other.answer.separate() && other.answer.use() != TreeUse.NONE));
+    /** A server that starts later asks before it serves. Only an unused member gains by waiting for it: it stays unused. */
+    private boolean mayServeOwnTree(Listed other) {
+        if (local.replicatesWith(other.line.id())) {
+            return false;
+        }
+        return other.answer == null
+                ? !other.hasBeenSilent || state == State.UNUSED_ALONE
+                : other.answer.separate() && other.answer.use() != TreeUse.NONE;
     }
 
     private void onAnswer(Listed other, @Nullable Answer answer) {
         other.asking = false;
         if (answer == null) {
+            other.hasBeenSilent = true;
             return;
         }
-        boolean reported = isReported(other);
+        long nowMs = clock.monotonicMs();
         other.answer = answer;
-        other.answeredMs = clock.monotonicMs();
-        if (answer.use() == TreeUse.NONE) {
-            return;
+        other.answeredMs = nowMs;
+        updateState();
+        if (!answer.separate() && answer.use() != TreeUse.NONE) {
+            ensembleSeenMs = nowMs;
         }
-        if (!answer.separate()) {
-            ensembleSeenMs = other.answeredMs;
-        } else if (mustYield(other.line, answer)) {
+        if (mustYield(other.line, answer) && nowMs - stateSinceMs >= ASK_INTERVAL_MS) {
             log.warn(
-                    "Server {} in the config file has another tree, and no client has changed this one. Restarting with"
-                            + " empty data to join that server",
+                    "Server {} in the config file has another tree, and this one has no znodes. Restarting with empty data"
+                            + " to join that server",
                     other.line.number());
             local.yieldTo(answer.clusterId());
-        } else if (!reported && isReported(other)) {
-            log.error(
-                    "This member and server {} in its config file serve separate trees, so their clients share no data and"
-                            + " no locks. Run 'quorate status' for the next step",
-                    other.line.number());
+        } else {
+            updateRivals(nowMs);
         }
     }
 
     /** If all listed voters yielded to an observer, they would bootstrap a second tree under its cluster id. */
     private boolean mustYield(ServerLine other, Answer answer) {
-        return !other.observer()
-                && switch (local.state()) {
-                    case UNUSED_ALONE -> answer.use() == TreeUse.USED || other.id() < id || !listedAsVoter;
+        TreeUse use = answer.use();
+        return answer.separate()
+                && use != TreeUse.NONE
+                && !other.observer()
+                && switch (state) {
+                    case UNUSED_ALONE -> use != TreeUse.UNUSED || other.id() < id || !listedAsVoter;
+                    case SESSIONS_ALONE ->
+                        listedAsVoter ? use == TreeUse.SESSIONS && other.id() < id : use != TreeUse.USED;
                     case STRANDED -> clock.monotonicMs() - ensembleSeenMs >= WAIT_LIMIT_MS;
-                    case SETTLED, USED_ALONE -> false;
+                    case SETTLED, USED_ALONE, LEARNER -> false;
                 };
     }
 
-    /** Returns the ids of the listed servers that have recently answered with another used tree. */
-    List<Integer> separateTrees() {
-        return others.stream()
-                .filter(this::isReported)
-                .map(other -> other.line.id())
-                .toList();
+    private void updateRivals(long nowMs) {
+        List<Listed> before = rivals;
+        rivals = others.stream().filter(other -> isRival(other, nowMs)).toList();
+        for (Listed other : rivals) {
+            if (!before.contains(other)) {
+                log.error(
+                        "Refusing clients: this member and server {} at {} have separate trees, so a lock could have two"
+                                + " holders. Stop the server whose tree you do not need, or run 'quorate status' for the"
+                                + " next step",
+                        other.line.number(),
+                        ServerLine.address(other.line.host(), other.line.peerPort()));
+            }
+        }
+        if (rivals.isEmpty() && !before.isEmpty()) {
+            log.info("Accepting clients again: no listed server answers with a separate tree");
+        }
     }
 
-    private boolean isReported(Listed other) {
-        return other.answer != null
-                && other.answer.separate()
-                && other.answer.use() == TreeUse.USED
-                && clock.monotonicMs() - other.answeredMs < REPORT_MS
-                && (local.state() == State.USED_ALONE || local.state() == State.UNUSED_ALONE);
+    /** A rival stays one while its tree of locks is empty for a moment. */
+    private boolean isRival(Listed other, long nowMs) {
+        Answer answer = other.answer;
+        return answer != null
+                && answer.separate()
+                && answer.use() != TreeUse.NONE
+                && nowMs - other.answeredMs < SILENCE_MS
+                && (state.isAlone() || state == State.LEARNER)
+                && (answer.use() == TreeUse.USED || rivals.contains(other) || mustYield(other.line, answer));
     }
 }

@@ -27,7 +27,7 @@ public final class ServerLineMonitor {
 
     /**
      * @param unapplied the ids of the lines whose edit has had no effect
-     * @param separateTrees the ids of the listed servers that serve another used tree
+     * @param separateTrees the ids of the listed servers because of whose trees this one refuses clients
      */
     public record Report(List<ServerLine> lines, List<Integer> unapplied, List<Integer> separateTrees) {}
 
@@ -69,6 +69,18 @@ public final class ServerLineMonitor {
         return guard.holdsProposals();
     }
 
+    public boolean holdsExpiry() {
+        return guard.holdsExpiry();
+    }
+
+    public boolean refusesClients() {
+        return guard.refusesClients();
+    }
+
+    public long nextTickMs() {
+        return guard.nextTickMs();
+    }
+
     public Report report(PeerView view) {
         compare(view.inSync());
         boolean removed = view.exclusion() instanceof Exclusion.Removed;
@@ -87,16 +99,29 @@ public final class ServerLineMonitor {
     }
 
     private TreeInfo treeInfo() {
+        guard.updateState();
         Configuration latest = driver.view().configuration();
         boolean awaitsTree = latest.version() == 0 && !(isSingle(latest) && isVoter(latest));
         if (!driver.isRunning() || awaitsTree || replica.isLoading()) {
             return new TreeInfo(TreeUse.NONE, false);
         }
-        TreeUse use = !mayYield(latest) ? TreeUse.USED : isVoter(latest) ? TreeUse.UNUSED : TreeUse.NONE;
-        return new TreeInfo(use, isVoter(latest) && latest.hasAlwaysBeenAlone());
+        TreeUse use = use(latest);
+        if (isVoter(latest)) {
+            return new TreeInfo(use, latest.hasAlwaysBeenAlone());
+        }
+        // The learner of a lone member that was stopped must not keep another tree from serving.
+        boolean mayServe = !isSingle(latest) || driver.view().leader() != 0;
+        return new TreeInfo(use == TreeUse.USED && mayServe ? TreeUse.USED : TreeUse.NONE, false);
     }
 
-    /** The tree proves that the disk is unused only if it was built from all that the disk has ever held. */
+    private TreeUse use(Configuration latest) {
+        if (!mayYield(latest)) {
+            return TreeUse.USED;
+        }
+        return replica.tree().sessionCount() == 0 || replica.tree().isUnused() ? TreeUse.UNUSED : TreeUse.SESSIONS;
+    }
+
+    /** The tree proves that the disk has nothing to lose only if it was built from all that the disk has ever held. */
     private boolean mayYield(Configuration latest) {
         var recovered = context.storage().identity().recovered();
         return (latest.version() == 0 || isSingle(latest))
@@ -104,7 +129,7 @@ public final class ServerLineMonitor {
                 && recovered.holes().isEmpty()
                 && recovered.dataLoss() == null
                 && !replica.isLoading()
-                && replica.tree().isUnused();
+                && replica.tree().holdsNoData();
     }
 
     private static boolean isSingle(Configuration configuration) {
@@ -124,10 +149,14 @@ public final class ServerLineMonitor {
             if (!driver.isRunning()) {
                 return State.SETTLED;
             }
+            if (!isVoter(latest) && view.leader() != 0) {
+                boolean servesLoneMember = isSingle(latest) && latest.version() != 0 && view.exclusion() == null;
+                return servesLoneMember ? State.LEARNER : State.SETTLED;
+            }
             if (!isVoter(latest)) {
                 boolean hasJoined = view.role() != PeerView.RoleName.BOOTSTRAPPING
                         || !context.storage().identity().clusterId().isEmpty();
-                return hasJoined && view.leader() == 0 && mayYield(latest) ? State.STRANDED : State.SETTLED;
+                return hasJoined && mayYield(latest) ? State.STRANDED : State.SETTLED;
             }
             // A member that has shrunk to one must not dial the removed members in a file that was left behind.
             boolean neverGrew =
@@ -138,12 +167,17 @@ public final class ServerLineMonitor {
             if (!isSingle(latest) || !linesAreCurrent) {
                 return State.SETTLED;
             }
-            return mayYield(latest) ? State.UNUSED_ALONE : State.USED_ALONE;
+            return switch (use(latest)) {
+                case NONE, UNUSED -> State.UNUSED_ALONE;
+                case SESSIONS -> State.SESSIONS_ALONE;
+                case USED -> State.USED_ALONE;
+            };
         }
 
         @Override
-        public boolean hasLearner(int id) {
-            return driver.view().learners().stream().anyMatch(learner -> learner.id() == id);
+        public boolean replicatesWith(int id) {
+            PeerView view = driver.view();
+            return view.leader() == id || view.learners().stream().anyMatch(learner -> learner.id() == id);
         }
 
         /** A write that is on its way to the disk is then never committed, and so never seen or acknowledged. */

@@ -8,11 +8,13 @@ import org.jspecify.annotations.Nullable;
 public interface TreeInquiries {
     /** How a server is bound to its tree. */
     enum TreeUse {
-        /** It has no tree, or only replicates the unused one of a lone member. */
+        /** It has no tree, or only the copy of a lone member's tree that has no znodes or that it cannot serve. */
         NONE,
-        /** It is the only member, and no client has changed its tree. */
+        /** It is the only member. Its tree has neither znodes nor sessions, or no client has ever changed it. */
         UNUSED,
-        /** It never gives its tree up for another. */
+        /** It is the only member. Its tree has had znodes, and now has only sessions, as between two uses of a lock. */
+        SESSIONS,
+        /** It does not give its tree up for another. */
         USED
     }
 

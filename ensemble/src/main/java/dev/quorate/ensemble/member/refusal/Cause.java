@@ -112,6 +112,8 @@ public enum Cause {
             "this member is not serving. It is stopping, is resynchronizing, or has had no quorum for too long"
                     + " (quorate.noQuorumLimitMs)"),
     STOPPED_SERVING(DISCONNECTED, "{}"),
+    SEPARATE_TREES_AT_CONNECT(REFUSED_CONNECTION, Texts.SEPARATE_TREES),
+    SEPARATE_TREES(DISCONNECTED, Texts.SEPARATE_TREES),
     MIGRATION_AT_CONNECT(REFUSED_CONNECTION, "{}"),
     MIGRATION(DISCONNECTED, "{}"),
     NO_QUORUM(DISCONNECTED, "this member has had no quorum for more than {} ms ({})"),
@@ -197,6 +199,7 @@ public enum Cause {
 
     /** The texts that two causes share. */
     private static final class Texts {
+        static final String SEPARATE_TREES = "a server in the config file has a separate tree (quorate status)";
         static final String WATCHES = "the watches of all sessions would exceed {} bytes (quorate.watchBytesLimit)";
         static final String SESSION_WATCHES =
                 "the watches of its session would exceed {} bytes (quorate.sessionWatchBytesLimit)";

@@ -57,9 +57,12 @@ public record PeerHello(
         out.writeBoolean(member.info().knowsProbes());
         out.writeBoolean(member.info().knowsFitness());
         if (tree != null) {
-            out.writeByte(USE_BY_CODE.indexOf(tree.use()));
+            // 0.8.0 would take an inquiry with an unknown code for a link.
+            boolean onlySessions = tree.use() == TreeUse.SESSIONS;
+            out.writeByte(USE_BY_CODE.indexOf(onlySessions ? TreeUse.USED : tree.use()));
             out.writeBoolean(tree.alone());
             out.writeBoolean(inquires);
+            out.writeBoolean(onlySessions);
         }
         return ByteBufUtil.getBytes(out);
     }
@@ -94,6 +97,9 @@ public record PeerHello(
                     incarnation, boot, bootstrapped, level, release, knowsCopies, knowsProbes, knowsFitness);
             TreeInfo tree = in.readableBytes() >= TREE_BYTES ? readTree(in) : null;
             boolean inquires = tree != null && in.readBoolean();
+            if (tree != null && in.isReadable() && in.readBoolean()) {
+                tree = new TreeInfo(TreeUse.SESSIONS, tree.alone());
+            }
             return new PeerHello(new LocalInfo(id, clusterId, info), start, authenticates, nonce, tree, inquires);
         } catch (IndexOutOfBoundsException tooShort) {
             throw new CorruptedFrameException("Truncated hello", tooShort);

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests when member 2 of three listed voters and an observer yields, waits and reports. */
+/** Tests when member 2 of three listed voters and an observer yields, waits and refuses clients. */
 class SeparateTreeGuardTest implements SeparateTreeGuard.Local, TreeInquiries {
     private final ManualClock clock = new ManualClock();
     private final Map<Integer, Consumer<@Nullable Answer>> asked = new HashMap<>();
@@ -47,15 +47,28 @@ class SeparateTreeGuardTest implements SeparateTreeGuard.Local, TreeInquiries {
         "UNUSED_ALONE, 3, USED, true, false",
         "UNUSED_ALONE, 1, NONE, false, false",
         "UNUSED_ALONE, 4, USED, false, true",
+        "UNUSED_ALONE, 3, SESSIONS, true, false",
+        "SESSIONS_ALONE, 1, UNUSED, false, false",
+        "SESSIONS_ALONE, 1, SESSIONS, true, false",
+        "SESSIONS_ALONE, 3, SESSIONS, false, false",
+        "SESSIONS_ALONE, 1, USED, false, true",
+        "LEARNER, 1, SESSIONS, false, false",
+        "LEARNER, 3, USED, false, true",
+        "SETTLED, 1, USED, false, false",
+        "USED_ALONE, 1, SESSIONS, false, false",
+        "USED_ALONE, 3, USED, false, true",
         "USED_ALONE, 1, UNUSED, false, false",
         "USED_ALONE, 1, USED, false, true"
     })
-    void stateAtTheTimeOfTheAnswerDecides(State then, int other, TreeUse use, boolean yielded, boolean reported) {
+    void stateAtTheTimeOfTheAnswerDecides(State then, int other, TreeUse use, boolean yielded, boolean refused) {
         start(State.UNUSED_ALONE);
         state = then;
+        guard.updateState();
+        clock.nowMs += 1000;
         answer(other, use, true);
         assertThat(yields).isEqualTo(yielded ? List.of("of " + other) : List.of());
-        assertThat(guard.separateTrees()).isEqualTo(reported ? List.of(other) : List.of());
+        assertThat(guard.separateTrees()).isEqualTo(refused ? List.of(other) : List.of());
+        assertThat(guard.refusesClients()).isEqualTo(refused);
     }
 
     @Test
@@ -84,16 +97,72 @@ class SeparateTreeGuardTest implements SeparateTreeGuard.Local, TreeInquiries {
     }
 
     @Test
-    void usedMemberNeverWaitsAndItsReportEnds() {
+    void usedMemberWaitsForOneAttemptAtEachServer() {
         start(State.USED_ALONE);
+        answer(1, TreeUse.NONE, false);
+        Objects.requireNonNull(asked.remove(3)).accept(null);
+        pass(10);
+        assertThat(guard.holdsProposals()).isTrue();
+        assertThat(guard.holdsExpiry()).isTrue();
+        Objects.requireNonNull(asked.remove(4)).accept(null);
+        pass(10);
         assertThat(guard.holdsProposals()).isFalse();
+        assertThat(guard.holdsExpiry()).isFalse();
+    }
+
+    @Test
+    void refusalEndsWithTheOtherTreeOrItsSilence() {
+        start(State.USED_ALONE);
         answer(1, TreeUse.USED, true);
         answer(3, TreeUse.USED, true);
         pass(1000);
+        assertThat(guard.holdsProposals()).as("a backup needs a commit").isFalse();
         answer(1, TreeUse.USED, false);
+        Objects.requireNonNull(asked.remove(3)).accept(null);
+        pass(2990);
         assertThat(guard.separateTrees()).containsExactly(3);
-        pass(29_000);
-        assertThat(guard.separateTrees()).isEmpty();
+        pass(10);
+        assertThat(guard.refusesClients()).isFalse();
+    }
+
+    @Test
+    void refusalOutlastsAnEmptyMomentOfTheOtherTree() {
+        start(State.SESSIONS_ALONE);
+        answer(3, TreeUse.USED, true);
+        pass(1000);
+        answer(3, TreeUse.SESSIONS, true);
+        assertThat(guard.refusesClients()).isTrue();
+    }
+
+    @Test
+    void ownPauseDoesNotEndTheRefusal() {
+        start(State.USED_ALONE);
+        answer(1, TreeUse.USED, true);
+        clock.nowMs += 60_000;
+        pass(0);
+        assertThat(guard.refusesClients()).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"USED_ALONE, true", "SESSIONS_ALONE, false"})
+    void sessionsOutlastTheRefusalOnlyBesideZnodes(State own, boolean held) {
+        start(own);
+        answer(1, TreeUse.USED, true);
+        pass(10);
+        assertThat(guard.holdsExpiry()).isEqualTo(held);
+    }
+
+    /** The other server may be about to yield to the tree that this one has just had. */
+    @Test
+    void treeThatWasJustEmptiedRefusesClientsBeforeItYields() {
+        start(State.USED_ALONE);
+        state = State.UNUSED_ALONE;
+        answer(1, TreeUse.UNUSED, true);
+        assertThat(yields).isEmpty();
+        assertThat(guard.refusesClients()).isTrue();
+        pass(1000);
+        answer(1, TreeUse.UNUSED, true);
+        assertThat(yields).containsExactly("of 1");
     }
 
     @Test
@@ -123,8 +192,11 @@ class SeparateTreeGuardTest implements SeparateTreeGuard.Local, TreeInquiries {
     }
 
     private void pass(long ms) {
-        clock.nowMs += ms;
-        guard.tick(clock.nowMs);
+        long endMs = clock.nowMs + ms;
+        do {
+            clock.nowMs = Math.min(endMs, clock.nowMs + 10);
+            guard.tick(clock.nowMs);
+        } while (clock.nowMs < endMs);
     }
 
     private void answer(int id, TreeUse use, boolean separate) {
@@ -137,7 +209,7 @@ class SeparateTreeGuardTest implements SeparateTreeGuard.Local, TreeInquiries {
     }
 
     @Override
-    public boolean hasLearner(int id) {
+    public boolean replicatesWith(int id) {
         return false;
     }
 
