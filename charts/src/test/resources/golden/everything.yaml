@@ -699,10 +699,20 @@ spec:
       labels:
         severity: "critical"
       annotations:
-        summary: "Member {{ $labels.instance }} and a server in its zoo.cfg serve\
-          \ separate trees"
-        description: "A lock can have several holders. Run quorate status on that\
-          \ host for the next step."
+        summary: "Member {{ $labels.instance }} and a server in its zoo.cfg have separate\
+          \ trees"
+        description: "The member refuses clients. Run quorate status on that host\
+          \ for the next step."
+    - alert: "QuorateUnlistedServer"
+      expr: "quorate_problem{code=\"UnlistedServer\"}"
+      for: "1m"
+      labels:
+        severity: "warning"
+      annotations:
+        summary: "Member {{ $labels.instance }} reports an unlisted server that gets\
+          \ no data"
+        description: "quorate status on that host names the server. Stop it, or add\
+          \ it to the ensemble."
     - alert: "QuorateServerLinesNotApplied"
       expr: "quorate_problem{code=\"ServerLinesNotApplied\"}"
       for: "15m"

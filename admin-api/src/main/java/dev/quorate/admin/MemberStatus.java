@@ -136,8 +136,15 @@ public record MemberStatus(
      *
      * @param unapplied the ids of the lines that were added, changed or deleted without effect
      * @param separateTrees the ids of the listed servers that have another tree, so that this one refuses clients
+     * @param refused the ids of the unlisted servers to which this leader sends no data; null before release 0.9.0
+     * @param refusedBy the ids of the members that send no data to this unlisted server; null before release 0.9.0
      */
-    public record ServerLines(List<Line> listed, List<Integer> unapplied, List<Integer> separateTrees) {
+    public record ServerLines(
+            List<Line> listed,
+            List<Integer> unapplied,
+            List<Integer> separateTrees,
+            @MayBeAbsent @Nullable List<Integer> refused,
+            @MayBeAbsent @Nullable List<Integer> refusedBy) {
         /** @param address the text after {@code server.N=} */
         public record Line(int id, String address) {}
     }

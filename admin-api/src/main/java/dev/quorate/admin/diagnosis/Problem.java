@@ -52,6 +52,7 @@ public record Problem(
         DiskShort(Severity.WARNING),
         SlowLink(Severity.WARNING),
         TwinMember(Severity.WARNING),
+        UnlistedServer(Severity.WARNING),
         ServerLinesNotApplied(Severity.WARNING),
         AtLimit(Severity.WARNING),
         TenantAtLimit(Severity.WARNING),

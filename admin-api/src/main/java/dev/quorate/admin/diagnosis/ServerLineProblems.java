@@ -14,11 +14,13 @@ final class ServerLineProblems {
     static List<Problem> of(List<Observation> members) {
         var separate = new TreeSet<Integer>();
         var hosts = new TreeMap<Integer, String>();
+        var unlisted = new TreeSet<Integer>();
         var lines = new TreeSet<Integer>();
         var editors = new TreeSet<Integer>();
         for (Observation member : members) {
             if (member.id() != null && member.response() instanceof Observation.Answer answer) {
                 Vitals vitals = answer.vitals();
+                unlisted.addAll(vitals.unlistedServers());
                 if (!vitals.separateTrees().isEmpty()) {
                     separate.add(member.id());
                     for (var line : vitals.separateTrees()) {
@@ -44,6 +46,18 @@ final class ServerLineProblems {
                     "Save each tree with 'quorate backup', and choose the one to keep. Stop the servers of the other trees,"
                             + " and it serves again. Move their data away except for myid, and start them. Then run "
                             + COMMAND + "."));
+        }
+        if (!unlisted.isEmpty()) {
+            problems.add(
+                    Problem.warning(
+                            Problem.Code.UnlistedServer,
+                            null,
+                            "The leader sends no data to the unlisted "
+                                    + (unlisted.size() == 1 ? "server " : "servers ")
+                                    + Words.list(unlisted)
+                                    + ", because peers are not authenticated, and a login, a tenant or an ACL protects the data",
+                            "Stop a server that you do not know. Otherwise add it with 'quorate members', or list it in the server"
+                                    + " lines of all members. A peer key on all servers, or quorate.peerAuth=none, also admits it."));
         }
         if (!lines.isEmpty()) {
             problems.add(Problem.warning(

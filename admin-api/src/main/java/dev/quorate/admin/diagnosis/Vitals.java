@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param clusterId empty before bootstrap
  * @param exclusion why the member is excluded from the quorum, or null
+ * @param unlistedServers those that get no data from this member, or this one if it gets none
  * @param divergence null unless it knows that the trees of some members differ
  */
 public record Vitals(
@@ -26,6 +27,7 @@ public record Vitals(
         List<MemberStatus.Twin> twins,
         List<Integer> unappliedLines,
         List<Line> separateTrees,
+        List<Integer> unlistedServers,
         @Nullable Divergence divergence) {
 
     private static final int MAX_CLUSTER_ID_CHARS = 256;
@@ -65,6 +67,7 @@ public record Vitals(
                         ? List.of()
                         : lines.unapplied().stream().limit(MAX_MEMBERS).toList(),
                 lines == null ? List.of() : separateTrees(lines),
+                lines == null ? List.of() : unlistedServers(status.id(), lines),
                 divergence(status));
     }
 
@@ -74,6 +77,15 @@ public record Vitals(
                 .limit(MAX_MEMBERS)
                 .map(line -> new Line(line.id(), ReplyText.shorten(line.address())))
                 .toList();
+    }
+
+    private static List<Integer> unlistedServers(int id, MemberStatus.ServerLines lines) {
+        if (lines.refusedBy() != null && !lines.refusedBy().isEmpty()) {
+            return List.of(id);
+        }
+        return lines.refused() == null
+                ? List.of()
+                : lines.refused().stream().limit(MAX_MEMBERS).toList();
     }
 
     private static List<MemberStatus.Twin> twins(MemberStatus status) {

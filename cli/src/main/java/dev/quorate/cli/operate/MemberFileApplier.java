@@ -154,10 +154,15 @@ final class MemberFileApplier {
         return admin.askAt(member.id(), member.address(), known).join().isPresent();
     }
 
-    /** Only the leader's status lists the learners. The leader checks them again before it begins a change. */
+    /**
+     * Only the leader's status lists the learners. The leader checks them again before it begins a change. A server that it
+     * refuses as unlisted synchronizes only once the request lists it.
+     */
     private static boolean mayBeInSync(Wanted member, MemberStatus status) {
+        var lines = status.serverLines();
         return status.role() != MemberStatus.Role.LEADER
                 || member.id() == status.id()
+                || (lines != null && lines.refused() != null && lines.refused().contains(member.id()))
                 || status.learners().stream().anyMatch(learner -> learner.id() == member.id() && learner.inSync());
     }
 

@@ -50,8 +50,8 @@ public final class StatusCommand extends CliCommand {
         }
         if (report.members().stream().anyMatch(row -> hasOpenPeerPort(row.status()))) {
             terminal()
-                    .note("Warning: the members do not authenticate each other, so any process that reaches a peer"
-                            + " port bypasses ACLs and tenants. Give all members the same peer key.");
+                    .note("Warning: the members do not authenticate each other, so a process that claims a member's"
+                            + " id bypasses ACLs and tenants. Give all members the same peer key.");
         }
         if (!report.healthy()) {
             throw new CliException(

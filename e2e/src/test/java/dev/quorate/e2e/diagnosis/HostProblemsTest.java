@@ -7,6 +7,8 @@ import dev.quorate.e2e.membership.Hosts;
 import dev.quorate.testkit.NeedsLinux;
 import java.nio.file.Path;
 import java.util.List;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.ZooDefs;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,6 +38,31 @@ class HostProblemsTest {
             after.add(hosts.get(1, "/metrics"), "");
             Prometheus.assertFireAndEnd(
                     List.of("QuorateSeparateTrees", "QuorateServerLinesNotApplied"), during, after, folder);
+        }
+    }
+
+    @Test
+    void unlistedServerIsReportedUntilItsFileIsApplied(@TempDir Path folder) throws Exception {
+        try (var hosts = new Hosts(folder)) {
+            hosts.dropPeerKey();
+            hosts.list(1, 2);
+            hosts.start(1, 2);
+            try (var client = hosts.connect(1)) {
+                client.create("/closed", null, ZooDefs.Ids.READ_ACL_UNSAFE, CreateMode.PERSISTENT);
+            }
+            hosts.list(1, 2, 3);
+            hosts.launch(3);
+            var during = new Prometheus.Scrape();
+            during.add(
+                    await().atMost(StagedEnsemble.LIMIT)
+                            .ignoreExceptions()
+                            .until(() -> hosts.get(3, "/metrics"), page -> page.contains("UnlistedServer")),
+                    "");
+
+            hosts.apply(1).assertExit(ExitCode.OK);
+            var after = new Prometheus.Scrape();
+            after.add(hosts.get(3, "/metrics"), "");
+            Prometheus.assertFireAndEnd(List.of("QuorateUnlistedServer"), during, after, folder);
         }
     }
 }

@@ -177,8 +177,11 @@ class ProblemTableTest {
         assertThat(Stream.of(tenantRows(), limitRows(), memberRows(), linkRows())
                         .flatMap(List::stream)
                         .flatMap(row -> row.codes().stream()))
-                .containsExactlyInAnyOrderElementsOf(EnumSet.complementOf(
-                        EnumSet.of(Code.TenantNamespaceUnreadable, Code.SeparateTrees, Code.ServerLinesNotApplied)));
+                .containsExactlyInAnyOrderElementsOf(EnumSet.complementOf(EnumSet.of(
+                        Code.TenantNamespaceUnreadable,
+                        Code.SeparateTrees,
+                        Code.UnlistedServer,
+                        Code.ServerLinesNotApplied)));
     }
 
     @Test

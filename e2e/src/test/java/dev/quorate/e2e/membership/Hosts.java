@@ -51,6 +51,7 @@ public final class Hosts implements AutoCloseable {
     private List<Integer> listed = List.of();
     private String classPath = EnsembleProcesses.ownClassPath();
     private boolean dropIn;
+    private boolean hasPeerKey = true;
     private boolean ownHostIsWildcard;
 
     public Hosts(Path folder) throws IOException {
@@ -70,6 +71,11 @@ public final class Hosts implements AutoCloseable {
     /** Later starts are those of the drop-in image with a mounted file, without a peer key or an admin token. */
     void useDropIn() {
         dropIn = true;
+    }
+
+    /** Later starts have an admin token, but no peer key. */
+    public void dropPeerKey() {
+        hasPeerKey = false;
     }
 
     /** In later files each host lists itself as 0.0.0.0, as is common in containers. */
@@ -107,7 +113,10 @@ public final class Hosts implements AutoCloseable {
                 "quorate.drainMs=0",
                 "quorate.peerTimeoutMs=3000"));
         if (!dropIn) {
-            lines.addAll(List.of("quorate.peerKeyFile=" + secret, "quorate.adminTokenFile=" + secret));
+            lines.add("quorate.adminTokenFile=" + secret);
+        }
+        if (!dropIn && hasPeerKey) {
+            lines.add("quorate.peerKeyFile=" + secret);
         }
         listed.forEach(member ->
                 lines.add(ownHostIsWildcard && member == id ? line(id).replace(address(id), "0.0.0.0") : line(member)));
@@ -122,7 +131,7 @@ public final class Hosts implements AutoCloseable {
         }
     }
 
-    void launch(int... ids) throws IOException {
+    public void launch(int... ids) throws IOException {
         stop(ids);
         for (int id : ids) {
             Path config = writeConfig(id);
@@ -204,7 +213,7 @@ public final class Hosts implements AutoCloseable {
                         .toArray());
     }
 
-    ZooKeeper connect(int... ids) throws IOException {
+    public ZooKeeper connect(int... ids) throws IOException {
         return ZooKeeperClients.connect(
                 IntStream.of(ids).mapToObj(id -> address(id) + ":" + clientPort).collect(Collectors.joining(",")),
                 40_000,

@@ -81,6 +81,11 @@ public record MemberView(
             return "Refusing clients: servers " + MemberIds.numbers(separateTrees())
                     + " in the config file have separate trees";
         }
+        var lines = status.serverLines();
+        if (lines != null && !lines.unlisted().refusedBy().isEmpty()) {
+            return "Members " + MemberIds.numbers(lines.unlisted().refusedBy())
+                    + " send no data to this server, because they do not list it. Run 'quorate status' for the next step";
+        }
         if (status.peer().role() == PeerView.RoleName.BOOTSTRAPPING) {
             return "Waiting for voters "
                     + MemberIds.numbers(status.peer().configuration().voters())

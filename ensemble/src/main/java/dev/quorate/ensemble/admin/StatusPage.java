@@ -132,7 +132,9 @@ final class StatusPage {
                                 .map(line -> new MemberStatus.ServerLines.Line(line.number(), line.text()))
                                 .toList(),
                         MemberIds.numbers(report.unapplied()),
-                        MemberIds.numbers(report.separateTrees()));
+                        MemberIds.numbers(report.separateTrees()),
+                        MemberIds.numbers(report.unlisted().refused()),
+                        MemberIds.numbers(report.unlisted().refusedBy()));
     }
 
     private static MemberStatus.@Nullable Divergence divergence(DigestVerdict verdict, Standing standing) {

@@ -62,6 +62,7 @@ public final class ComponentSettings {
                 .clientPortListener(clientPortListener)
                 .release(BuildInfo.load().text())
                 .security(security)
+                .unlistedServers(config.unlistedServers())
                 .noQuorumLimitIsSet(config.noQuorumLimitIsSet())
                 .build();
     }

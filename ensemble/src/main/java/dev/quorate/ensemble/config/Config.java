@@ -2,6 +2,7 @@ package dev.quorate.ensemble.config;
 
 import dev.quorate.ensemble.auth.SaslSettings;
 import dev.quorate.ensemble.member.client.admission.ClientLimits;
+import dev.quorate.ensemble.member.port.UnlistedServers;
 import dev.quorate.ensemble.net.peer.TransportSettings;
 import dev.quorate.ensemble.net.tls.TlsSettings;
 import dev.quorate.ensemble.settings.MemoryBudget;
@@ -42,6 +43,7 @@ public record Config(
         boolean noQuorumLimitIsSet,
         boolean drainIsSet,
         TransportSettings peers,
+        UnlistedServers unlistedServers,
         TlsSettings tls,
         SecretFiles secrets,
         @Nullable SaslSettings sasl,

@@ -3,6 +3,7 @@ package dev.quorate.ensemble.config;
 import dev.quorate.admin.Utf8;
 import dev.quorate.ensemble.config.Config.Imitation;
 import dev.quorate.ensemble.member.client.admission.ClientLimits;
+import dev.quorate.ensemble.member.port.UnlistedServers;
 import dev.quorate.ensemble.net.peer.TransportSettings;
 import dev.quorate.ensemble.net.tls.PortMode;
 import dev.quorate.ensemble.net.tls.TlsSettings;
@@ -117,6 +118,7 @@ public final class ConfigReader {
                 file.has(Settings.NO_QUORUM_LIMIT_MS),
                 file.has(Settings.DRAIN_MS),
                 peers(members, standalone ? null : own, tls, budget),
+                unlistedServers(tls),
                 tls,
                 secrets,
                 sasl,
@@ -445,8 +447,9 @@ public final class ConfigReader {
         lacksPeerAuth = !authDisabled && !members.stream().allMatch(ServerLine::isLoopback);
         if (lacksPeerAuth && imitations.contains(Imitation.OPTIONAL_PEER_AUTH) && !asksForAuthentication(tls)) {
             file.safetyWarning(
-                    "MEMBERS DO NOT AUTHENTICATE EACH OTHER: any process that reaches the peer port bypasses ACLs"
-                            + " and tenants. Set " + ImageDemands.PEER_KEY + " to the same secret on all members");
+                    "MEMBERS DO NOT AUTHENTICATE EACH OTHER: a process that reaches the peer port with a listed id"
+                            + " bypasses ACLs and tenants. Set " + ImageDemands.PEER_KEY
+                            + " to the same secret on all members");
         } else if (lacksPeerAuth && inline != null) {
             file.problem("Members must authenticate each other: set " + ImageDemands.PEER_KEY
                     + " to the same secret on all of them. Create it with: head -c 32 /dev/urandom | base64");
@@ -458,17 +461,26 @@ public final class ConfigReader {
         } else if (!lacksPeerAuth && (members.size() > 1 || (own == null && !members.isEmpty()))) {
             file.safetyWarning("MEMBERS DO NOT AUTHENTICATE EACH OTHER"
                     + (authDisabled ? " (quorate.peerAuth=none)" : ", since every server.N is a loopback address")
-                    + ": any process that reaches a peer port can change the data");
+                    + (authDisabled ? ": any process that reaches a peer port" : ": a process with a listed id")
+                    + " can change the data");
         }
         return null;
     }
 
+    private UnlistedServers unlistedServers(TlsSettings tls) {
+        if (!secrets.peerKeys().isEmpty() || tls.authenticatesPeers() || file.has(Settings.PEER_AUTH)) {
+            return UnlistedServers.ADMITTED;
+        }
+        return requiresLogin(tls) ? UnlistedServers.REFUSED : UnlistedServers.ADMITTED_TO_OPEN_TREE;
+    }
+
     /** An open peer port would defeat each of these. */
     private boolean asksForAuthentication(TlsSettings tls) {
-        return values.get(Settings.REQUIRE_SASL)
-                || values.get(Settings.ENFORCE_AUTH)
-                || tls.authenticatesClients()
-                || tls.peerPort() == PortMode.TLS;
+        return requiresLogin(tls) || tls.peerPort() == PortMode.TLS;
+    }
+
+    private boolean requiresLogin(TlsSettings tls) {
+        return values.get(Settings.REQUIRE_SASL) || values.get(Settings.ENFORCE_AUTH) || tls.authenticatesClients();
     }
 
     private InetSocketAddress address(@Nullable String host, int port) {

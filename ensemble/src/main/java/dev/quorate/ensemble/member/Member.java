@@ -17,6 +17,7 @@ import dev.quorate.ensemble.member.history.LocalHistory;
 import dev.quorate.ensemble.member.membership.FirstGrowth;
 import dev.quorate.ensemble.member.membership.LocalMembership;
 import dev.quorate.ensemble.member.membership.ServerLineMonitor;
+import dev.quorate.ensemble.member.membership.UnlistedServerGuard;
 import dev.quorate.ensemble.member.port.ClientListener;
 import dev.quorate.ensemble.member.port.Clock;
 import dev.quorate.ensemble.member.port.MemberContext;
@@ -76,6 +77,7 @@ public final class Member implements Loop.Handler {
     private final ForcedRecoveryRequests forcedRecovery;
     private final ReplicationMeter meter;
     private final TwinDetector twins;
+    private final UnlistedServerGuard unlisted;
     private final @Nullable ServerLineMonitor serverLines;
     private final @Nullable FirstGrowth growth;
 
@@ -105,6 +107,7 @@ public final class Member implements Loop.Handler {
         replica = new Replica(this::onWatchEvent, settings.levels());
         membership = new LocalMembership(context, initial);
         serverLines = lines == null ? null : new ServerLineMonitor(lines, context, driver, replica);
+        unlisted = new UnlistedServerGuard(context, driver, replica);
         health = new MemberHealth(context, driver);
         forcedRecovery = new ForcedRecoveryRequests(storage);
 
@@ -141,7 +144,17 @@ public final class Member implements Loop.Handler {
         effects = new EffectExecutor(
                 transport, history, commits, roles, clients.reporter(), catchUp, catchUpLog, membership);
         peerMessages = new PeerMessageHandler(
-                driver, roles, clients.reporter(), membership, history, catchUp, catchUpLog, capacity, digests, health);
+                driver,
+                roles,
+                clients.reporter(),
+                membership,
+                history,
+                catchUp,
+                catchUpLog,
+                capacity,
+                digests,
+                health,
+                unlisted);
     }
 
     /** Starts loading the data from disk. The member connects to its peers when that is done. */
@@ -220,6 +233,7 @@ public final class Member implements Loop.Handler {
         }
         digests.endBatch();
         commits.endBatch(driver.peer().isOutvoted());
+        unlisted.update();
         clients.flush();
         context.transport().flush();
     }
@@ -346,7 +360,7 @@ public final class Member implements Loop.Handler {
                 context.storage().standing(),
                 health.links().links(context.clock().monotonicMs()),
                 twins.twins(),
-                serverLines == null ? null : serverLines.report(view));
+                serverLines == null ? null : serverLines.report(view, unlisted.report()));
     }
 
     /** Any thread may call this. */
@@ -363,6 +377,9 @@ public final class Member implements Loop.Handler {
     }
 
     private void execute(Effect effect) {
+        if (effect instanceof Effect.Send send && !unlisted.maySend(send.peer(), send.link(), send.message())) {
+            return;
+        }
         meter.observe(effect);
         effects.execute(effect);
         if (effect instanceof Effect.Send send) {

@@ -9,6 +9,7 @@ import dev.quorate.ensemble.member.health.MemberHealth;
 import dev.quorate.ensemble.member.health.TreeCapacity;
 import dev.quorate.ensemble.member.history.LocalHistory;
 import dev.quorate.ensemble.member.membership.LocalMembership;
+import dev.quorate.ensemble.member.membership.UnlistedServerGuard;
 import dev.quorate.ensemble.member.port.Transport;
 import dev.quorate.ensemble.member.replica.PeerDriver;
 import dev.quorate.ensemble.member.session.SessionReporter;
@@ -33,6 +34,7 @@ final class PeerMessageHandler implements Transport.Listener {
     private final DigestMonitor digests;
     private final LinkHealth links;
     private final FitnessExchange fitness;
+    private final UnlistedServerGuard unlisted;
 
     PeerMessageHandler(
             PeerDriver driver,
@@ -44,7 +46,9 @@ final class PeerMessageHandler implements Transport.Listener {
             CatchUpLog catchUpLog,
             TreeCapacity capacity,
             DigestMonitor digests,
-            MemberHealth health) {
+            MemberHealth health,
+            UnlistedServerGuard unlisted) {
+        this.unlisted = unlisted;
         this.driver = driver;
         this.roles = roles;
         this.sessions = sessions;
@@ -60,6 +64,7 @@ final class PeerMessageHandler implements Transport.Listener {
 
     @Override
     public void onLinkUp(int peer, long link, PeerInfo info, String clusterId) {
+        unlisted.onLinkUp(peer, link);
         catchUp.onLinkUp(peer, link);
         capacity.onLinkUp(peer, link, info);
         digests.onLinkUp(peer, link, info);
@@ -71,6 +76,7 @@ final class PeerMessageHandler implements Transport.Listener {
 
     @Override
     public void onLinkDown(int peer, long link) {
+        unlisted.onLinkDown(peer, link);
         catchUp.onLinkDown(peer, link);
         digests.onLinkDown(peer, link);
         links.onLinkDown(peer, link);
@@ -91,7 +97,15 @@ final class PeerMessageHandler implements Transport.Listener {
 
     @Override
     public void onDirectory(int peer, Transport.Directory directory) {
-        membership.onDirectory(directory);
+        // Version 0 is the peer's config file, from which this member may take its own address.
+        if (directory.version() != 0 || !unlisted.isRestricted(peer)) {
+            membership.onDirectory(directory);
+        }
+    }
+
+    @Override
+    public void onRefusalAnnounced(int peer, long link) {
+        unlisted.onRefusedBy(peer, link);
     }
 
     @Override
@@ -101,7 +115,7 @@ final class PeerMessageHandler implements Transport.Listener {
 
     @Override
     public void onMessage(int peer, long link, Message message) {
-        if (driver.isHalted()) {
+        if (driver.isHalted() || !unlisted.mayReceive(peer, message)) {
             return;
         }
         // A peer sends probes and its fitness in any role, also as a leader that wants to be replaced.

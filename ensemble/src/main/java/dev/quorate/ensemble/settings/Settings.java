@@ -422,7 +422,7 @@ public final class Settings {
             "quorate.peerAuth",
             new SettingType<>("none", text -> text.equals("none") ? text : null),
             "",
-            "Turns peer authentication off. Implied if every `server.N` is a loopback address.");
+            "Lets a member start without peer authentication, and send protected data to [unlisted servers](../operate/security.md#unlisted-servers).");
     public static final Setting<Long> PEER_QUEUE_BYTES = optional(
             "quorate.peerQueueBytesLimit",
             number(1 << 20, 1L << 40, "bytes"),

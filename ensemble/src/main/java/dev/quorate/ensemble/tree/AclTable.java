@@ -44,6 +44,7 @@ final class AclTable {
         private final List<Acl> acl;
         private final long hash;
         private final long bytes;
+        private final boolean restrictive;
         private int references;
         /** True while the entry counts in {@link AclTable#releasedBytes}. */
         private boolean released;
@@ -54,6 +55,7 @@ final class AclTable {
         private Entry(List<Acl> acl) {
             this.acl = acl;
             this.hash = hash(acl);
+            this.restrictive = (AccessControl.granted(acl, List.of()) & Acl.ALL) != Acl.ALL;
             this.bytes = acl.stream()
                     .mapToLong(aclEntry ->
                             Response.STRING_BYTES + aclEntry.identity().id().length())
@@ -137,6 +139,11 @@ final class AclTable {
             entry.cachedGeneration = checkGeneration;
         }
         return (entry.cachedPermissions & perm) != 0;
+    }
+
+    /** Returns whether the ACL denies any permission to a client without an identity. */
+    boolean isRestrictive(int number) {
+        return entries.get(number).restrictive;
     }
 
     long hash(int number) {

@@ -242,6 +242,11 @@ public final class DataTree {
         return state.contentDigest();
     }
 
+    /** Returns whether a znode outside {@code /zookeeper} denies anything to any client. It takes constant time. */
+    public boolean hasRestrictiveAcl() {
+        return state.hasRestrictiveAcl();
+    }
+
     public Tenants tenants() {
         return state.tenants.tenants();
     }

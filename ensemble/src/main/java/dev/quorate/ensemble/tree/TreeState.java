@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.tree;
 
+import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.FeatureLevel;
 import dev.quorate.ensemble.tree.model.Hash;
@@ -22,6 +23,7 @@ final class TreeState {
     static final int SYSTEM_ZNODES = 4;
 
     private static final byte[] CONFIG = ZnodePaths.CONFIG.getBytes(StandardCharsets.UTF_8);
+    private static final Bytes SYSTEM_NAME = Bytes.utf8(ZnodePaths.ZOOKEEPER.substring(1));
     static final long CONFIG_HASH = Hash.path(CONFIG, CONFIG.length);
 
     /** {@link #clearContent} replaces this table and that of the ACLs. */
@@ -58,6 +60,8 @@ final class TreeState {
     private long contentBytes;
     /** The {@link HeapEstimate} of all znodes. */
     private long znodeBytes;
+    /** The znodes outside {@code /zookeeper} that have a restrictive ACL. */
+    private int restrictedZnodes;
 
     /** An undo record for one primitive mutation. */
     private sealed interface Undo {
@@ -134,6 +138,25 @@ final class TreeState {
         return Confinement.of(tenants.tenants(), caller.identities());
     }
 
+    boolean hasRestrictiveAcl() {
+        return restrictedZnodes > 0;
+    }
+
+    private void countIfRestricted(int id, int acl, int change) {
+        if (acls.isRestrictive(acl) && !isSystemZnode(id)) {
+            restrictedZnodes += change;
+        }
+    }
+
+    /** Returns whether a znode is {@code /zookeeper} or below it. */
+    private boolean isSystemZnode(int id) {
+        int top = id;
+        while (top != ZnodeTable.ROOT && znodes.parent(top) != ZnodeTable.ROOT) {
+            top = znodes.parent(top);
+        }
+        return Znode.name(znodes.node(top)).equals(SYSTEM_NAME);
+    }
+
     long contentBytes() {
         return contentBytes;
     }
@@ -191,6 +214,7 @@ final class TreeState {
     void register(int id, byte[] node, long pathHash) {
         int acl = Znode.acl(node);
         acls.retain(acl);
+        countIfRestricted(id, acl, 1);
         contentBytes += Znode.contentBytes(node);
         znodeBytes += HeapEstimate.znode(node);
         znodeDigest += hash(node, pathHash);
@@ -207,6 +231,7 @@ final class TreeState {
         contentBytes -= Znode.contentBytes(node);
         znodeBytes -= HeapEstimate.znode(node);
         znodeDigest -= hash(node, pathHash);
+        countIfRestricted(id, acl, -1);
         acls.release(acl);
         if (Znode.owner(node) != 0) {
             sessions.removeEphemeral(Znode.owner(node), znodes.path(id));
@@ -233,6 +258,10 @@ final class TreeState {
         znodeBytes += HeapEstimate.znode(node) - HeapEstimate.znode(before);
         znodeDigest += Znode.hash(node, pathHash, acls.hash(Znode.acl(node)))
                 - Znode.hash(before, pathHash, acls.hash(Znode.acl(before)));
+        if (Znode.acl(node) != Znode.acl(before)) {
+            countIfRestricted(id, Znode.acl(node), 1);
+            countIfRestricted(id, Znode.acl(before), -1);
+        }
         acls.release(Znode.acl(before));
         ttls.remove(id, before);
         ttls.add(id, node);
@@ -275,6 +304,7 @@ final class TreeState {
         znodeDigest = 0;
         contentBytes = 0;
         znodeBytes = 0;
+        restrictedZnodes = 0;
         if (snapshot != null) {
             snapshot.onTablesReplaced();
         }

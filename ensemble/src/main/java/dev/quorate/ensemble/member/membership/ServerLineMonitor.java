@@ -29,7 +29,11 @@ public final class ServerLineMonitor {
      * @param unapplied the ids of the lines whose edit has had no effect
      * @param separateTrees the ids of the listed servers because of whose trees this one refuses clients
      */
-    public record Report(List<ServerLine> lines, List<Integer> unapplied, List<Integer> separateTrees) {}
+    public record Report(
+            List<ServerLine> lines,
+            List<Integer> unapplied,
+            List<Integer> separateTrees,
+            UnlistedServerGuard.Report unlisted) {}
 
     private final Setup setup;
     private final MemberContext context;
@@ -81,10 +85,10 @@ public final class ServerLineMonitor {
         return guard.nextTickMs();
     }
 
-    public Report report(PeerView view) {
+    public Report report(PeerView view, UnlistedServerGuard.Report unlisted) {
         compare(view.inSync());
         boolean removed = view.exclusion() instanceof Exclusion.Removed;
-        return new Report(setup.lines(), removed ? List.of() : unapplied, guard.separateTrees());
+        return new Report(setup.lines(), removed ? List.of() : unapplied, guard.separateTrees(), unlisted);
     }
 
     private void compare(boolean inSync) {

@@ -44,6 +44,7 @@ public final class MemberSettings {
     private final ClientSecurity security;
     private final TurnLimits turns;
     private final boolean noQuorumLimitIsSet;
+    private final UnlistedServers unlistedServers;
 
     private MemberSettings(Builder builder) {
         id = builder.id;
@@ -64,6 +65,7 @@ public final class MemberSettings {
         security = builder.security;
         turns = builder.turns;
         noQuorumLimitIsSet = builder.noQuorumLimitIsSet;
+        unlistedServers = builder.unlistedServers;
     }
 
     /**
@@ -245,6 +247,10 @@ public final class MemberSettings {
         return noQuorumLimitIsSet;
     }
 
+    public UnlistedServers unlistedServers() {
+        return unlistedServers;
+    }
+
     public IntSupplier snapCount() {
         return () -> get(Settings.SNAP_COUNT);
     }
@@ -289,6 +295,7 @@ public final class MemberSettings {
         private ClientSecurity security = ClientSecurity.NONE;
         private TurnLimits turns = TurnLimits.DEFAULT;
         private boolean noQuorumLimitIsSet;
+        private UnlistedServers unlistedServers = UnlistedServers.ADMITTED;
 
         private Builder(int id, String clientAddress, Supplier<SettingValues> values) {
             this.id = id;
@@ -360,6 +367,11 @@ public final class MemberSettings {
 
         public Builder noQuorumLimitIsSet(boolean isSet) {
             this.noQuorumLimitIsSet = isSet;
+            return this;
+        }
+
+        public Builder unlistedServers(UnlistedServers policy) {
+            this.unlistedServers = policy;
             return this;
         }
 

@@ -41,6 +41,9 @@ public interface Transport {
         disconnect(peer, link, violation);
     }
 
+    /** Tells a peer that it gets no data on this link, for its log and status. Nothing else depends on its arrival. */
+    default void announceRefusal(int peer, long link) {}
+
     /**
      * The identity that this member sends in a link handshake.
      *
@@ -80,6 +83,9 @@ public interface Transport {
         default boolean carriesCatchUp(int peer) {
             return false;
         }
+
+        /** See {@link Transport#announceRefusal}. */
+        default void onRefusalAnnounced(int peer, long link) {}
 
         /** A peer has sent the addresses of its configuration's members. */
         void onDirectory(int peer, Directory directory);

@@ -67,6 +67,9 @@ final class PeerConnection extends ChannelInboundHandlerAdapter implements PeerH
         /** The peer's history is committed and durable up to the zxid. This is the first frame on a new link. */
         void onDurableZxid(PeerConnection connection, long zxid);
 
+        /** The peer keeps the link, but sends no data on it. */
+        void onRefusalAnnounced(PeerConnection connection);
+
         /** The send queue was long and is short again. */
         void onDrained(PeerConnection connection);
 
@@ -339,6 +342,11 @@ final class PeerConnection extends ChannelInboundHandlerAdapter implements PeerH
         send(FrameKind.DURABLE_ZXID, Unpooled.copyLong(zxid).array());
     }
 
+    /** Sends a REFUSAL without a reason, which 0.8.0 ignores on a link. Runs on the loop. */
+    void announceRefusal() {
+        send(FrameKind.REFUSAL, new byte[0]);
+    }
+
     /** Any thread may call this. */
     void close(String reason) {
         closeReason = reason;
@@ -364,8 +372,13 @@ final class PeerConnection extends ChannelInboundHandlerAdapter implements PeerH
                 long zxid = body.readLong();
                 loop.execute(() -> listener.onDurableZxid(this, zxid));
             }
-            case HELLO, PROOF, ADOPT, REFUSAL, KEEPALIVE ->
-                perform(handshake.onFrame(kind, ByteBufUtil.getBytes(body), System.nanoTime()));
+            case HELLO, PROOF, ADOPT, REFUSAL, KEEPALIVE -> {
+                if (kind == FrameKind.REFUSAL && handshake.isOpen() && !body.isReadable()) {
+                    loop.execute(() -> listener.onRefusalAnnounced(this));
+                } else {
+                    perform(handshake.onFrame(kind, ByteBufUtil.getBytes(body), System.nanoTime()));
+                }
+            }
         }
     }
 

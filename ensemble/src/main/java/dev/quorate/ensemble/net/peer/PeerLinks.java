@@ -144,6 +144,21 @@ final class PeerLinks implements PeerConnection.Listener {
         }
     }
 
+    void announceRefusal(int peer, long number) {
+        var link = find(peer, number);
+        if (link != null) {
+            link.connection().announceRefusal();
+        }
+    }
+
+    @Override
+    public void onRefusalAnnounced(PeerConnection connection) {
+        var link = currentLink(connection);
+        if (link != null) {
+            listener().onRefusalAnnounced(link.peerId(), link.number());
+        }
+    }
+
     @Override
     public void onAuthenticated(PeerConnection connection) {
         var current = links.get(connection.peer().id());

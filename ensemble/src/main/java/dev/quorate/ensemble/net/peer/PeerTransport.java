@@ -181,6 +181,11 @@ public final class PeerTransport implements Transport, TreeInquiries, WatermarkS
     }
 
     @Override
+    public void announceRefusal(int peer, long link) {
+        links.announceRefusal(peer, link);
+    }
+
+    @Override
     public void answerWith(Supplier<TreeInfo> own) {
         admission.setTreeInfo(own);
     }

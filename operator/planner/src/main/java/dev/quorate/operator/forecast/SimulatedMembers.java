@@ -195,6 +195,7 @@ final class SimulatedMembers {
                         List.of(),
                         List.of(),
                         List.of(),
+                        List.of(),
                         null));
     }
 

@@ -3,6 +3,7 @@ package dev.quorate.sim.member;
 import dev.quorate.ensemble.member.Status;
 import dev.quorate.ensemble.member.membership.ServerLineMonitor;
 import dev.quorate.ensemble.member.port.MemberSettings;
+import dev.quorate.ensemble.member.port.UnlistedServers;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.ensemble.tree.model.ServerLine;
@@ -145,6 +146,11 @@ public final class SimMember {
     public void editServerLines(List<ServerLine> lines) {
         editedFile = new EditedFile(lines);
         serverLines = editedFile.settings();
+    }
+
+    /** An administrator's file has no peer key. The operator's has one. */
+    UnlistedServers unlistedServers() {
+        return editedFile == null ? UnlistedServers.ADMITTED : UnlistedServers.ADMITTED_TO_OPEN_TREE;
     }
 
     ServerLineMonitor.@Nullable Setup serverLineSetup() {

@@ -244,6 +244,7 @@ public final class SimProcess implements NetworkHost {
         return MemberSettings.builder(id(), EnsembleSettings.clientAddress(id()), () -> values)
                 .servers(owner.serverLines())
                 .clusterId(settings.clusterId())
+                .unlistedServers(owner.unlistedServers())
                 .security(new ClientSecurity(tenants -> SimProcess::acceptSaslUser, () -> "", null))
                 .maxUnappliedBytes(1 << 30)
                 .turns(flowOptions().turns())

@@ -123,6 +123,7 @@ public final class TestReport {
                 List.of(),
                 List.of(),
                 List.of(),
+                List.of(),
                 null);
     }
 }

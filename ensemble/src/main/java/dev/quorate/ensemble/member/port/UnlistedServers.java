@@ -1,0 +1,11 @@
+package dev.quorate.ensemble.member.port;
+
+/** Whether a server that neither the config file nor the membership lists may replicate the data. */
+public enum UnlistedServers {
+    /** Peers are authenticated, or {@code quorate.peerAuth=none} says that they need not be. */
+    ADMITTED,
+    /** Only while no tenant or ACL protects anything. */
+    ADMITTED_TO_OPEN_TREE,
+    /** Clients must log in. */
+    REFUSED
+}
