@@ -33,8 +33,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reconciles an EnsembleBackup: starts a Job of the same name, and reports its result in the status. For a scheduled
@@ -44,7 +42,6 @@ import org.slf4j.LoggerFactory;
 public final class BackupReconciler implements Reconciler<EnsembleBackup> {
     private static final Duration RUNNING_POLL = Duration.ofSeconds(2);
     private static final Duration PENDING_POLL = Duration.ofSeconds(10);
-    private static final Logger LOG = LoggerFactory.getLogger(BackupReconciler.class);
 
     private final KubernetesClient client;
     private final String toolsImage;
