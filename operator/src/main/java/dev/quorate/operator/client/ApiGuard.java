@@ -10,7 +10,6 @@ import io.fabric8.kubernetes.client.http.HttpRequest;
 import io.fabric8.kubernetes.client.http.HttpResponse;
 import io.fabric8.kubernetes.client.http.StandardHttpRequest;
 import io.fabric8.kubernetes.client.impl.BaseClient;
-import io.fabric8.kubernetes.client.impl.KubernetesClientImpl;
 import io.fabric8.kubernetes.client.informers.SharedIndexInformer;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import java.io.ByteArrayInputStream;
@@ -90,26 +89,8 @@ public final class ApiGuard implements GuardedHttpClient.Guard {
             http = http.addOrReplaceInterceptor("lease", new LeaseInterceptor(fence.get()));
         }
         BaseClient base = client.adapt(BaseClient.class);
-        var guarded =
-                new KubernetesClientImpl(
-                        new GuardedHttpClient(
-                                http.build(),
-                                new ApiGuard(client.getKubernetesSerialization(), fence, observer, callDeadline)),
-                        client.getConfiguration(),
-                        base::getExecutor,
-                        client.getKubernetesSerialization()) {
-                    // The framework does not expose its informers, but each registers with its client once it has
-                    // started.
-                    @Override
-                    public void addToCloseable(AutoCloseable closeable) {
-                        super.addToCloseable(closeable);
-                        if (closeable instanceof SharedIndexInformer<?> informer) {
-                            informers.add(informer);
-                            var unused =
-                                    informer.stopped().whenComplete((nothing, failure) -> informers.remove(informer));
-                        }
-                    }
-                };
+        var guard = new ApiGuard(client.getKubernetesSerialization(), fence, observer, callDeadline);
+        var guarded = new InformerTrackingClient(new GuardedHttpClient(http.build(), guard), base, informers);
         base.addToCloseable(guarded);
         return guarded;
     }

@@ -12,6 +12,7 @@ import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.NamespacedKubernetesClient;
 import io.fabric8.kubernetes.client.RequestConfigBuilder;
 import io.fabric8.kubernetes.client.http.BasicBuilder;
 import io.fabric8.kubernetes.client.http.HttpRequest;
@@ -131,6 +132,19 @@ class ApiGuardTest {
         var client = ApiGuard.guard(connection, Optional.empty());
         assertThatThrownBy(() -> client.pods().withName("failing").get()).isInstanceOf(KubernetesClientException.class);
         assertThat(received).hasSize(3);
+    }
+
+    @Test
+    void callCanHaveItsOwnRequestConfig() {
+        var once = ApiGuard.guard(connection, Optional.empty())
+                .adapt(NamespacedKubernetesClient.class)
+                .withRequestConfig(new RequestConfigBuilder()
+                        .withRequestRetryBackoffLimit(0)
+                        .build());
+        assertThatThrownBy(() ->
+                        once.call(client -> client.pods().withName("failing").get()))
+                .isInstanceOf(KubernetesClientException.class);
+        assertThat(received).hasSize(1);
     }
 
     @Test
