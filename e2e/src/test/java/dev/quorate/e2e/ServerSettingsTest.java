@@ -144,7 +144,7 @@ class ServerSettingsTest {
 
     /** Sets the other session timeout bound so that it does not conflict with the number. */
     private static Map<String, String> settingsWith(String key, Number number) {
-        var settings = new HashMap<>(Map.of("minSessionTimeout", "1", "maxSessionTimeout", "86400000"));
+        var settings = new HashMap<>(Map.of("minSessionTimeout", "1", "maxSessionTimeout", "2147483647"));
         settings.put(key, number.toString());
         return settings;
     }

@@ -68,8 +68,8 @@ class SpecCheckTest {
     void numberOutOfRangeIsReportedWithTheRange() {
         assertThat(problems(Map.of("jute.maxbuffer", "1"), null, null))
                 .containsExactly("spec.config: '1' is not a "
-                        + "valid value for jute.maxbuffer: use a number from 1024 to 67108864 (bytes), in quotes");
-        assertThat(problems(Map.of("tickTime", "0", "snapCount", "99", "maxClientCnxns", "many"), null, null))
+                        + "valid value for jute.maxbuffer: use a number from 64 to 67108864 (bytes), in quotes");
+        assertThat(problems(Map.of("tickTime", "0", "snapCount", "1", "maxClientCnxns", "many"), null, null))
                 .hasSize(3);
         assertThat(problems(Map.of("snapCount", "99999999999999999999"), null, null))
                 .hasSize(1);

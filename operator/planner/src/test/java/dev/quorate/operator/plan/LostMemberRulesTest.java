@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the loss of Pods and PVCs while another problem or change is in progress. */
 class LostMemberRulesTest {
-    private final ClusterModel cluster = new ClusterModel(3, new Owner("zk", "cr"));
+    private ClusterModel cluster = new ClusterModel(3, new Owner("zk", "cr"));
 
     /** A new member reports its empty disk as an exclusion, but no data is missing. */
     @Test
@@ -168,8 +168,8 @@ class LostMemberRulesTest {
     }
 
     @Test
-    void credentialsThatMembersCannotReloadAreNotRegenerated() {
-        cluster.reconcile();
+    void credentialsOfMembersWithoutAReportAreNotRegenerated() {
+        cluster = ClusterModel.ofOldRelease(3);
         cluster.objects.remove("Secret/zk-credentials");
         assertThat(cluster.reconcile()).noneMatch(step -> step instanceof Step.CreateCredentials);
         assertThat(waitsFor()).isEqualTo(Reason.CredentialsIncomplete);

@@ -252,8 +252,12 @@ class PlannerPropertyTest {
             Objects.requireNonNull(cluster.pvcs.get(id)).foreign = true;
         } else if (fault == 3) {
             cluster.credentialsReturn();
+            cluster.newer.clear();
         } else if (fault == 4) {
             cluster.pvcDeleted(id);
+        } else if (fault == 5) {
+            cluster.newer.add(id); // The operator replaces a lost Secret unless it cannot read a member's status.
+            cluster.objects.remove("Secret/" + ClusterModel.NAMES.credentials());
         }
     }
 
