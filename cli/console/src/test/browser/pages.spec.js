@@ -91,6 +91,20 @@ test('create a znode, set its ACL, and delete a subtree after a preview', async 
   await expect(page.getByRole('treeitem', { name: 'carts' })).toBeHidden();
 });
 
+test('Escape stops a delete, and the dialog says how many znodes are gone', async ({ page, writable }) => {
+  // The delete is held back until the page asks to stop it, and that request is repeated until the delete has begun.
+  await page.route('**/api/delete', async (route) => {
+    const stop = page.waitForRequest('**/api/stop');
+    await page.keyboard.press('Escape');
+    await stop;
+    await route.continue();
+  });
+  await open(page, writable, '/tree/queue/emails');
+  await press(page, 'Delete');
+  await press(page, /^Delete [\d,]+ znodes$/);
+  await expect(page.getByRole('dialog')).toContainText(/Stopped after deleting \d+ of 2,?501 znodes/);
+});
+
 test('find the busiest client, the slow client and the holder of a lock', async ({ page, writable }) => {
   await open(page, writable, '/clients');
   await expect(card(page, 'Busiest clients').getByRole('row').nth(1)).toContainText('digest:indexer');

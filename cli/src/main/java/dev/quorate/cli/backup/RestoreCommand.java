@@ -18,7 +18,6 @@ import dev.quorate.cli.connect.KnownTenants;
 import dev.quorate.cli.connect.ZooKeeperErrors;
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
-import dev.quorate.cli.terminal.Progress;
 import dev.quorate.cli.terminal.Units;
 import dev.quorate.ensemble.offline.DataConflictException;
 import dev.quorate.ensemble.offline.NewDataDir;
@@ -27,7 +26,6 @@ import dev.quorate.ensemble.offline.OfflineTree;
 import dev.quorate.ensemble.offline.TreeTooLargeException;
 import dev.quorate.ensemble.tree.ZnodePaths;
 import java.io.IOException;
-import java.util.ArrayList;
 import org.apache.zookeeper.KeeperException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -235,29 +233,19 @@ public final class RestoreCommand extends JobCommand {
         try (Location location = Location.parseBackup(source, s3)) {
             backup = StoredBackup.read(location, key, terminal());
         }
-        var warnings = new ArrayList<String>();
+        Denials live = target().denials(target().zooKeeper(), new KnownTenants(target()::impliedAdmin));
         try {
-            Denials live = target().denials(target().zooKeeper(), new KnownTenants(target()::impliedAdmin));
             TenantExposure.ofCopy(backup.tree(), from, destination, live)
                     .ifPresent(exposure -> openData.require("Nothing was restored. No tenant is known to own "
-                            + destination + ", so " + exposure + ". Restore into a tenant's subtree. One that is newer"
+                            + destination + ", so " + exposure
+                            + ". Restore into a tenant's subtree. A tenant that is newer"
                             + " than the backup needs its own login, or the admin token in QUORATE_TOKEN_FILE"));
         } catch (KeeperException e) {
             throw ZooKeeperErrors.explain(e);
         }
-        SubtreeRestore.Result done;
-        try {
-            SubtreeRestore.warnOfCounters(backup.tree(), target().zooKeeper(), from, destination, terminal()::note);
-            try (var progress = terminal().progress("Restoring", Progress.UNKNOWN, Progress.Unit.ITEMS)) {
-                done = new SubtreeRestore(backup.tree(), target().zooKeeper(), overwrite, progress)
-                        .run(from, destination, warnings::add);
-            }
-        } catch (KeeperException e) {
-            CliException cause = ZooKeeperErrors.explain(e);
-            throw new CliException(
-                    cause.exitCode(), cause.getMessage() + ". The subtree is incomplete: repeat the command", e);
-        }
-        warnings.forEach(terminal()::note);
+        SubtreeRestore.Result done = SubtreeRestore.prepare(
+                        backup.tree(), target().zooKeeper(), live, from, destination, overwrite, terminal())
+                .run();
         return new Result(
                 new SubtreeRestored(
                         destination,

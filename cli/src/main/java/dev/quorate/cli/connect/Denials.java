@@ -114,6 +114,11 @@ public final class Denials {
         }
     }
 
+    /** Returns the tenant that has the path. It is null if there is none, or if the admin port cannot be asked. */
+    public TenantsResponse.@Nullable Tenant knownOwner(String path) {
+        return path.startsWith(QUOTAS + "/") ? null : owner(absolute(path));
+    }
+
     private String absolute(String path) {
         return chroot.isEmpty() ? path : chroot + (path.equals("/") ? "" : path);
     }

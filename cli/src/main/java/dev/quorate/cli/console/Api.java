@@ -7,26 +7,35 @@ import dev.quorate.cli.connect.Denials;
 import dev.quorate.cli.connect.ZooKeeperErrors;
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
-import dev.quorate.cli.terminal.Feedback;
 import dev.quorate.cli.znode.ZnodePath;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.zookeeper.KeeperException;
 
 /** The calls that the pages make. They are internal: {@code types.d.ts} of the same build describes their JSON. */
 final class Api {
     private final Map<String, Call> calls = new HashMap<>();
+    private final Map<String, Job> stoppable = new ConcurrentHashMap<>();
     private final Connections connections;
     private final boolean allowWrites;
 
     private interface Call {
-        Object run(byte[] body, Feedback feedback) throws Exception;
+        Object run(byte[] body, Job job) throws Exception;
     }
 
     private interface Handler<R> {
-        Object handle(R request, Feedback feedback) throws KeeperException, InterruptedException;
+        Object handle(R request, Job job) throws KeeperException, InterruptedException;
     }
+
+    /** A request for many writes. The call {@code stop} ends them, and the request's response then says how far they came. */
+    interface Stoppable {
+        /** Returns a name that the page has chosen. */
+        String job();
+    }
+
+    record Stop(String job) {}
 
     record Nothing() {}
 
@@ -61,6 +70,16 @@ final class Api {
         write("set-acl", Edits.SetAcl.class, (request, feedback) -> edits.setAcl(request));
         write("delete", Edits.Delete.class, edits::delete);
         write("undo", HistoryCalls.Undo.class, history::undo);
+        read("stop", Stop.class, (request, feedback) -> stop(request.job()));
+    }
+
+    /** Returns false if the job has ended, or has not begun. */
+    private boolean stop(String name) {
+        Job job = stoppable.get(name);
+        if (job != null) {
+            job.requestStop();
+        }
+        return job != null;
     }
 
     private <R> void read(String name, Class<R> type, Handler<R> handler) {
@@ -68,14 +87,19 @@ final class Api {
     }
 
     private <R> void write(String name, Class<R> type, Handler<R> handler) {
-        read(name, type, (request, feedback) -> {
+        read(name, type, (request, job) -> {
             if (!allowWrites) {
                 throw new CliException(ExitCode.DENIED, "The console is read-only: start it with --allow-writes");
             }
+            if (request instanceof Stoppable named) {
+                stoppable.put(named.job(), job);
+            }
             try {
-                return handler.handle(request, feedback);
+                return handler.handle(request, job);
             } catch (KeeperException e) {
                 throw ZooKeeperErrors.explainWrite(e);
+            } finally {
+                stoppable.values().remove(job);
             }
         });
     }
@@ -91,13 +115,13 @@ final class Api {
         }
     }
 
-    Object call(String name, byte[] body, Feedback feedback) throws Exception {
+    Object call(String name, byte[] body, Job job) throws Exception {
         Call call = calls.get(name);
         if (call == null) {
             throw CliException.usage("The console has no such call: reload the page");
         }
         try {
-            return call.run(body, feedback);
+            return call.run(body, job);
         } catch (KeeperException.NoAuthException e) {
             throw connections.denials().explain(ZooKeeperErrors.explain(e));
         } catch (CliException e) {

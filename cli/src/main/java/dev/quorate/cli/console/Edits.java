@@ -31,7 +31,7 @@ final class Edits {
     record SetAcl(String path, String czxid, int aversion, List<TreeBrowser.AclEntry> acl) {}
 
     /** @param newestCzxid that of the {@link DeletePreview} which the user has confirmed */
-    record Delete(String path, String newestCzxid) {}
+    record Delete(String path, String newestCzxid, String job) implements Api.Stoppable {}
 
     /** @param paths the first of the {@code znodes} */
     record DeletePreview(int znodes, long bytes, long ephemerals, String newestCzxid, List<String> paths) {}

@@ -8,7 +8,6 @@ import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Feedback;
 import dev.quorate.cli.terminal.Units;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apache.zookeeper.KeeperException;
@@ -64,9 +63,9 @@ final class HistoryCalls {
     record Preview(SubtreeUndo.Counts counts, String fingerprint, List<Difference> differences, List<String> denied) {}
 
     /** @param fingerprint that of the {@link Preview} which the user has confirmed */
-    record Undo(String path, String zxid, boolean overwrite, String fingerprint) {}
+    record Undo(String path, String zxid, boolean overwrite, String fingerprint, String job) implements Api.Stoppable {}
 
-    record Undone(long created, long overwritten, List<String> warnings) {}
+    record Undone(long created, long overwritten) {}
 
     HistoryCalls(Connections connections) {
         this.connections = connections;
@@ -144,10 +143,8 @@ final class HistoryCalls {
             throw new CliException(
                     ExitCode.CONFLICT, "Nothing was restored, because a client has written there since the preview");
         }
-        undo.requireTenants(connections.currentDenials());
-        var warnings = new ArrayList<String>();
-        SubtreeRestore.Result result = undo.apply(request.overwrite(), warnings::add);
-        return new Undone(result.created(), result.overwritten(), warnings);
+        SubtreeRestore.Result result = undo.apply(request.overwrite(), connections.currentDenials());
+        return new Undone(result.created(), result.overwritten());
     }
 
     private SubtreeUndo compare(String path, String zxid, Feedback feedback)

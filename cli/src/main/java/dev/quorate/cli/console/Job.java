@@ -34,6 +34,7 @@ final class Job implements Feedback {
     private final AtomicLong done = new AtomicLong();
     private volatile Task task = new Task("", Progress.UNKNOWN, Progress.Unit.ITEMS);
     private volatile boolean cancelled;
+    private volatile boolean stopRequested;
 
     /** The work of a call. */
     interface Work {
@@ -90,6 +91,15 @@ final class Job implements Feedback {
             @Override
             public void close() {}
         };
+    }
+
+    void requestStop() {
+        stopRequested = true;
+    }
+
+    @Override
+    public boolean isStopRequested() {
+        return stopRequested;
     }
 
     /** A remark announces another attempt, whose progress shows it too. */

@@ -7,4 +7,9 @@ public interface Feedback {
 
     /** Shows a warning or a remark, which is not part of the result. */
     void note(String line);
+
+    /** Returns whether the user wants a series of writes to stop, and to learn how far it has come. */
+    default boolean isStopRequested() {
+        return false;
+    }
 }

@@ -2,13 +2,16 @@ package dev.quorate.cli.znode;
 
 import dev.quorate.cli.connect.ZooKeeperErrors;
 import dev.quorate.cli.terminal.CliException;
+import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Feedback;
 import dev.quorate.cli.terminal.Progress;
+import dev.quorate.cli.terminal.SignalNote;
 import dev.quorate.cli.terminal.Units;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
@@ -25,7 +28,7 @@ public final class SubtreeDelete {
     private long dataBytes;
     private long ephemerals;
     private long newestCzxid;
-    private long deleted;
+    private final AtomicLong deleted = new AtomicLong();
     private @Nullable KeeperException failure;
 
     private SubtreeDelete(ZooKeeper zooKeeper, Feedback feedback) {
@@ -80,33 +83,44 @@ public final class SubtreeDelete {
     public long run() throws KeeperException, InterruptedException {
         // The server applies a session's requests in order, so a parent need not wait for its children's responses.
         var pipeline = new Pipeline();
-        try (var progress = feedback.progress("Deleting znodes", paths.size(), Progress.Unit.ITEMS)) {
-            for (int i = paths.size() - 1; i >= 0 && failure == null; i--) {
-                String next = paths.get(i).toString();
+        int unsent = paths.size();
+        try (var progress = feedback.progress("Deleting znodes", paths.size(), Progress.Unit.ITEMS);
+                var note = new SignalNote(feedback, () -> "Stopped after deleting at least " + tally())) {
+            while (unsent > 0 && failure == null && !feedback.isStopRequested()) {
+                String next = paths.get(--unsent).toString();
                 pipeline.send(done -> zooKeeper.delete(
                         next, -1, (code, same, context) -> done.accept(() -> onDeleted(code, next)), null));
                 progress.advance(1);
             }
             pipeline.finish();
+        } catch (KeeperException unanswered) {
+            failure = unanswered;
         }
         if (failure != null) {
             CliException cause = ZooKeeperErrors.explainWrite(failure);
             throw new CliException(
                     cause.exitCode(),
-                    "Stopped after " + deleted + " of " + Units.count(paths.size(), "znode") + ": "
+                    "Stopped after " + tally() + ": "
                             + (failure.code() == KeeperException.Code.NOTEMPTY
                                     ? "another client has created a child of " + failure.getPath()
                                     : cause.getMessage()),
                     failure);
         }
-        return deleted;
+        if (unsent > 0) {
+            throw new CliException(ExitCode.FAILED, "Stopped after deleting " + tally());
+        }
+        return deleted.get();
+    }
+
+    private String tally() {
+        return deleted + " of " + Units.count(paths.size(), "znode");
     }
 
     private void onDeleted(int resultCode, String znode) {
         try {
             if (!Pipeline.isGone(resultCode)) {
                 Pipeline.check(resultCode, znode);
-                deleted++;
+                deleted.incrementAndGet();
             }
         } catch (KeeperException e) {
             failure = failure == null ? e : failure;

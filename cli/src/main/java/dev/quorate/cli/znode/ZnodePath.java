@@ -35,7 +35,7 @@ public final class ZnodePath implements ITypeConverter<String> {
     }
 
     /** Returns the ancestors of a path from the top down, without the root. */
-    static List<String> ancestors(String path) {
+    public static List<String> ancestors(String path) {
         var ancestors = new ArrayList<String>();
         for (int slash = path.indexOf('/', 1); slash > 0; slash = path.indexOf('/', slash + 1)) {
             ancestors.add(path.substring(0, slash));

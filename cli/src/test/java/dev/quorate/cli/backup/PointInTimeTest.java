@@ -203,8 +203,9 @@ class PointInTimeTest {
         assertThat(cli.ok(line("restore", backup, "--path", "/busy")).err())
                 .as("the counter is intact")
                 .isEmpty();
-        assertThat(cli.fails(ExitCode.NOT_FOUND, line("restore", backup, "--path", "/busy", "--to", "/missing/copy")))
-                .containsPattern("about 10,?000 times, most often below /missing/copy.* 20,?000 events");
+        assertThat(cli.ok(line("restore", backup, "--path", "/busy", "--to", "/busy-copy"))
+                        .err())
+                .containsPattern("about 10,?000 times, most often below /busy-copy.* 20,?000 events");
     }
 
     @Test

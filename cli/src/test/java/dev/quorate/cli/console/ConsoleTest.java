@@ -33,6 +33,8 @@ import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZKUtil;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.data.ACL;
+import org.apache.zookeeper.data.Id;
 import org.apache.zookeeper.server.auth.DigestAuthenticationProvider;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -106,8 +108,8 @@ class ConsoleTest {
                     "create", Map.of("path", "/new", "content", "", "acl", List.of()),
                     "set-data", Map.of("path", "/kept", "czxid", "0x1", "version", 0, "content", "", "gzip", false),
                     "set-acl", Map.of("path", "/kept", "czxid", "0x1", "aversion", 0, "acl", List.of()),
-                    "delete", Map.of("path", "/kept", "newestCzxid", "0xfffffffff"),
-                    "undo", Map.of("path", "/kept", "zxid", "0x1", "overwrite", true, "fingerprint", ""));
+                    "delete", Map.of("path", "/kept", "newestCzxid", "0xfffffffff", "job", ""),
+                    "undo", Map.of("path", "/kept", "zxid", "0x1", "overwrite", true, "fingerprint", "", "job", ""));
             for (var write : writes.entrySet()) {
                 assertThat(limited.failure(write.getKey(), write.getValue())).contains("read-only");
             }
@@ -219,7 +221,7 @@ class ConsoleTest {
                 .get("newestCzxid")
                 .asText();
         client.create("/seen/b", EMPTY, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
-        assertThat(console.failure("delete", Map.of("path", "/seen", "newestCzxid", newest)))
+        assertThat(console.failure("delete", Map.of("path", "/seen", "newestCzxid", newest, "job", "")))
                 .contains("Nothing was deleted");
 
         client.setData("/seen/a", "bad".getBytes(UTF_8), -1);
@@ -228,7 +230,18 @@ class ConsoleTest {
                 .asText();
         client.setData("/seen/a", "repaired".getBytes(UTF_8), -1);
         assertThat(console.failure(
-                        "undo", Map.of("path", "/seen", "zxid", newest, "overwrite", true, "fingerprint", fingerprint)))
+                        "undo",
+                        Map.of(
+                                "path",
+                                "/seen",
+                                "zxid",
+                                newest,
+                                "overwrite",
+                                true,
+                                "fingerprint",
+                                fingerprint,
+                                "job",
+                                "")))
                 .contains("Nothing was restored");
         assertThat(client.getData("/seen/a", false, null)).asString(UTF_8).isEqualTo("repaired");
 
@@ -238,6 +251,46 @@ class ConsoleTest {
                         "set-data",
                         Map.of("path", "/seen/a", "czxid", newest, "version", 0, "content", "", "gzip", false)))
                 .contains("created again");
+    }
+
+    @Test
+    void undoTakesNoHiddenHashForAChangeOfTheAcl() throws Exception {
+        var acl = new ArrayList<>(List.of(
+                new ACL(ZooDefs.Perms.ALL & ~ZooDefs.Perms.ADMIN, ZooDefs.Ids.ANYONE_ID_UNSAFE),
+                new ACL(ZooDefs.Perms.ALL, new Id("digest", "bob:HASH"))));
+        client.create("/masked", "good".getBytes(UTF_8), acl, CreateMode.PERSISTENT);
+        String before = "0x" + Long.toHexString(client.exists("/masked", false).getCzxid());
+        client.setData("/masked", EMPTY, -1);
+
+        JsonNode preview = console.call("preview-undo", Map.of("path", "/masked", "zxid", before));
+        assertThat(preview.at("/differences/0/otherAcl").toString()).isEqualTo("false");
+        console.call(
+                "undo",
+                Map.of(
+                        "path",
+                        "/masked",
+                        "zxid",
+                        before,
+                        "overwrite",
+                        true,
+                        "fingerprint",
+                        preview.get("fingerprint").asText(),
+                        "job",
+                        ""));
+        assertThat(client.getData("/masked", false, null)).asString(UTF_8).isEqualTo("good");
+    }
+
+    @Test
+    void undoOpensNoDataOfADeletedTenant() throws Exception {
+        ensemble.cli().ok("tenant", "gone", "--path", "/gone");
+        String before = "0x" + Long.toHexString(ensemble.status(1).appliedZxid());
+        ensemble.cli().ok("tenant", "gone", "--delete", "--delete-data", "--yes");
+
+        assertThat(console.failure(
+                        "undo",
+                        Map.of("path", "/gone", "zxid", before, "overwrite", false, "fingerprint", "", "job", "")))
+                .contains("Nothing was restored", "of tenant gone");
+        assertThat(client.exists("/gone", false)).isNull();
     }
 
     @Test

@@ -1,6 +1,7 @@
 // Makes the state of a call reactive: running, progress, result and failure.
 import { onScopeDispose, shallowReactive, watch } from '/lib/vue.js';
-import { CallError } from './api.js';
+import { call, CallError } from './api.js';
+import { announce } from './store.js';
 /** @import { CallOptions } from './api.js' */
 /** @import { Failure, Progress } from './types.js' */
 
@@ -20,9 +21,10 @@ import { CallError } from './api.js';
  * Returns a task that ends with the component that created it.
  * @template T
  * @param {(options: CallOptions) => Promise<T>} work
+ * @param {() => unknown} [stop] Ends the work in another way than by aborting its call.
  * @returns {Task<T>}
  */
-export function useTask(work) {
+export function useTask(work, stop) {
   let current = new AbortController();
   /** @type {Task<T>} */
   const task = shallowReactive({
@@ -30,7 +32,7 @@ export function useTask(work) {
     progress: null,
     result: null,
     failure: null,
-    cancel: () => current.abort(),
+    cancel: () => (stop ? task.running && stop() : current.abort()),
     restart() {
       Object.assign(task, { result: null, failure: null });
       return task.run();
@@ -54,6 +56,31 @@ export function useTask(work) {
     },
   });
   onScopeDispose(task.cancel);
+  return task;
+}
+
+/**
+ * Returns a task of many writes. Cancelling it asks the server to stop, and its failure then says how far it has come.
+ * If the component is gone by then, as after the browser's Back, that is announced.
+ * @template T
+ * @param {(job: string, options: CallOptions) => Promise<T>} work
+ */
+export function useWrites(work) {
+  const job = crypto.randomUUID();
+  let disposed = false;
+  onScopeDispose(() => (disposed = true));
+  /** @type {Task<T>} */
+  const task = useTask(
+    (options) =>
+      work(job, options).catch((failure) => {
+        if (disposed) announce(failure.message);
+        throw failure;
+      }),
+    async () => {
+      // The server may not have begun yet.
+      while (task.running && !(await call('stop', { job }).catch(() => true)));
+    },
+  );
   return task;
 }
 

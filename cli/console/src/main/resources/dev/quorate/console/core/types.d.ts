@@ -222,10 +222,11 @@ export type Calls = {
   'set-data': [{ path: string; czxid: string; version: number; content: string; gzip: boolean }, Stat];
   'set-acl': [{ path: string; czxid: string; aversion: number; acl: AclEntry[] }, Stat];
   'preview-delete': [{ path: string }, DeletePreview];
-  delete: [{ path: string; newestCzxid: string }, { znodes: number }];
+  delete: [{ path: string; newestCzxid: string; job: string }, { znodes: number }];
+  stop: [{ job: string }, boolean];
   'preview-undo': [{ path: string; zxid: string }, UndoPreview];
   undo: [
-    { path: string; zxid: string; overwrite: boolean; fingerprint: string },
-    { created: number; overwritten: number; warnings: string[] },
+    { path: string; zxid: string; overwrite: boolean; fingerprint: string; job: string },
+    { created: number; overwritten: number },
   ];
 };

@@ -3,7 +3,7 @@ import { ref, watch } from '/lib/vue.js';
 import { call } from '../core/api.js';
 import { component, el } from '../core/dom.js';
 import { about, announce } from '../core/store.js';
-import { useTask } from '../core/task.js';
+import { useTask, useWrites } from '../core/task.js';
 import { count, dateTime, number } from '../logic/format.js';
 import { lineage } from '../logic/paths.js';
 import { badge, checkbox, expandableRow, select, table } from '../widgets/controls.js';
@@ -24,10 +24,10 @@ export const undoDialog = component(
     const overwrite = ref(!change.kind.startsWith('DELETE'));
     const open = ref(change.path);
     const preview = useTask((options) => call('preview-undo', { path: path.value, zxid }, options));
-    const undo = useTask((options) =>
+    const undo = useWrites((job, options) =>
       call(
         'undo',
-        { path: path.value, zxid, overwrite: overwrite.value, fingerprint: preview.result?.fingerprint ?? '' },
+        { path: path.value, zxid, overwrite: overwrite.value, fingerprint: preview.result?.fingerprint ?? '', job },
         options,
       ),
     );
@@ -38,8 +38,8 @@ export const undoDialog = component(
       if (done) {
         announce(`Restored ${count(done.created + done.overwritten, 'znode')}`);
         onDone();
-        if (done.warnings.length === 0) onClose();
-      } else if (undo.failure?.code !== 'CANCELLED') {
+        onClose();
+      } else {
         preview.restart();
       }
     }
@@ -113,21 +113,17 @@ export const undoDialog = component(
 
     return () => {
       const title = `Go back to before ${dateTime(change.timeMs)}`;
-      if (undo.result)
-        return dialog(
-          { title, onClose },
-          undo.result.warnings.map((warning) => notice('warn', warning)),
-        );
       const counts = preview.result?.counts;
       const znodes = counts ? counts.missing + (overwrite.value ? counts.changed : 0) : 0;
       const action = {
         label: znodes ? `Restore ${count(znodes, 'znode')}` : 'Restore',
         run,
         danger: overwrite.value,
-        disabled: !znodes || undo.running || !about.value?.allowWrites,
+        // After a failure, sequence counters may remain although no znode does.
+        disabled: !(znodes || (counts && undo.failure)) || undo.running || !about.value?.allowWrites,
       };
       return dialog(
-        { title, onClose, action },
+        { title, onClose, writes: undo, action },
         el(
           'label.row',
           'Subtree',

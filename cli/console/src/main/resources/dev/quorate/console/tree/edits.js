@@ -4,7 +4,7 @@ import { call } from '../core/api.js';
 import { component, el, valueOf } from '../core/dom.js';
 import { address, go } from '../core/router.js';
 import { announce } from '../core/store.js';
-import { useTask } from '../core/task.js';
+import { useTask, useWrites } from '../core/task.js';
 import { CARRIAGE_RETURN, fromEditable, indented, isJson, toBase64, toEditable } from '../logic/data.js';
 import { bytes, count } from '../logic/format.js';
 import { childOf, parentOf } from '../logic/paths.js';
@@ -164,8 +164,8 @@ const affected = (preview) => [
 
 export const deleteDialog = component(['path', 'znode', 'onClose'], (/** @type {EditProps} */ { path, onClose }) => {
   const preview = useTask((options) => call('preview-delete', { path }, options));
-  const remove = useTask((options) =>
-    call('delete', { path, newestCzxid: preview.result?.newestCzxid ?? '' }, options),
+  const remove = useWrites((job, options) =>
+    call('delete', { path, newestCzxid: preview.result?.newestCzxid ?? '', job }, options),
   );
   preview.run();
   async function run() {
@@ -174,7 +174,7 @@ export const deleteDialog = component(['path', 'znode', 'onClose'], (/** @type {
       announce(`Deleted ${count(deleted.znodes, 'znode')}`);
       onClose();
       go(address('tree', parentOf(path)));
-    } else if (remove.failure?.code !== 'CANCELLED') {
+    } else {
       preview.restart();
     }
   }
@@ -184,6 +184,7 @@ export const deleteDialog = component(['path', 'znode', 'onClose'], (/** @type {
       {
         title: `Delete ${path}?`,
         onClose,
+        writes: remove,
         action: { label, run, danger: true, disabled: !preview.result || remove.running },
       },
       remove.running ? progress(remove) : [failureNotice(remove.failure), awaited(preview, affected)],

@@ -10,6 +10,7 @@ import { button, form } from './controls.js';
  * @property {() => unknown} onClose
  * @property {boolean} [narrow]
  * @property {boolean} [edited] Whether Escape must ask before it discards the user's input.
+ * @property {{ running: boolean, cancel: () => void }} [writes] While they run, Escape stops them and closes nothing.
  * @property {{ label: string, run: () => unknown, disabled?: boolean, danger?: boolean }} [action]
  */
 
@@ -20,7 +21,7 @@ const askingToDiscard = ref(false);
 const element = (node) => /** @type {HTMLDialogElement} */ (node.el);
 
 /** @param {DialogOptions} options @param {VNodeChild[]} body */
-export function dialog({ title, onClose, narrow, edited, action }, ...body) {
+export function dialog({ title, onClose, narrow, edited, writes, action }, ...body) {
   const submit = () => action && !action.disabled && action.run();
   /** @param {KeyboardEvent} event */
   function onKeydown(event) {
@@ -29,10 +30,16 @@ export function dialog({ title, onClose, narrow, edited, action }, ...body) {
     if (asks) event.preventDefault();
     if (asks || event.target instanceof HTMLTextAreaElement) askingToDiscard.value = asks;
   }
+  /** @param {Event} event */
+  function onCancel(event) {
+    if (writes?.running) event.preventDefault();
+    writes?.cancel();
+  }
   const attributes = {
     'aria-label': title,
     class: { narrow },
     onClose,
+    onCancel,
     onKeydown,
     onVnodeBeforeMount: () => (askingToDiscard.value = false),
     onVnodeMounted: (/** @type {VNode} */ node) => element(node).showModal(),
@@ -50,7 +57,7 @@ export function dialog({ title, onClose, narrow, edited, action }, ...body) {
       el(
         'footer',
         askingToDiscard.value && el('span.attention', { role: 'alert' }, 'Discard your changes?'),
-        button(askingToDiscard.value ? 'Discard' : action ? 'Cancel' : 'Close', onClose),
+        !writes?.running && button(askingToDiscard.value ? 'Discard' : action ? 'Cancel' : 'Close', onClose),
         action &&
           el('button.button', { class: action.danger ? 'danger' : 'primary', disabled: action.disabled }, action.label),
       ),

@@ -33,7 +33,7 @@ public record ZnodeChange(
         SET_DATA,
         SET_ACL,
         DELETE,
-        /** Many children of the path were deleted, but not the path itself. */
+        /** Many znodes below the path were deleted, but not the path itself. */
         DELETE_CHILDREN
     }
 

@@ -22,7 +22,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Consumer;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
@@ -82,7 +81,7 @@ public final class SubtreeUndo {
     /** Compares the subtree as it was after the transaction {@code zxid}. It changes nothing. */
     public static SubtreeUndo compare(Admin admin, ZooKeeper client, Feedback feedback, String top, long zxid)
             throws KeeperException, InterruptedException {
-        if ((top + "/").startsWith(SubtreeRestore.SYSTEM_PATH + "/")) {
+        if ((top + "/").startsWith(RestorePlan.SYSTEM_PATH + "/")) {
             throw CliException.usage(top + " belongs to the ensemble itself, and cannot be restored");
         }
         TreeSource.requireEqualTrees(admin.serving(), "Repair that first: see the runbook QuorateTreesDiffer");
@@ -120,12 +119,12 @@ public final class SubtreeUndo {
             ephemerals++;
             return;
         }
-        var comparison = new Comparison(path, znode.state());
+        var comparison = new Comparison(path, new PlacedZnode(path, znode));
         pipeline.send(done -> client.getACL(
                 path,
                 null,
-                (code, same, context, acl, stat) -> done.accept(
-                        () -> comparison.otherAcl = acl != null && !acl.equals(SubtreeRestore.acl(znode.state()))),
+                (code, same, context, acl, stat) ->
+                        done.accept(() -> comparison.otherAcl = acl != null && !comparison.then.hasAcl(acl)),
                 null));
         pipeline.send(done -> client.getData(
                 path,
@@ -135,7 +134,7 @@ public final class SubtreeUndo {
         for (var children = past.children(znode); children.hasNext(); ) {
             SnapshotRecord.Znode child = children.next();
             String childPath = ZnodePath.child(path, child.name().text());
-            if (!childPath.equals(SubtreeRestore.SYSTEM_PATH)) {
+            if (!childPath.equals(RestorePlan.SYSTEM_PATH)) {
                 compareSubtree(childPath, child, progress);
             }
         }
@@ -144,10 +143,10 @@ public final class SubtreeUndo {
     /** Receives a live znode's ACL, and then its data. */
     private final class Comparison {
         private final String path;
-        private final ZnodeState then;
+        private final PlacedZnode then;
         private boolean otherAcl;
 
-        Comparison(String path, ZnodeState then) {
+        Comparison(String path, PlacedZnode then) {
             this.path = path;
             this.then = then;
         }
@@ -162,7 +161,7 @@ public final class SubtreeUndo {
                 Pipeline.check(code, path);
                 if (stat.getEphemeralOwner() != 0) {
                     ephemerals++;
-                } else if (otherAcl || !Arrays.equals(data, SubtreeRestore.data(then))) {
+                } else if (otherAcl || !Arrays.equals(data, then.data())) {
                     changed++;
                     fingerprint = 31 * (31 * fingerprint + stat.getMzxid()) + stat.getAversion();
                     list(false, data);
@@ -174,8 +173,7 @@ public final class SubtreeUndo {
 
         private void list(boolean isMissing, byte @Nullable [] data) {
             if (listed.size() < MAX_LISTED) {
-                listed.add(
-                        new Difference(path, isMissing, otherAcl, Data.of(SubtreeRestore.data(then)), Data.of(data)));
+                listed.add(new Difference(path, isMissing, otherAcl, Data.of(then.data()), Data.of(data)));
             }
         }
     }
@@ -201,22 +199,15 @@ public final class SubtreeUndo {
         return listed;
     }
 
-    /** Fails if the subtree had a tenant that has been deleted since. */
-    public void requireTenants(Denials live) throws KeeperException, InterruptedException {
+    /** Creates the missing znodes. It deletes nothing, so znodes that were created since stay. */
+    public SubtreeRestore.Result apply(boolean overwrite, Denials live) throws KeeperException, InterruptedException {
         String exposure = TenantExposure.ofCopy(past, top, top, live).orElse(null);
         if (exposure != null) {
             throw new CliException(
                     ExitCode.CONFLICT,
                     "Nothing was restored. The tenant is gone, so " + exposure + ". Create the tenant again first");
         }
-    }
-
-    /** Creates the missing znodes. It deletes nothing, so znodes that were created since stay. */
-    public SubtreeRestore.Result apply(boolean overwrite, Consumer<String> warnings)
-            throws KeeperException, InterruptedException {
-        long total = missing + changed + unchanged + unreadablePaths.size();
-        try (var progress = feedback.progress("Restoring znodes", total, Progress.Unit.ITEMS)) {
-            return new SubtreeRestore(past, client, overwrite, progress).run(top, top, warnings);
-        }
+        return SubtreeRestore.prepare(past, client, live, top, top, overwrite, feedback)
+                .run();
     }
 }
