@@ -150,9 +150,9 @@ final class LeaderDuties implements RoleDuties {
     }
 
     @Override
-    public void beforeHeartbeat(int peer, long link, long round, boolean recordsActivity) {
+    public void beforeHeartbeat(int peer, long link, long round) {
         leadership.sessions().onHeartbeat(peer, link, round, clock.monotonicMs());
-        List<Long> active = recordsActivity ? leadership.sessions().takeActiveSessions(peer, link) : List.of();
+        List<Long> active = leadership.sessions().takeActiveSessions(peer, link);
         if (!active.isEmpty()) {
             transport.send(peer, link, new MemberMessage.ActiveSessions(active));
         }

@@ -66,10 +66,10 @@ final class PeerMessageHandler implements Transport.Listener {
     public void onLinkUp(int peer, long link, PeerInfo info, String clusterId) {
         unlisted.onLinkUp(peer, link);
         catchUp.onLinkUp(peer, link);
-        capacity.onLinkUp(peer, link, info);
+        capacity.onLinkUp(peer, link);
         digests.onLinkUp(peer, link, info);
         links.onLinkUp(peer, link, info);
-        fitness.onLinkUp(peer, link, info);
+        fitness.onLinkUp(peer, link);
         membership.onLinkUp(peer, link, info, clusterId);
         driver.step(new Event.LinkUp(peer, link, info));
     }
@@ -126,9 +126,7 @@ final class PeerMessageHandler implements Transport.Listener {
         }
         switch (message) {
             case Message.Protocol protocol -> {
-                if (protocol instanceof Message.Heartbeat) {
-                    sessions.onHeartbeat(peer, driver.peer());
-                } else if (protocol instanceof Message.HeartbeatAck ack) {
+                if (protocol instanceof Message.HeartbeatAck ack) {
                     roles.onHeartbeatAck(peer, link, ack);
                 }
                 catchUpLog.onReceived(peer, peer == roles.view().leader(), protocol);

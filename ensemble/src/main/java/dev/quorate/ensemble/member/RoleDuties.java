@@ -34,7 +34,7 @@ sealed interface RoleDuties permits LeaderDuties, LearnerDuties {
     default void onSilentSessions(int peer, long link, long incarnation, MemberMessage.SilentSessions report) {}
 
     /** A heartbeat is about to be sent to a learner. */
-    default void beforeHeartbeat(int peer, long link, long round, boolean recordsActivity) {}
+    default void beforeHeartbeat(int peer, long link, long round) {}
 
     default void onHeartbeatAck(int peer, long link, Message.HeartbeatAck ack) {}
 

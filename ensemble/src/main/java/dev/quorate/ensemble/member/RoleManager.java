@@ -90,12 +90,11 @@ final class RoleManager {
 
     void onTouch(int peer, long link, MemberMessage.Touch touch) {
         health.pressure().onLearnerReport(peer, touch.lowOnDiskSpace());
-        health.exchange().onSpaceReport(peer, touch.lowOnDiskSpace());
         duties.onTouch(peer, link, touch);
     }
 
     void beforeHeartbeat(int peer, long link, long round) {
-        duties.beforeHeartbeat(peer, link, round, sessions.recordsActivity(peer, driver.peer()));
+        duties.beforeHeartbeat(peer, link, round);
     }
 
     void onHeartbeatAck(int peer, long link, Message.HeartbeatAck ack) {
@@ -137,7 +136,7 @@ final class RoleManager {
         }
         if (!hasSamePathToLeader(previous, next)) {
             requests.rewind();
-            sessions.onPathToLeaderChanged(previous, next, driver.peer(), context.transport());
+            sessions.onPathToLeaderChanged(previous, next, context.transport());
         }
         membership.setInSync(next.inSync());
         clients.onContactChanged(sessions.contactOf(previous, next, driver.peer()));

@@ -14,7 +14,7 @@ import java.util.List;
  *
  * <p>A logged reconfig fails unless its new ids exceed all earlier ones, but every release accepts any configuration
  * that a leader proposes. So the request carries such a server under a spare id, with {@code .id-N.invalid} after its
- * host, and the leader undoes both. An older leader finds no voter with the spare id, and abandons the change.
+ * host, and the leader undoes both.
  */
 public final class LowerIds {
     private static final String MARK = "\\.id-(\\d{1,9})\\.invalid";

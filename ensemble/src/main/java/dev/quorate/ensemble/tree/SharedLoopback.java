@@ -13,9 +13,8 @@ import java.util.List;
 /**
  * Lets members on different hosts have the same loopback client address, such as Strimzi's {@code 127.0.0.1:12181}.
  *
- * <p>At feature levels 1 and 2, a logged reconfig fails if two addresses are equal. So the origin appends
- * {@code .member-N.localhost} to these hosts, and the leader removes it from the configuration that it proposes. A
- * leader of release 0.2.0 or older publishes the longer names, on which no member listens.
+ * <p>A logged reconfig fails if two addresses are equal. So the origin appends
+ * {@code .member-N.localhost} to these hosts, and the leader removes it from the configuration that it proposes.
  */
 public final class SharedLoopback {
     private SharedLoopback() {}

@@ -33,17 +33,17 @@ public sealed interface MemberMessage extends Message {
      */
     record TouchAck(long round, boolean refusing) implements MemberMessage {}
 
-    /** Leader to learner, before a heartbeat: these sessions were active. Needs {@link PeerInfo#knowsProbes}. */
+    /** Leader to learner, before a heartbeat: these sessions were active. */
     record ActiveSessions(List<Long> sessions) implements MemberMessage {}
 
-    /** Learner to the leader of this epoch, when it gets in sync. Needs {@link PeerInfo#knowsProbes}. */
+    /** Learner to the leader of this epoch, when it gets in sync. */
     record SilentSessions(long epoch, List<Silence> sessions) implements MemberMessage {}
 
     /** The sender knows of no activity of this session for so long. */
     record Silence(long sessionId, int silentMs) {}
 
     /**
-     * To any peer with {@link PeerInfo#knowsProbes}: measures the round trip.
+     * To any peer: measures the round trip.
      *
      * @param sentMs the sender's monotonic clock
      * @param echoMs the {@code sentMs} of the receiver's last probe, plus the time since it arrived
@@ -54,7 +54,7 @@ public sealed interface MemberMessage extends Message {
         public static final long NONE = Long.MAX_VALUE;
     }
 
-    /** To any peer with {@link PeerInfo#knowsFitness}, on a change. On a new link, the sender counts as fit. */
+    /** To any peer, on a change. On a new link, the sender counts as fit. */
     record FitnessReport(boolean lowOnSpace, boolean slowDisk, boolean slowLinks) implements MemberMessage {}
 
     /** Learner to leader: a client has requested a sync. */
@@ -63,11 +63,11 @@ public sealed interface MemberMessage extends Message {
     /** Leader to learner: the sync can be answered once {@code zxid} is applied. */
     record SyncReply(long token, long zxid) implements MemberMessage {}
 
-    /** To any peer that supports feature level 2, when the link comes up: how large a tree the sender can hold. */
+    /** To any peer, when the link comes up: how large a tree the sender can hold. */
     record Capacity(long bytes) implements MemberMessage {}
 
     /**
-     * Leader to a learner that names its release: report the tree's digest after the transaction with this zxid.
+     * Leader to a learner: report the tree's digest after the transaction with this zxid.
      *
      * @param confirmsCopy whether the last round has confirmed the tree that the learner reported as a copy
      */
@@ -89,7 +89,7 @@ public sealed interface MemberMessage extends Message {
     }
 
     /**
-     * To any peer that names its release: the members whose trees differ.
+     * To any peer: the members whose trees differ.
      *
      * @param version has the form of a zxid, with the epoch of the leader that judged; the highest one is current
      * @param zxid where the difference was first seen; 0 if there is none

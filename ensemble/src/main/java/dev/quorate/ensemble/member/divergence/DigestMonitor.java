@@ -62,12 +62,7 @@ public final class DigestMonitor {
     /** The leader's request that this member has not answered yet. */
     private @Nullable Request request;
 
-    private record PeerLink(long id, PeerInfo info) {
-        /** Releases before 0.4.0 close the link on a message that they do not know. */
-        boolean comparesDigests() {
-            return !info.release().isEmpty();
-        }
-    }
+    private record PeerLink(long id, PeerInfo info) {}
 
     private record Request(int leader, long link, long zxid) {}
 
@@ -164,11 +159,7 @@ public final class DigestMonitor {
         Request open = request;
         if (open != null) {
             replica.digests().awaited().ifPresent(digest -> {
-                PeerLink link = links.get(open.leader());
-                // A leader of release 0.4.0 outvotes no member while this one is connected.
-                Standing standing = link != null && link.info().knowsCopies()
-                        ? context.storage().standing()
-                        : Standing.WITNESS;
+                Standing standing = context.storage().standing();
                 context.transport().send(open.leader(), open.link(), new DigestReply(open.zxid(), digest, standing));
                 request = null;
             });
@@ -218,7 +209,6 @@ public final class DigestMonitor {
         for (PeerView.LearnerView learner : view.learners()) {
             PeerLink link = links.get(learner.id());
             if (link != null
-                    && link.comparesDigests()
                     && learner.inSync()
                     && view.configuration().member(learner.id()) != null) {
                 next.onAsked(learner.id(), learner.incarnation());
@@ -267,9 +257,7 @@ public final class DigestMonitor {
     }
 
     private void sendVerdict(int peer, PeerLink link) {
-        if (link.comparesDigests()) {
-            context.transport().send(peer, link.id(), verdict);
-        }
+        context.transport().send(peer, link.id(), verdict);
     }
 
     private void enforce() {

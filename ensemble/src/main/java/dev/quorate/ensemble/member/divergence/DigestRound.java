@@ -60,14 +60,14 @@ final class DigestRound {
 
     /**
      * Returns the verdict after this round, with the version of the previous one. A member leaves a verdict when it
-     * agrees with a majority, is removed, or returns to a release without comparisons. Without a majority, the verdict
-     * ends when all that it names agree with a quorum. Stopping a member ends no alarm, and neither does a snapshot.
+     * agrees with a majority, or is removed. Without a majority, the verdict ends when all that it names agree with a
+     * quorum. Stopping a member ends no alarm, and neither does a snapshot.
      *
-     * @param releases of the connected members and the leader, by id; empty before release 0.4.0
+     * @param releases of the connected members and the leader, by id
      */
     DigestVerdict judge(DigestVerdict previous, Configuration configuration, Map<Integer, String> releases) {
         boolean oneRelease = Set.copyOf(releases.values()).size() == 1;
-        Predicate<Integer> isGone = member -> configuration.member(member) == null || "".equals(releases.get(member));
+        Predicate<Integer> isGone = member -> configuration.member(member) == null;
         var differing = new TreeSet<>(previous.differing());
         differing.removeIf(isGone);
         var outvoted = new TreeSet<>(previous.outvoted());

@@ -4,7 +4,6 @@ import dev.quorate.ensemble.member.port.MemberContext;
 import dev.quorate.ensemble.member.replica.PeerDriver;
 import dev.quorate.ensemble.zab.Event;
 import dev.quorate.ensemble.zab.MemberMessage.FitnessReport;
-import dev.quorate.ensemble.zab.PeerInfo;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -13,7 +12,7 @@ import java.util.TreeMap;
  * have to hand over at once.
  */
 public final class FitnessExchange {
-    private record Linked(long link, boolean exchanges, int handicap) {}
+    private record Linked(long link, int handicap) {}
 
     private final MemberContext context;
     private final PeerDriver driver;
@@ -25,9 +24,8 @@ public final class FitnessExchange {
         this.driver = driver;
     }
 
-    public void onLinkUp(int peer, long link, PeerInfo info) {
-        var linked = new Linked(
-                link, info.knowsFitness() && !context.settings().release().isEmpty(), 0);
+    public void onLinkUp(int peer, long link) {
+        var linked = new Linked(link, 0);
         peers.put(peer, linked);
         if (announced.handicap() > 0) {
             send(peer, linked);
@@ -49,28 +47,15 @@ public final class FitnessExchange {
     }
 
     private void send(int peer, Linked linked) {
-        if (linked.exchanges()) {
-            var report = new FitnessReport(announced.lowOnSpace(), announced.slowDisk(), announced.slowLinks());
-            context.transport().send(peer, linked.link(), report);
-        }
+        var report = new FitnessReport(announced.lowOnSpace(), announced.slowDisk(), announced.slowLinks());
+        context.transport().send(peer, linked.link(), report);
     }
 
     public void onReport(int peer, FitnessReport report) {
-        update(peer, new Fitness(report.lowOnSpace(), report.slowDisk(), report.slowLinks()));
-    }
-
-    /** A member before release 0.7.0 reports only its disk space, together with its sessions. */
-    public void onSpaceReport(int peer, boolean lowOnSpace) {
-        Linked linked = peers.get(peer);
-        if (linked != null && !linked.exchanges()) {
-            update(peer, new Fitness(lowOnSpace, false, false));
-        }
-    }
-
-    private void update(int peer, Fitness fitness) {
+        var fitness = new Fitness(report.lowOnSpace(), report.slowDisk(), report.slowLinks());
         Linked linked = peers.get(peer);
         if (linked != null && linked.handicap() != fitness.handicap()) {
-            peers.put(peer, new Linked(linked.link(), linked.exchanges(), fitness.handicap()));
+            peers.put(peer, new Linked(linked.link(), fitness.handicap()));
             driver.step(new Event.HandicapReported(peer, fitness.handicap()));
         }
     }

@@ -53,9 +53,7 @@ public final class LinkHealth {
 
     public void onLinkUp(int peer, long link, PeerInfo info) {
         LinkMeter meter = meters.get(peer);
-        if (!info.knowsProbes() || context.settings().release().isEmpty()) {
-            meters.remove(peer);
-        } else if (meter != null && meter.isSameProcess(info)) {
+        if (meter != null && meter.isSameProcess(info)) {
             meter.onReconnected(link, context.clock().monotonicMs());
         } else {
             meters.put(peer, new LinkMeter(info, link, slowMs, context.clock().monotonicMs()));
@@ -202,7 +200,7 @@ public final class LinkHealth {
                 .quorumValue((voter, disk) -> voter == context.settings().id() ? 0 : -roundTripMs.applyAsLong(voter));
     }
 
-    /** Returns the links that are up or flapping, ascending by member. Older releases answer no probes, and are absent. */
+    /** Returns the links that are up or flapping, ascending by member. */
     public List<Link> links(long nowMs) {
         List<Link> links = new ArrayList<>();
         meters.forEach((peer, meter) -> {

@@ -12,7 +12,6 @@ import dev.quorate.ensemble.tree.model.FeatureLevel;
 import dev.quorate.ensemble.zab.Configuration;
 import dev.quorate.ensemble.zab.Deadline;
 import dev.quorate.ensemble.zab.MemberMessage;
-import dev.quorate.ensemble.zab.PeerInfo;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -73,9 +72,9 @@ public final class TreeCapacity {
         return changed ? nextAnnouncementMs : Deadline.NEVER;
     }
 
-    public void onLinkUp(int peer, long link, PeerInfo info) {
+    public void onLinkUp(int peer, long link) {
         peerBytes.remove(peer);
-        if (localBytes() != SizeLimit.NONE && info.level() >= FeatureLevel.TWO) {
+        if (localBytes() != SizeLimit.NONE) {
             sender.send(peer, link, new MemberMessage.Capacity(localBytes()));
         }
     }

@@ -118,10 +118,7 @@ public final class LocalMembership {
                 disk.boot(),
                 bootstrapped,
                 context.settings().levels().highest(),
-                context.settings().release(),
-                true,
-                !context.settings().release().isEmpty(),
-                !context.settings().release().isEmpty());
+                context.settings().release());
         return new Transport.LocalInfo(context.settings().id(), clusterId, info);
     }
 }

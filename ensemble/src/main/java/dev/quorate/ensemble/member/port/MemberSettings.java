@@ -194,7 +194,7 @@ public final class MemberSettings {
         return levels;
     }
 
-    /** Returns what identifies this build to its peers. They send no digests or probes to a member without one. */
+    /** Returns what identifies this build to its peers. */
     public String release() {
         return release;
     }

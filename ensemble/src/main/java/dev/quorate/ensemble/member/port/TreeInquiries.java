@@ -27,6 +27,6 @@ public interface TreeInquiries {
     /** Starts to answer the inquiries of other servers. */
     void answerWith(Supplier<TreeInfo> own);
 
-    /** @param onDone is called once; with null if the server is unreachable, unauthenticated or of an older release */
+    /** @param onDone is called once; with null if the server is unreachable, unauthenticated or answers no inquiry */
     void ask(Transport.PeerAddress server, Consumer<@Nullable Answer> onDone);
 }

@@ -8,7 +8,6 @@ import dev.quorate.ensemble.member.replica.Replica;
 import dev.quorate.ensemble.zab.Deadline;
 import dev.quorate.ensemble.zab.MemberMessage;
 import dev.quorate.ensemble.zab.Peer;
-import dev.quorate.ensemble.zab.PeerInfo;
 import dev.quorate.ensemble.zab.PeerView;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -197,21 +196,8 @@ public final class SessionReporter {
         active.sessions().forEach(sessionId -> silence.onActive(sessionId, nowMs));
     }
 
-    /** The answer to an older leader's heartbeat confirms activity that this member is not told of. */
-    public void onHeartbeat(int leader, Peer peer) {
-        if (!recordsActivity(leader, peer)) {
-            forgetSilence();
-        }
-    }
-
     public void forgetSilence() {
         silence.forget(clock.monotonicMs());
-    }
-
-    /** Whether this member and that one exchange the activity and the silence of sessions. */
-    public boolean recordsActivity(int member, Peer peer) {
-        PeerInfo info = peer.infoOf(member);
-        return info != null && info.knowsProbes() && !settings.release().isEmpty();
     }
 
     // Changes of the role.
@@ -228,7 +214,7 @@ public final class SessionReporter {
     }
 
     /** Follows {@link #onRoleChanged} if the leader, its link or its epoch has changed, or a join has begun or ended. */
-    public void onPathToLeaderChanged(PeerView previous, PeerView next, Peer peer, Transport transport) {
+    public void onPathToLeaderChanged(PeerView previous, PeerView next, Transport transport) {
         if (previous.joined() || next.leaderLink() == 0 || next.leaderLink() != previous.leaderLink()) {
             onLeaderLinkChanged();
         } else {
@@ -237,7 +223,7 @@ public final class SessionReporter {
             }
             reportAllUnconfirmed();
         }
-        if (next.isSyncedLearner() && recordsActivity(next.leader(), peer)) {
+        if (next.isSyncedLearner()) {
             transport.send(
                     next.leader(), next.leaderLink(), new MemberMessage.SilentSessions(next.epoch(), silence.report()));
         }

@@ -61,7 +61,7 @@ final class SilenceReports {
         return coverage.reportedUntilMs(session.owner(), joined.link()) - silentSinceMs;
     }
 
-    /** Assumes no silence before now, unless the learner has sent its record. Before release 0.6.0, none does. */
+    /** Assumes no silence before now, unless the learner has sent its record. It reports sessions before it has joined. */
     void addEmptyIfAbsent(int learner, long link, long nowMs) {
         Report known = reports.get(learner);
         if (known == null || known.link() != link) {

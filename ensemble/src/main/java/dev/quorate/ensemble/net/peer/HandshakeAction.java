@@ -16,6 +16,7 @@ public sealed interface HandshakeAction {
         TOO_MANY_UNAUTHENTICATED,
         BAD_FRAME,
         INCOMPATIBLE_HELLO,
+        OLD_RELEASE,
         WRONG_KEY,
         TLS_HANDSHAKE,
         WRONG_CERTIFICATE,

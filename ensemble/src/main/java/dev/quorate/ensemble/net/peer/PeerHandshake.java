@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * dropped.
  *
  * <p>A member that is dialed by a process that it does not know withholds its PROOF until the {@link TwinDetector} admits
- * that process. A twin of any release therefore gets neither a link nor rollback evidence.
+ * that process. A twin therefore gets neither a link nor rollback evidence.
  *
  * <pre>
  * AWAITING_HELLO
@@ -177,7 +177,7 @@ public final class PeerHandshake {
         switch (timer) {
             case DEADLINE -> {
                 if (phase != Phase.OPEN) {
-                    actions.add(new HandshakeAction.Close("the handshake timed out"));
+                    abandon("the handshake timed out");
                 }
             }
             case GRACE -> onGraceEnded();
@@ -203,7 +203,13 @@ public final class PeerHandshake {
             return;
         }
         peerHelloBytes = body;
-        var hello = PeerHello.decode(body);
+        PeerHello hello;
+        try {
+            hello = PeerHello.decode(body);
+        } catch (PeerHello.OldReleaseException old) {
+            refuse(Cause.OLD_RELEASE, String.valueOf(old.getMessage()));
+            return;
+        }
         var mismatch = admission.checkHello(ownHello, hello, dialedId());
         if (mismatch != null) {
             refuse(Cause.INCOMPATIBLE_HELLO, mismatch);

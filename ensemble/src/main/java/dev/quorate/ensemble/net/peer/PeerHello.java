@@ -1,9 +1,11 @@
 package dev.quorate.ensemble.net.peer;
 
+import dev.quorate.ensemble.logging.LogText;
 import dev.quorate.ensemble.member.port.Transport.LocalInfo;
 import dev.quorate.ensemble.member.port.TreeInquiries.TreeInfo;
 import dev.quorate.ensemble.member.port.TreeInquiries.TreeUse;
 import dev.quorate.ensemble.member.rollback.DiskWatermark;
+import dev.quorate.ensemble.zab.MemberIds;
 import dev.quorate.ensemble.zab.PeerInfo;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -38,6 +40,20 @@ public record PeerHello(
     private static final int TREE_BYTES = 3;
     private static final List<TreeUse> USE_BY_CODE = List.of(TreeUse.NONE, TreeUse.UNUSED, TreeUse.USED);
 
+    /** The sender decodes copied digests; probes and the activity of sessions; and reports of the fitness to lead. */
+    private static final byte[] REQUIRED_FLAGS = {1, 1, 1};
+
+    /** The hello is well-formed, but its sender lacks messages that this release needs. */
+    static final class OldReleaseException extends Exception {
+        /** @param release empty if the hello names none */
+        OldReleaseException(int id, String release) {
+            super("member " + MemberIds.number(id) + " runs "
+                    + (release.isEmpty() ? "a release before 0.4.0" : "release " + LogText.quote(release))
+                    + ", which is too old to run beside this release. Upgrade all members to 0.8.0 first, one at a"
+                    + " time. Or stop all members, and start all on the new release");
+        }
+    }
+
     byte[] encode() {
         var out = Unpooled.buffer();
         out.writeInt(MAGIC);
@@ -53,9 +69,7 @@ public record PeerHello(
         writeText(member.clusterId(), out);
         out.writeBytes(nonce);
         writeText(member.info().release(), out); // every release ignores the bytes after the fields that it knows
-        out.writeBoolean(member.info().knowsCopies());
-        out.writeBoolean(member.info().knowsProbes());
-        out.writeBoolean(member.info().knowsFitness());
+        out.writeBytes(REQUIRED_FLAGS);
         if (tree != null) {
             // 0.8.0 would take an inquiry with an unknown code for a link.
             boolean onlySessions = tree.use() == TreeUse.SESSIONS;
@@ -68,7 +82,7 @@ public record PeerHello(
     }
 
     /** @throws CorruptedFrameException if the bytes are not a hello of this protocol version */
-    static PeerHello decode(byte[] bytes) {
+    static PeerHello decode(byte[] bytes) throws OldReleaseException {
         var in = Unpooled.wrappedBuffer(bytes);
         try {
             if (in.readInt() != MAGIC) {
@@ -90,11 +104,10 @@ public record PeerHello(
             byte[] nonce = new byte[NONCE_BYTES];
             in.readBytes(nonce);
             String release = in.isReadable() ? readText(in) : "";
-            boolean knowsCopies = in.isReadable() && in.readBoolean();
-            boolean knowsProbes = in.isReadable() && in.readBoolean();
-            boolean knowsFitness = in.isReadable() && in.readBoolean();
-            var info = new PeerInfo(
-                    incarnation, boot, bootstrapped, level, release, knowsCopies, knowsProbes, knowsFitness);
+            if (!readRequiredFlags(in)) {
+                throw new OldReleaseException(id, release);
+            }
+            var info = new PeerInfo(incarnation, boot, bootstrapped, level, release);
             TreeInfo tree = in.readableBytes() >= TREE_BYTES ? readTree(in) : null;
             boolean inquires = tree != null && in.readBoolean();
             if (tree != null && in.isReadable() && in.readBoolean()) {
@@ -109,6 +122,11 @@ public record PeerHello(
     /** Returns whether both senders have started alone. They then have separate trees, even under one cluster id. */
     boolean isAloneLike(PeerHello other) {
         return tree != null && tree.alone() && other.tree != null && other.tree.alone();
+    }
+
+    private static boolean readRequiredFlags(ByteBuf in) {
+        return in.isReadable(REQUIRED_FLAGS.length)
+                && in.readSlice(REQUIRED_FLAGS.length).equals(Unpooled.wrappedBuffer(REQUIRED_FLAGS));
     }
 
     private static @Nullable TreeInfo readTree(ByteBuf in) {

@@ -37,13 +37,12 @@ class DigestRoundTest {
             observers make no majority         | 3 | ab-bb | 44444 |       |   | 1 2 4 5   |
             one voter against its observer     | 1 | ab    | 44    |       |   | 1 2       |
             mixed releases                     | 3 | aba   | 454   |       |   | 2         |
-            a member of an old release is up   | 5 | abaa- | 4444. |       |   | 2         |
+            a member of another release is up  | 5 | abaa- | 44445 |       |   | 2         |
             it agrees again                    | 3 | aa-   | 444   | 2     | 2 |           |
             it is down                         | 3 | a-a   | 444   | 2     | 2 | 2         | 2
             the majority has lost a member     | 3 | ab-   | 444   | 2     | 2 | 2         | 2
             the third member settles it        | 3 | abb   | 444   | 1 2   |   | 1         | 1
             it was removed                     | 3 | aaa   | 444   | 4     | 4 |           |
-            it has returned to an old release  | 3 | a-a   | 4.4   | 2     |   |           |
             a copy outvotes no member          | 3 | Aba   | 444   | 2 3   |   | 1 2 3     |
             nor do copies that agree           | 5 | AAabb | 44444 |       |   | 1 2 3 4 5 |
             three witnesses and a copy         | 5 | Aaaab | 44444 |       |   | 5         | 5
@@ -69,7 +68,7 @@ class DigestRoundTest {
             @Nullable String outvoted) {
         var releaseOf = new HashMap<Integer, String>();
         for (int id = 1; id <= digests.length(); id++) {
-            releaseOf.put(id, releases.substring(id - 1, id).replace(".", ""));
+            releaseOf.put(id, releases.substring(id - 1, id));
         }
         var before = new DigestVerdict(1, 3, ids(differedBefore), ids(outvotedBefore));
 

@@ -16,7 +16,6 @@ import dev.quorate.ensemble.tree.model.Origin;
 import dev.quorate.ensemble.tree.model.Txn;
 import dev.quorate.ensemble.zab.ConfigMember;
 import dev.quorate.ensemble.zab.Entry;
-import dev.quorate.ensemble.zab.PeerInfo;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -50,9 +49,8 @@ class TreeCapacityTest {
     }
 
     @Test
-    void olderReleaseGetsNoMessage() {
-        capacity.onLinkUp(2, 1, new PeerInfo(1, 1, true, FeatureLevel.ONE));
-        capacity.onLinkUp(3, 2, new PeerInfo(1, 1, true, FeatureLevel.TWO));
+    void peerLearnsTheCapacityWhenItsLinkComesUp() {
+        capacity.onLinkUp(3, 2);
         assertThat(informedPeers).containsExactly(3);
     }
 

@@ -40,7 +40,7 @@ public final class PeerFramesFuzzer {
                 case DIRECTORY -> PeerDirectory.decode(body);
                 default -> message = PeerCodec.decode(body);
             }
-        } catch (CorruptedFrameException | MalformedPacketException expected) {
+        } catch (CorruptedFrameException | PeerHello.OldReleaseException | MalformedPacketException expected) {
             return;
         }
         if (message != null) {

@@ -126,7 +126,7 @@ public final class CutOffScenario {
         }
     }
 
-    /** A leader before release 0.7.0 waits only for the timeout. */
+    /** The client needs the last tenth of its timeout to reach another member. */
     private void checkLeftInTime(Watched each) {
         long overdueNs = scheduler.nowNs() - each.heardNs - timeoutMs * MS * 9 / 10;
         boolean isDue = overdueNs > 0 && overdueNs <= STEP_NS;

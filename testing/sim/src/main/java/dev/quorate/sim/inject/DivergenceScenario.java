@@ -10,7 +10,6 @@ import dev.quorate.sim.client.SimClient;
 import dev.quorate.sim.fault.Fault;
 import dev.quorate.sim.kernel.Scheduler;
 import dev.quorate.sim.kernel.SimRandom;
-import dev.quorate.sim.member.SimBuilds;
 import dev.quorate.sim.member.SimContext;
 import dev.quorate.sim.member.SimMember;
 import dev.quorate.sim.member.SimProcess;
@@ -102,8 +101,7 @@ public final class DivergenceScenario {
     private boolean isHealthy(SimMember member) {
         return member.isInSync()
                 && member.disk().isIntact()
-                && status(member).peer().exclusion() == null
-                && SimBuilds.comparesDigests(member.build());
+                && status(member).peer().exclusion() == null;
     }
 
     private void checkAlarmOnly(List<SimMember> suspects) {

@@ -7,8 +7,6 @@ import dev.quorate.sim.check.InvariantViolation;
 import dev.quorate.sim.client.SimClient;
 import dev.quorate.sim.fault.Fault;
 import dev.quorate.sim.kernel.SimRandom;
-import dev.quorate.sim.member.EnsembleSettings;
-import dev.quorate.sim.member.SimBuilds;
 import dev.quorate.sim.member.SimMember;
 import dev.quorate.sim.network.SimNetwork;
 import java.util.ArrayList;
@@ -76,16 +74,13 @@ public final class LastingFaultScenario {
             ensemble.runFor(ns(1));
             write(majority, deadTimeoutMs);
         }
-        // An old build renews all sessions in each epoch.
-        boolean epochsRepeat = kind == Kind.HICCUPS
-                || ensemble.context().settings().maxCounter() < EnsembleSettings.DEFAULT_MAX_COUNTER;
-        if (created instanceof Outcome.SessionCreated dead && (!epochsRepeat || allKnowProbes())) {
+        if (created instanceof Outcome.SessionCreated dead) {
             demand(
                     "a dead session to expire",
                     2 * PROGRESS_LIMIT,
                     () -> ensemble.context().sessions().hasExpired(dead.sessionId()));
         }
-        if (kind == Kind.SLOW_LEADER && allKnowProbes() && ns(1) >= SimEnsemble.SECOND_NS / 2) {
+        if (kind == Kind.SLOW_LEADER && ns(1) >= SimEnsemble.SECOND_NS / 2) {
             demand("another leader", PROGRESS_LIMIT, () -> !leader.isLeader());
         }
         lasts = false;
@@ -243,10 +238,6 @@ public final class LastingFaultScenario {
             fault.run();
             ensemble.context().scheduler().after(ns(interval), () -> repeat(interval, fault));
         }
-    }
-
-    private boolean allKnowProbes() {
-        return ensemble.members().stream().allMatch(member -> SimBuilds.comparesDigests(member.build()));
     }
 
     private void forEachDirection(BiConsumer<Integer, Integer> action) {

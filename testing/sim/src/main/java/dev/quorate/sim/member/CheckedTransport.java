@@ -110,14 +110,7 @@ final class CheckedTransport implements Transport {
         }
 
         private boolean canDecode(Message message) {
-            return (message instanceof MemberMessage.DigestRequest
-                            || message instanceof MemberMessage.DigestVerdict
-                            || message instanceof MemberMessage.Probe
-                            || message instanceof MemberMessage.FitnessReport
-                            || message instanceof MemberMessage.ActiveSessions
-                            || message instanceof MemberMessage.SilentSessions)
-                    ? SimBuilds.comparesDigests(process.build())
-                    : !(message instanceof Message.LeaderAck) || process.build() >= FeatureLevel.THREE;
+            return !(message instanceof Message.LeaderAck) || process.build() >= FeatureLevel.THREE;
         }
 
         @Override

@@ -13,13 +13,8 @@ public final class SimBuilds {
 
     private SimBuilds() {}
 
-    /** The oldest build stands for the releases that neither name themselves nor decode digest messages. */
-    public static boolean comparesDigests(int build) {
-        return build > OLDEST;
-    }
-
     static String release(int build) {
-        return comparesDigests(build) ? "build " + build : "";
+        return "build " + build;
     }
 
     static FeatureLevels levels(int build) {
