@@ -149,7 +149,7 @@ public final class RestoreCommand extends JobCommand {
             }
             OfflineTree tree = backup.completeTree();
             files.restore(tree, seenZxid, targetOptions.restoreLevel(tree));
-            noteMemory(tree, backup.header().level());
+            noteMemory(tree);
             if (!tree.tenants().isEmpty()) {
                 terminal()
                         .note(
@@ -174,8 +174,7 @@ public final class RestoreCommand extends JobCommand {
     /** It stops building a tree that is too large, so the refusal needs no more memory than a member has. */
     private StoredBackup readIfItFits(Location location, @Nullable BackupKey key) throws IOException {
         MemberMemory memory = targetOptions.memory();
-        int level = targetOptions.highestLevel();
-        long maxBytes = memory == null ? Long.MAX_VALUE : memory.treeBytes(level);
+        long maxBytes = memory == null ? Long.MAX_VALUE : memory.treeBytes();
         try {
             try {
                 return StoredBackup.read(location, terminal(), reader -> reader.readTree(key, maxBytes));
@@ -185,31 +184,24 @@ public final class RestoreCommand extends JobCommand {
         } catch (TreeTooLargeException e) {
             long treeBytes = e.sizeBytes();
             if (memory != null && treeBytes > maxBytes) {
-                throw new CliException(ExitCode.CONFLICT, "The backup's " + memory.shortage(treeBytes, level), e);
+                throw new CliException(ExitCode.CONFLICT, "The backup's " + memory.shortage(treeBytes), e);
             }
             throw new CliException(
                     ExitCode.FAILED,
                     StoredBackup.heapTooSmall().getMessage() + ". Without ephemeral znodes it counts as "
                             + Units.bytes(treeBytes) + ", for which the members need "
-                            + MemberMemory.advice(treeBytes, level),
+                            + MemberMemory.advice(treeBytes),
                     e);
         }
     }
 
-    private void noteMemory(OfflineTree tree, int backupLevel) {
+    private void noteMemory(OfflineTree tree) {
         long treeBytes = tree.sizeBytes();
         MemberMemory memory = targetOptions.memory();
-        if (tree.level() != backupLevel) {
-            terminal()
-                    .note("The new ensemble starts at feature level " + tree.level() + ", not at the backup's "
-                            + backupLevel);
-        }
-        if (memory == null
-                ? MemberMemory.isLarge(treeBytes)
-                : MemberMemory.isFull(treeBytes, memory.treeBytes(tree.level()))) {
+        if (memory == null ? MemberMemory.isLarge(treeBytes) : MemberMemory.isFull(treeBytes, memory.treeBytes())) {
             terminal()
                     .note("The tree counts as " + Units.bytes(treeBytes) + ": give the members "
-                            + MemberMemory.advice(treeBytes, tree.level()));
+                            + MemberMemory.advice(treeBytes));
         }
     }
 

@@ -175,8 +175,7 @@ public final class ImportCommand extends CliCommand {
         });
         Reviewed data = newest.extract();
         var findings = new ArrayList<>(data.findings());
-        TreeFit.ofImport(data.tree().sizeBytes(), targetOptions.memory(), level())
-                .ifPresent(findings::add);
+        TreeFit.ofImport(data.tree().sizeBytes(), targetOptions.memory()).ifPresent(findings::add);
         if (config != null) {
             findings.addAll(Compatibility.ofConfig(config));
         }
@@ -198,8 +197,8 @@ public final class ImportCommand extends CliCommand {
             converted.findings().forEach(finding -> terminal().println(finding.toString()));
             MemberMemory memory = targetOptions.memory();
             long treeBytes = converted.tree().sizeBytes();
-            if (memory != null && treeBytes <= memory.treeBytes(level())) {
-                terminal().println(TreeFit.describe(treeBytes, OptionalLong.of(memory.treeBytes(level()))));
+            if (memory != null && treeBytes <= memory.treeBytes()) {
+                terminal().println(TreeFit.describe(treeBytes, OptionalLong.of(memory.treeBytes())));
             }
         }
         output.print(terminal(), converted.result(null), "Verified " + converted.summary() + ". Nothing was written");

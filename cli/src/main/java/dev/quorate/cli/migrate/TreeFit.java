@@ -14,25 +14,23 @@ public final class TreeFit {
     private TreeFit() {}
 
     /** @param memory null if it is not known */
-    static Optional<Finding> ofImport(long treeBytes, @Nullable MemberMemory memory, int level) {
+    static Optional<Finding> ofImport(long treeBytes, @Nullable MemberMemory memory) {
         if (memory != null) {
-            return treeBytes > memory.treeBytes(level)
-                    ? Optional.of(new Finding(Kind.PROBLEM, "the " + memory.shortage(treeBytes, level)))
-                    : ofLimit(treeBytes, memory.treeBytes(level), level);
+            return treeBytes > memory.treeBytes()
+                    ? Optional.of(new Finding(Kind.PROBLEM, "the " + memory.shortage(treeBytes)))
+                    : ofLimit(treeBytes, memory.treeBytes());
         }
         return MemberMemory.isLarge(treeBytes)
                 ? Optional.of(new Finding(
                         Kind.SETTING,
-                        MemberMemory.advice(treeBytes, level) + ", because the tree counts as "
-                                + Units.bytes(treeBytes)))
+                        MemberMemory.advice(treeBytes) + ", because the tree counts as " + Units.bytes(treeBytes)))
                 : Optional.empty();
     }
 
     /** Uses the size limit that the members report, so it holds for explicit settings. */
     public static Optional<Finding> ofMembers(long treeBytes, List<MemberStatus> members) {
         return limitBytes(members).stream()
-                .mapToObj(limitBytes ->
-                        ofLimit(treeBytes, limitBytes, members.getFirst().level()))
+                .mapToObj(limitBytes -> ofLimit(treeBytes, limitBytes))
                 .flatMap(Optional::stream)
                 .findFirst();
     }
@@ -51,7 +49,7 @@ public final class TreeFit {
                 + (limitBytes.isPresent() ? "hold " + Units.bytes(limitBytes.getAsLong()) : "have no size limit");
     }
 
-    private static Optional<Finding> ofLimit(long treeBytes, long limitBytes, int level) {
+    private static Optional<Finding> ofLimit(long treeBytes, long limitBytes) {
         if (!MemberMemory.isFull(treeBytes, limitBytes)) {
             return Optional.empty();
         }
@@ -59,8 +57,8 @@ public final class TreeFit {
         return Optional.of(new Finding(
                 fits ? Kind.WARNING : Kind.PROBLEM,
                 "the tree counts as " + Units.bytes(treeBytes) + ", which is " + (fits ? "close to" : "above")
-                        + " the members' size limit of " + Units.bytes(limitBytes) + " at feature level " + level
+                        + " the members' size limit of " + Units.bytes(limitBytes)
                         + ". With the default quorate.treeBytesLimit, they need "
-                        + MemberMemory.advice(treeBytes, level)));
+                        + MemberMemory.advice(treeBytes)));
     }
 }

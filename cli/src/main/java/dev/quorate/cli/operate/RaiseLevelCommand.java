@@ -11,7 +11,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code quorate level}: shows or raises the feature level. */
+/** {@code quorate level}: shows the feature level, or raises one that the leader does not raise by itself. */
 @Command(name = "level", description = "Show the feature level and each member's release, or raise the feature level.")
 @Examples({"quorate level", "quorate level --raise 3 --token-file /etc/quorate/admin.token"})
 public final class RaiseLevelCommand extends LevelCommand {
@@ -45,7 +45,7 @@ public final class RaiseLevelCommand extends LevelCommand {
             throw CliException.usage("The feature level is " + current
                     + " and rises by one at a time: first run quorate level --raise " + (current + 1));
         }
-        confirm.require(terminal(), "Raise the feature level to " + level + "? Older releases can then no longer run.");
+        confirm.require(terminal(), "Raise the feature level to " + level + "? That cannot be undone.");
         Admin.change(
                 member.endpoint(), admin.client().raiseLevel(member.endpoint().uri(), token, new LevelRequest(level)));
         output().print(terminal(), new Raised(level, true), "Raised the feature level to " + level);

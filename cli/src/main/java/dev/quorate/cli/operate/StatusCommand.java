@@ -11,6 +11,7 @@ import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Units;
 import java.time.Duration;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -53,6 +54,10 @@ public final class StatusCommand extends CliCommand {
                     .note("Warning: the members do not authenticate each other, so a process that claims a member's"
                             + " id bypasses ACLs and tenants. Give all members the same peer key.");
         }
+        report.members().stream()
+                .flatMap(row -> Stream.ofNullable(row.status()))
+                .flatMap(status -> LevelNote.of(status).stream())
+                .forEach(terminal()::note);
         if (!report.healthy()) {
             throw new CliException(
                     ExitCode.UNHEALTHY,

@@ -83,29 +83,22 @@ class RestoreFitTest {
     }
 
     @Test
-    void refusalNamesALimitWithWhichTheRestoreSucceedsAtTheLevelThatHoldsTheTree(@TempDir Path dataDir)
-            throws Exception {
+    void refusalNamesALimitWithWhichTheRestoreSucceeds(@TempDir Path dataDir) throws Exception {
         String error = new Cli()
                 .fails(ExitCode.CONFLICT, line("restore", backup, "--data-dir", dataDir, "--member-memory=128Mi"));
         assertThat(error).contains("counts as 70.0 MiB", "memory limit of 128Mi");
         assertThat(files(dataDir)).isSubsetOf("lock");
 
         String advised = error.strip().substring(error.strip().lastIndexOf(' ') + 1);
-        assertThat(restore(dataDir, "--member-memory=" + advised).err()).contains("starts at feature level 3");
-        assertThat(level(dataDir)).isEqualTo(3);
-    }
-
-    @Test
-    void treeThatFitsKeepsItsFeatureLevel(@TempDir Path dataDir) throws Exception {
-        assertThat(restore(dataDir, "--member-memory=1Gi").err()).isEmpty();
-        assertThat(level(dataDir)).isEqualTo(2);
+        assertThat(restore(dataDir, "--member-memory=" + advised).err()).isEmpty();
+        assertThat(level(dataDir)).as("the backup's").isEqualTo(2);
     }
 
     @Test
     void membersThatAreGivenDifferentFeatureLevelsDoNotMatch(@TempDir Path folder) throws Exception {
         Cli.Run two = restore(folder.resolve("2"), "--level=2");
         Cli.Run three = restore(folder.resolve("3"), "--level=3");
-        assertThat(two.err()).contains("counts as 70.0 MiB", "a heap of", "from feature level 3, a memory limit of");
+        assertThat(two.err()).contains("counts as 70.0 MiB", "a memory limit of", "a heap of");
         assertThat(two.json().get("zxid")).isNotEqualTo(three.json().get("zxid"));
         assertThat(new OfflineDataDir(folder.resolve("2"), null).owner().incarnation())
                 .isNotEqualTo(

@@ -9,7 +9,6 @@ import dev.quorate.cli.backup.restore.MemberMemory;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.ensemble.InProcessEnsemble;
 import dev.quorate.ensemble.offline.OfflineTree;
-import dev.quorate.ensemble.tree.model.FeatureLevel;
 import dev.quorate.testkit.FreePorts;
 import dev.quorate.testkit.NeedsLinux;
 import java.io.IOException;
@@ -68,13 +67,7 @@ class ImportTest {
     @Test
     void heapAdviceIsGivenOnlyForLargeTrees() throws IOException {
         assertThat(check(server("zk").create("/a").stop()).toString()).doesNotContain("heap");
-        assertThat(TreeFit.ofImport(1L << 30, null, FeatureLevel.TWO)
-                        .orElseThrow()
-                        .text())
-                .startsWith("a heap of 4");
-        assertThat(TreeFit.ofImport(1L << 30, null, FeatureLevel.THREE)
-                        .orElseThrow()
-                        .text())
+        assertThat(TreeFit.ofImport(1L << 30, null).orElseThrow().text())
                 .contains("a memory limit of " + MemberMemory.forTree(1L << 30), "a heap of");
     }
 

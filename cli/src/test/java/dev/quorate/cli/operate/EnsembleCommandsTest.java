@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.quorate.admin.AdminJson;
 import dev.quorate.admin.MemberStatus;
 import dev.quorate.cli.Cli;
 import dev.quorate.cli.connect.Login;
@@ -15,6 +16,7 @@ import dev.quorate.testkit.BackgroundLoad;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -123,32 +125,54 @@ class EnsembleCommandsTest {
     }
 
     @Test
-    void ensembleFromABackupOfLevelOneIsRaised(@TempDir Path folder) throws Exception {
+    void restoredMemberRaisesItsFeatureLevelOnceTheTreeFitsAndStillGrows(@TempDir Path folder) throws Exception {
         Path backup = folder.resolve("level-1.qbk");
         try (var in = Cli.class.getResourceAsStream("backup/format/format-1.qbk")) {
             Files.copy(Objects.requireNonNull(in), backup);
         }
-        try (var ensemble = new InProcessEnsemble(folder, 1)) {
-            ensemble.stop(1);
-            Files.move(ensemble.dataDir(1), folder.resolve("replaced"));
-            String config = "--config=" + folder.resolve("zoo-1.cfg");
-            new Cli().ok("restore", backup.toString(), config, "--id=1", "--cluster-id=restored");
+        try (var ensemble = new InProcessEnsemble(folder, 3)) {
+            for (int id = 1; id <= 3; id++) {
+                ensemble.stop(id);
+                Files.move(ensemble.dataDir(id), folder.resolve("replaced-" + id));
+            }
+            Path config = folder.resolve("zoo-1.cfg");
+            String allLines = Files.readString(config);
+            Files.writeString(config, allLines.replaceAll("server\\.[23]=.*", "") + "\nquorate.treeBytesLimit=1\n");
+            new Cli().ok("restore", backup.toString(), "--config=" + config, "--id=1", "--cluster-id=restored");
             ensemble.start(1);
             ensemble.awaitServing();
-            assertThat(ensemble.status(1).level()).isEqualTo(1);
 
+            assertThat(ensemble.cli().ok("status").err())
+                    .contains("The feature level is 1", "90% or more of the 1 that level 2 allows");
+            assertExplainsOtherCauses(AdminJson.write(ensemble.status(1)).replace("\"full\":true", "\"full\":false"));
             assertThat(ensemble.cli().fails(ExitCode.USAGE, "level", "--raise", "3"))
                     .contains("first run quorate level --raise 2");
-            assertThat(ensemble.cli().ok("level", "--raise", "2", "-y").out())
-                    .contains("Raised the feature level to 2");
 
-            assertThat(ensemble.status(1).level()).isEqualTo(2);
+            ensemble.stop(1);
+            Files.writeString(config, allLines);
+            ensemble.start(1);
+            await().until(() -> ensemble.status(1).level() == 3);
+            assertThat(ensemble.cli().ok("status").err()).doesNotContain("feature level");
 
-            ensemble.cli().ok("level", "--raise", "3", "-y");
-
-            assertThat(ensemble.status(1).level()).isEqualTo(3);
-            assertThat(ensemble.cli().ok("level", "--raise", "2", "-y").out()).contains("already 3");
+            ensemble.start(2);
+            ensemble.start(3);
+            await().until(() -> ensemble.status(1).voters().equals(List.of(1, 2, 3)));
         }
+    }
+
+    /** Edits the status of a single leader at level 1 that nothing holds back. */
+    private static void assertExplainsOtherCauses(String status) {
+        assertThat(levelNote(status)).contains("A leader of release 0.9.0 or later raises it");
+        assertThat(levelNote(status.replace("\"phase\":\"none\"", "\"phase\":\"fenced\"")))
+                .contains("when the migration has ended");
+        assertThat(levelNote(status.replace("\"members\":[{\"id\":1", "\"members\":[{\"id\":2")))
+                .contains("waits for [2]");
+        assertThat(levelNote(status.replaceAll("(\"configVersion\":\")\\w+", "$10x100000001")))
+                .contains("no server with an id below 1", "quorate level --raise 2");
+    }
+
+    private static String levelNote(String status) {
+        return LevelNote.of(AdminJson.readResponse(status, MemberStatus.class)).orElseThrow();
     }
 
     @Test

@@ -95,11 +95,14 @@ class DataAndBackupsTest {
     void dataDirectoryOpensWithAllItsData() throws Exception {
         try (var fixture = FileSystems.newFileSystem(zip);
                 var ensemble = EnsembleProcesses.prepare(options("opened"))) {
-            MemberProcess member = startWithData(fixture, ensemble);
+            MemberProcess member = ensemble.member(1);
+            JsonNode stored = copyData(fixture, ensemble);
+            ReleasedDataTest.assertSameDigest(data(ensemble), stored);
+            member.start();
+            await().atMost(LIMIT).untilAsserted(() -> ReleasedDataTest.assertSameState(member, stored));
 
             try (ZooKeeper resumed = ReleasedDataTest.resumeSession(fixture, member.clientAddress())) {
-                assertThat(SampleData.dump(SampleData.asSuperuser(resumed), "/"))
-                        .isEqualTo(Files.readAllLines(fixture.getPath("tree.txt")));
+                ReleasedDataTest.assertSameTree(SampleData.asSuperuser(resumed), fixture, stored);
             }
             try (var anonymous = new ZooKeeper(member.clientAddress(), SampleData.SESSION_TIMEOUT_MS, event -> {})) {
                 ReleasedDataTest.assertHiddenStateSurvived(anonymous, "/in-log");
@@ -134,7 +137,13 @@ class DataAndBackupsTest {
                 var source = EnsembleProcesses.prepare(options("source").runFrom(release.serverClassPath()));
                 var upgraded = EnsembleProcesses.prepare(options("upgraded"));
                 var rolledBack = EnsembleProcesses.prepare(options("back").runFrom(release.serverClassPath()))) {
-            String endpoint = startWithData(fixture, source).adminAddress().getAuthority();
+            MemberProcess member = source.member(1);
+            JsonNode stored = copyData(fixture, source);
+            member.start();
+            await().atMost(LIMIT)
+                    .untilAsserted(
+                            () -> ReleasedDataTest.assertSameFields(member, stored, "inSync", "level", "digest"));
+            String endpoint = member.adminAddress().getAuthority();
             Path token = folder.resolve("token");
             Path key = Files.copy(fixture.getPath("backup.key"), folder.resolve("key"));
             Path older = folder.resolve("older.qbk");
@@ -154,13 +163,10 @@ class DataAndBackupsTest {
         return ensemble.member(1).folder().resolve("data");
     }
 
-    private static MemberProcess startWithData(FileSystem fixture, EnsembleProcesses ensemble) throws IOException {
-        MemberProcess member = ensemble.member(1);
+    /** Returns the status that the fixture's member had. */
+    private static JsonNode copyData(FileSystem fixture, EnsembleProcesses ensemble) throws IOException {
         Folders.copy(fixture.getPath("data"), data(ensemble));
-        JsonNode stored = JSON.readTree(Files.readString(fixture.getPath("status.json")));
-        member.start();
-        await().atMost(LIMIT).untilAsserted(() -> ReleasedDataTest.assertSameState(member, stored));
-        return member;
+        return JSON.readTree(Files.readString(fixture.getPath("status.json")));
     }
 
     private void assertRestored(FileSystem fixture, EnsembleProcesses ensemble) throws Exception {

@@ -6,10 +6,13 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.e2e.CliRun;
 import dev.quorate.e2e.process.EnsembleProcesses;
 import dev.quorate.e2e.process.MemberProcess;
 import dev.quorate.e2e.process.PeerWatermarks;
 import dev.quorate.e2e.process.ServerKind;
+import dev.quorate.ensemble.tree.model.FeatureLevel;
 import dev.quorate.testkit.Folders;
 import java.io.IOException;
 import java.nio.file.FileSystem;
@@ -20,6 +23,7 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooKeeper;
@@ -49,6 +53,7 @@ class ReleasedDataTest {
             Path data = member.folder().resolve("data");
             Folders.copy(fixture.getPath("data"), data);
             JsonNode stored = JSON.readTree(Files.readString(fixture.getPath("status.json")));
+            assertSameDigest(data, stored);
             member.start();
 
             await().atMost(LIMIT).untilAsserted(() -> assertSameState(member, stored));
@@ -56,7 +61,7 @@ class ReleasedDataTest {
             // The member listens on the client port of its stored configuration.
             String address = stored.required("clientAddress").asText();
             try (ZooKeeper resumed = resumeSession(fixture, address)) {
-                assertThat(SampleData.dump(resumed, "/")).isEqualTo(Files.readAllLines(fixture.getPath("tree.txt")));
+                assertSameTree(resumed, fixture, stored);
             }
             try (var anonymous = new ZooKeeper(address, SampleData.SESSION_TIMEOUT_MS, event -> {})) {
                 assertHiddenStateSurvived(anonymous, "/in-snapshot");
@@ -65,22 +70,52 @@ class ReleasedDataTest {
         }
     }
 
+    /** Replays the data offline, because a running member raises a low feature level, which changes the digest. */
+    static void assertSameDigest(Path data, JsonNode stored) {
+        String backup = CliRun.of(Map.of(), "backup", data + ".qbk", "--data-dir", data, "-o", "json")
+                .assertExit(ExitCode.OK);
+        assertThat(backup)
+                .containsPattern("\"digest\" ?: ?" + stored.required("digest"))
+                .containsPattern("\"level\" ?: ?" + stored.required("level"));
+    }
+
+    /** Requires the stored status, apart from what the raise of a low feature level changes. */
     static void assertSameState(MemberProcess member, JsonNode stored) throws IOException {
-        JsonNode status = JSON.readTree(member.assertStatusJson());
-        for (String field : List.of(
+        JsonNode status = assertSameFields(
+                member,
+                stored,
                 "inSync",
                 "clusterId",
                 "incarnation",
-                "level",
-                "configVersion",
                 "highestId",
                 "members",
                 "znodes",
                 "sessions",
-                "digest",
-                "setAside")) {
+                "setAside");
+        assertThat(status.required("level").asInt()).isEqualTo(FeatureLevel.THREE);
+        if (!isRaised(stored)) {
+            assertSameFields(member, stored, "configVersion", "digest");
+        }
+    }
+
+    static JsonNode assertSameFields(MemberProcess member, JsonNode stored, String... fields) throws IOException {
+        JsonNode status = JSON.readTree(member.assertStatusJson());
+        for (String field : fields) {
             assertThat(status.path(field)).as(field).isEqualTo(stored.required(field));
         }
+        return status;
+    }
+
+    static void assertSameTree(ZooKeeper client, FileSystem fixture, JsonNode stored) throws Exception {
+        Predicate<String> isKept = line -> !(isRaised(stored) && line.startsWith("/zookeeper/config "));
+        assertThat(SampleData.dump(client, "/").stream().filter(isKept))
+                .containsExactlyElementsOf(Files.readAllLines(fixture.getPath("tree.txt")).stream()
+                        .filter(isKept)
+                        .toList());
+    }
+
+    private static boolean isRaised(JsonNode stored) {
+        return stored.required("level").asInt() < FeatureLevel.THREE;
     }
 
     static ZooKeeper resumeSession(FileSystem fixture, String address) throws IOException {

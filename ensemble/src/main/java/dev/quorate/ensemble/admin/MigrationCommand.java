@@ -102,7 +102,7 @@ public final class MigrationCommand {
                             409,
                             Refusal.LEVEL_TOO_LOW,
                             "A live migration needs feature level " + step.requiredLevel()
-                                    + ", and this ensemble is at " + level + ": raise the feature level first")
+                                    + ", and this ensemble is at " + level + ": 'quorate status' says why")
                     .completed();
         }
         var result = new CompletableFuture<CommandResult>();

@@ -116,7 +116,7 @@ public final class TenantCommands {
                             409,
                             Refusal.LEVEL_TOO_LOW,
                             "Tenants need feature level " + change.requiredLevel() + ", and this ensemble is at "
-                                    + level + ": raise the feature level first")
+                                    + level + ": 'quorate status' says why")
                     .completed();
         }
         var result = new CompletableFuture<CommandResult>();

@@ -66,6 +66,7 @@ public final class Member implements Loop.Handler {
     private final MemberHealth health;
     private final CatchUpSender catchUp;
     private final TreeCapacity capacity;
+    private final LevelRaiser levelRaiser;
     private final DigestMonitor digests;
     private final Forwarder forwarder;
     private final ClientTable clients;
@@ -106,7 +107,7 @@ public final class Member implements Loop.Handler {
         driver = new PeerDriver(initial, clock, this::execute);
         replica = new Replica(this::onWatchEvent, settings.levels());
         membership = new LocalMembership(context, initial);
-        serverLines = lines == null ? null : new ServerLineMonitor(lines, context, driver, replica);
+        serverLines = lines == null ? null : new ServerLineMonitor(lines, context, driver, replica, membership);
         unlisted = new UnlistedServerGuard(context, driver, replica);
         health = new MemberHealth(context, driver);
         forcedRecovery = new ForcedRecoveryRequests(storage);
@@ -116,6 +117,7 @@ public final class Member implements Loop.Handler {
                 ? null
                 : new FirstGrowth(lines.lines(), context, driver, replica, membership, this::submit);
         capacity = new TreeCapacity(settings, replica, forwarder, transport);
+        levelRaiser = new LevelRaiser(context, driver, replica, capacity, this::submit);
         digests = new DigestMonitor(context, driver, replica);
         var syncs = new SyncRequests();
         clients = new ClientTable(
@@ -191,6 +193,7 @@ public final class Member implements Loop.Handler {
         if (roles.view().inSync()) {
             capacity.announceIfChanged(nowMs);
         }
+        levelRaiser.tick(roles.view(), nowMs);
         forcedRecovery.tick(driver.peer(), context.clock().wallMs(), driver::step);
         roles.tickSessions(nowMs);
         clients.tick();
@@ -213,6 +216,7 @@ public final class Member implements Loop.Handler {
                 digests.nextTickMs(),
                 roles.nextTickMs(),
                 capacity.nextTickMs(),
+                levelRaiser.nextTickMs(roles.view()),
                 forcedRecovery.nextTickMs(),
                 clients.nextTickMs(),
                 serverLines == null ? Deadline.NEVER : serverLines.nextTickMs());

@@ -286,14 +286,6 @@ public final class OfflineTree {
         return state.sessionCount();
     }
 
-    /** Returns the {@link #sizeBytes} without the sessions and ephemeral znodes. It visits every znode. */
-    public long persistentBytes() {
-        var size = new SizeTally();
-        state.startSnapshot(size::addIfPersistent);
-        state.continueSnapshot(Integer.MAX_VALUE);
-        return size.bytes();
-    }
-
     /** Returns the estimated heap use, to which a member's size limit applies. */
     public long sizeBytes() {
         return state.sizeBytes();

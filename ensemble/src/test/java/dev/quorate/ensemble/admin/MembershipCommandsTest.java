@@ -37,7 +37,7 @@ class MembershipCommandsTest {
     void migrationStepIsNotSubmittedAtFeatureLevelOne() throws Exception {
         assertThat(text(post("/v1/migration", "{\"action\":\"fence\"}")))
                 .startsWith("409")
-                .contains("LevelTooLow", "raise the feature level");
+                .contains("LevelTooLow", "quorate status");
         assertThat(text(post("/v1/migration", "{\"action\":\"other\"}")))
                 .startsWith("400")
                 .contains("invalid value other");

@@ -92,6 +92,37 @@ class FirstGrowthTest {
                 .hasSizeLessThan(8);
     }
 
+    /** The leader raises the feature level at once unless that would exclude lower ids, and otherwise after the growth. */
+    @ParameterizedTest
+    @CsvSource({"1, 3", "2, 1", "3, 1"})
+    void memberOfALowFeatureLevelStillGrows(int first, int levelWhileAlone) {
+        member(first).install(SimBuilds.OLDEST);
+        startAlone(first);
+        member(first).install(SimBuilds.NEWEST);
+        restart(first, lines(Integer.toString(first)));
+        pass(QUIET_MS);
+        assertThat(committed().level()).isEqualTo(levelWhileAlone);
+
+        IntStream.of(1, 2, 3).filter(id -> id != first).forEach(id -> restart(id, linesWithWildcard(id)));
+        pass(QUIET_MS);
+        restart(first, linesWithWildcard(first));
+        await("1 2 3");
+        await(() -> committed().level() == 3);
+    }
+
+    @Test
+    void memberThatShrankToItsFirstIdDoesNotAddTheRemovedOnes() {
+        startAlone(3);
+        restartAll("1 2 3");
+        await("1 2 3");
+        member(3).submit(new Command.Reconfig("", "1,2", null, Command.ANY_VERSION), (_, _) -> {});
+        await("3");
+        int transactions = context.invariants().committed().size();
+        restartAll("1 2 3");
+        pass(QUIET_MS);
+        assertThat(context.invariants().committed()).hasSize(transactions);
+    }
+
     @Test
     void linesOfTheOthersChangeNothing() {
         startAlone(1);
@@ -157,12 +188,12 @@ class FirstGrowthTest {
     /** The faults and the administrator's request come at drawn times around the growth. */
     @ParameterizedTest
     @MethodSource("seeds")
-    void growsDespiteCrashesCutsOlderBuildsAndAnAdministrator(int seed) {
+    void growsDespiteCrashesCutsALowFeatureLevelAndAnAdministrator(int seed) {
         var draw = new SimRandom(seed);
         int first = draw.pick(List.of(1, 2, 3));
         List<SimMember> three = members.subList(0, 3);
         if (draw.chance(0.5)) {
-            three.forEach(member -> member.install(SimBuilds.OLDEST));
+            member(first).install(SimBuilds.OLDEST);
         }
         startAlone(first);
         member(first).install(SimBuilds.NEWEST);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.ensemble.member.Status;
 import dev.quorate.ensemble.storage.io.StorageSettings;
+import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.PeerView.RoleName;
 import dev.quorate.sim.check.Invariants;
 import dev.quorate.sim.check.SessionCheck;
@@ -48,17 +49,20 @@ public class TestEnsemble {
                 0,
                 new StorageSettings.Limits(16 << 10, 1024, 512, 4 << 10, 1, 16 << 10, 0));
 
-        var sessions = new SessionCheck();
         context = new SimContext(
                 scheduler,
                 new Trace(null),
                 new SimNetwork(
                         scheduler, random.split(), new NetworkOptions(20_000, delayNs, 20_000_000), settings.members()),
-                new Invariants(settings.members(), entry -> sessions.onCommit(entry, scheduler.nowNs())),
-                sessions,
+                new Invariants(settings.members(), this::onCommit),
+                new SessionCheck(),
                 settings,
                 new FaultCounts(),
                 random.split());
+    }
+
+    private void onCommit(Entry entry) {
+        context.invariants().migration().onCommit(entry, context.sessions(), scheduler.nowNs());
     }
 
     void startAll(int build) {

@@ -53,28 +53,24 @@ public record MemberMemory(long limitBytes) {
         return treeBytes > SMALL_TREE_BYTES;
     }
 
-    /** Names the memory limit and the heap that hold this tree at a feature level. */
-    public static String advice(long treeBytes, int level) {
+    /** Names the memory limit and the heap that hold this tree. */
+    public static String advice(long treeBytes) {
         long heapBytes = HEAP_STEP_BYTES;
-        while (isFull(treeBytes, MemoryBudget.ofHeap(heapBytes).treeBytes(level))) {
+        while (isFull(treeBytes, MemoryBudget.ofHeap(heapBytes).treeBytes(FeatureLevel.THREE))) {
             heapBytes += HEAP_STEP_BYTES;
         }
-        String heap = "a heap of " + quantity(heapBytes);
-        String limit = "a memory limit of " + forTree(treeBytes);
-        return level < FeatureLevel.THREE ? heap + " or, from feature level 3, " + limit : limit + " or " + heap;
+        return "a memory limit of " + forTree(treeBytes) + " or a heap of " + quantity(heapBytes);
     }
 
-    /** Returns the size limit of the tree at a feature level. */
-    public long treeBytes(int level) {
-        return MemoryBudget.ofContainer(limitBytes).treeBytes(level);
+    /** Returns the size limit of the tree at feature level 3, which the leader activates. */
+    public long treeBytes() {
+        return MemoryBudget.ofContainer(limitBytes).treeBytes(FeatureLevel.THREE);
     }
 
     /** Explains why a member with this memory cannot hold the tree. */
-    public String shortage(long treeBytes, int level) {
+    public String shortage(long treeBytes) {
         return "tree counts as " + Units.bytes(treeBytes) + ", but a member with a memory limit of " + this + " holds "
-                + Units.bytes(treeBytes(level)) + " at feature level " + level + ". Give the members "
-                + (level < FeatureLevel.THREE ? "feature level 3 and " : "") + "a memory limit of "
-                + forTree(treeBytes);
+                + Units.bytes(treeBytes()) + ". Give the members a memory limit of " + forTree(treeBytes);
     }
 
     @Override

@@ -6,7 +6,6 @@ import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.ensemble.config.ConfigException;
 import dev.quorate.ensemble.offline.NewMember;
 import dev.quorate.ensemble.offline.OfflineTree;
-import dev.quorate.ensemble.tree.model.FeatureLevel;
 import dev.quorate.ensemble.tree.model.InvalidServerLineException;
 import dev.quorate.ensemble.tree.model.ServerLine;
 import dev.quorate.ensemble.tree.model.ServerLines;
@@ -25,9 +24,6 @@ import picocli.CommandLine.Option;
 public final class TargetOptions {
     private static final String ID_VARIABLE = "QUORATE_ID";
     private static final String CLUSTER_ID_VARIABLE = "QUORATE_CLUSTER_ID";
-
-    /** A JVM rounds its heap up, so a member's size limit can be this much above the computed one. */
-    private static final long HEAP_ROUNDING_BYTES = 1 << 20;
 
     @Option(
             names = "--config",
@@ -73,8 +69,9 @@ public final class TargetOptions {
             names = "--level",
             paramLabel = "LEVEL",
             converter = Positive.class,
-            description = "The new ensemble's feature level. Default: for an import the highest; for a restore the"
-                    + " backup's, unless --member-memory needs a higher one.")
+            description =
+                    "The feature level at which the new ensemble starts. Default: for an import the highest; for a restore the"
+                            + " backup's.")
     private @Nullable Integer level;
 
     public @Nullable MemberMemory memory() {
@@ -82,7 +79,7 @@ public final class TargetOptions {
     }
 
     /** Returns the feature level that the user chose, or else the highest one. */
-    public int highestLevel() {
+    private int highestLevel() {
         if (level != null && level > OfflineTree.highestLevel()) {
             throw CliException.usage("--level is " + level + ", but the highest feature level of this release is "
                     + OfflineTree.highestLevel());
@@ -99,19 +96,9 @@ public final class TargetOptions {
         return highestLevel();
     }
 
-    /**
-     * Returns the feature level of a restored ensemble. By default it is the backup's, so that the release that took the
-     * backup can run it. It is raised only if the members would refuse writes otherwise, so never for members with as
-     * much memory as the original ones.
-     */
+    /** Returns the feature level at which a restored ensemble starts. By default it is the backup's. */
     public int restoreLevel(OfflineTree tree) {
-        if (level != null) {
-            return levelFor(tree.level());
-        }
-        boolean needsRaise = memory != null
-                && tree.level() == FeatureLevel.TWO
-                && tree.persistentBytes() > memory.treeBytes(FeatureLevel.TWO) + HEAP_ROUNDING_BYTES;
-        return needsRaise ? FeatureLevel.THREE : tree.level();
+        return level == null ? tree.level() : levelFor(tree.level());
     }
 
     /** Returns whether any of these options is set. */

@@ -8,7 +8,6 @@ import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Terminal;
 import dev.quorate.cli.terminal.Units;
-import dev.quorate.ensemble.tree.model.FeatureLevel;
 import dev.quorate.ensemble.zab.Zxid;
 import java.io.IOException;
 import java.time.Duration;
@@ -70,9 +69,6 @@ public final class LiveMigration {
         }
         List<Admin.Member> members = awaitQuorum(admin, terminal);
         MigrationStatus state = members.getFirst().status().migration();
-        if (members.getFirst().status().level() < FeatureLevel.TWO) {
-            throw new CliException(ExitCode.CONFLICT, "A live migration needs a Quorate ensemble at feature level 2");
-        }
         if (state.phase() != Phase.IMPORTING && state.phase() != Phase.IMPORTED && !state.empty()) {
             throw new CliException(
                     ExitCode.CONFLICT, "The Quorate ensemble must be empty, but it has znodes or sessions");

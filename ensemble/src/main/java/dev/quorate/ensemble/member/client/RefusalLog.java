@@ -229,7 +229,7 @@ final class RefusalLog {
     }
 
     void onFeatureLevelTooLow(Client client, int requiredLevel) {
-        report(Cause.FEATURE_LEVEL, client, requiredLevel, requiredLevel);
+        report(Cause.FEATURE_LEVEL, client, requiredLevel);
     }
 
     void onTransactionTooLarge(Client client) {

@@ -208,9 +208,7 @@ public final class DigestMonitor {
         replica.digests().await(next.zxid(), replica.tree());
         for (PeerView.LearnerView learner : view.learners()) {
             PeerLink link = links.get(learner.id());
-            if (link != null
-                    && learner.inSync()
-                    && view.configuration().member(learner.id()) != null) {
+            if (link != null && learner.inSync() && view.configuration().member(learner.id()) != null) {
                 next.onAsked(learner.id(), learner.incarnation());
                 boolean confirmsCopy = view.epoch() == roundEpoch && confirmed.contains(learner.id());
                 context.transport().send(learner.id(), link.id(), new DigestRequest(next.zxid(), confirmsCopy));

@@ -33,7 +33,8 @@ public final class TreeCapacity {
     /** The size that each peer last sent on a link. */
     private final Map<Integer, Long> peerBytes = new TreeMap<>();
 
-    private long nextAnnouncementMs = Long.MIN_VALUE;
+    private long submittedBytes = -1;
+    private long nextAnnouncementMs;
 
     /** Sends a message on a link. */
     interface Sender {
@@ -57,8 +58,9 @@ public final class TreeCapacity {
         if (nowMs < nextTickMs()) {
             return;
         }
+        submittedBytes = localBytes();
         nextAnnouncementMs = nowMs + REPEAT_MS;
-        forwarder.submit(Caller.ENSEMBLE, new Command.AnnounceCapacity(localBytes()), (zxid, outcome) -> {});
+        forwarder.submit(Caller.ENSEMBLE, new Command.AnnounceCapacity(submittedBytes), (zxid, outcome) -> {});
     }
 
     /** Returns when {@link #announceIfChanged} next announces the size. */
@@ -69,7 +71,10 @@ public final class TreeCapacity {
                 && configuration.member(id) != null
                 && tree.hasLevel(FeatureLevel.TWO)
                 && tree.sizeLimit().announcedBy(id) != localBytes();
-        return changed ? nextAnnouncementMs : Deadline.NEVER;
+        if (!changed) {
+            return Deadline.NEVER;
+        }
+        return submittedBytes == localBytes() ? nextAnnouncementMs : Deadline.NOW;
     }
 
     public void onLinkUp(int peer, long link) {

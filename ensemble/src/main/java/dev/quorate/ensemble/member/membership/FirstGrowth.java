@@ -33,7 +33,7 @@ public final class FirstGrowth {
     private final Logger log;
     private final PeerDriver driver;
     private final Replica replica;
-    private final PeerAddressBook addressBook;
+    private final LocalMembership local;
     private final BiConsumer<Command, OutcomeCallback> submitter;
 
     private final List<Integer> voters;
@@ -57,7 +57,7 @@ public final class FirstGrowth {
         this.log = context.log();
         this.driver = driver;
         this.replica = replica;
-        this.addressBook = membership.addressBook();
+        this.local = membership;
         this.submitter = submitter;
         voters = lines.stream()
                 .filter(line -> !line.observer())
@@ -72,7 +72,7 @@ public final class FirstGrowth {
     public void endBatch() {
         Membership membership = mayRequest ? replica.tree().membership() : null;
         if (membership == null
-                || !membership.configuration().hasAlwaysBeenAlone()
+                || !mayGrow(membership.configuration())
                 || membership.isChanging()
                 || replica.tree().migration().isClosed()) {
             return;
@@ -81,10 +81,17 @@ public final class FirstGrowth {
         if (!view.inSync() || !hasAllVoters(view) || wouldExcludeLearner(view)) {
             return;
         }
-        List<ServerLine> lines = target.stream().map(addressBook::withOwnHost).toList();
+        List<ServerLine> lines =
+                target.stream().map(local.addressBook()::withOwnHost).toList();
         if (lines.stream().noneMatch(line -> ServerLine.isWildcard(line.host()))) {
             request(lines, membership.configuration());
         }
+    }
+
+    /** A lower id may be that of a removed member, unless the configuration proves otherwise. */
+    private boolean mayGrow(Configuration current) {
+        return current.hasAlwaysBeenAlone()
+                || (local.neverGrew(current) && target.stream().noneMatch(line -> current.hasRemoved(line.id())));
     }
 
     /** Only a leader has learners. */

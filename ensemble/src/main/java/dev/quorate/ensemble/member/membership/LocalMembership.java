@@ -10,6 +10,7 @@ import dev.quorate.ensemble.tree.model.ServerLine;
 import dev.quorate.ensemble.zab.ConfigMember;
 import dev.quorate.ensemble.zab.Configuration;
 import dev.quorate.ensemble.zab.InitialMember;
+import dev.quorate.ensemble.zab.MemberIds;
 import dev.quorate.ensemble.zab.PeerInfo;
 import dev.quorate.ensemble.zab.PeerView.RoleName;
 import java.util.List;
@@ -90,7 +91,7 @@ public final class LocalMembership {
     public void onConfigurationChanged(Configuration configuration) {
         ConfigMember self = configuration.member(context.settings().id());
         addressBook.inForce(
-                PeerAddressBook.directory(configuration), self == null && configuration.hasAlwaysBeenAlone());
+                PeerAddressBook.directory(configuration), self == null && mayHaveStayedAlone(configuration));
         if (self == null || self.address().isEmpty()) {
             return;
         }
@@ -99,6 +100,29 @@ public final class LocalMembership {
             clientAddress = line.clientAddress();
             context.settings().clientPort().accept(line.clientPort());
         }
+    }
+
+    /**
+     * Returns whether this member started alone and has added no higher id since. Unlike {@link
+     * Configuration#hasAlwaysBeenAlone}, that survives a restore and a raise of the feature level. It says nothing about
+     * lower ids.
+     */
+    boolean neverGrew(Configuration configuration) {
+        int initialVoters =
+                context.storage().identity().recovered().initialMembers().size();
+        return configuration.hasAlwaysBeenAlone()
+                || (initialVoters == 1
+                        && mayHaveStayedAlone(configuration)
+                        && configuration.member(context.settings().id()) != null);
+    }
+
+    /** Whether there is one member, and no higher id was ever assigned. */
+    private static boolean mayHaveStayedAlone(Configuration configuration) {
+        return configuration.version() != 0
+                && !configuration.isJoint()
+                && configuration.members().size() == 1
+                && configuration.highestId()
+                        == MemberIds.number(configuration.members().getFirst().id());
     }
 
     PeerAddressBook addressBook() {

@@ -67,7 +67,7 @@ final class PeerAddressBook {
                 .toList();
     }
 
-    /** @param followsLoneVoter whether the only member is another one, which has always been alone */
+    /** @param followsLoneVoter whether the only member is another one, which may always have been alone */
     void inForce(Directory members, boolean followsLoneVoter) {
         inForce = members;
         this.followsLoneVoter = followsLoneVoter;

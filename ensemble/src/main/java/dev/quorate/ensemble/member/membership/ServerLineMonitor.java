@@ -11,7 +11,6 @@ import dev.quorate.ensemble.member.replica.Replica;
 import dev.quorate.ensemble.tree.model.ServerLine;
 import dev.quorate.ensemble.zab.Configuration;
 import dev.quorate.ensemble.zab.Exclusion;
-import dev.quorate.ensemble.zab.MemberIds;
 import dev.quorate.ensemble.zab.PeerView;
 import java.util.List;
 import java.util.function.Consumer;
@@ -39,6 +38,7 @@ public final class ServerLineMonitor {
     private final MemberContext context;
     private final PeerDriver driver;
     private final Replica replica;
+    private final LocalMembership membership;
     private final ServerLineEdits edits;
     private final SeparateTreeGuard guard;
 
@@ -46,11 +46,13 @@ public final class ServerLineMonitor {
     private long comparedVersion;
     private boolean comparedInSync;
 
-    public ServerLineMonitor(Setup setup, MemberContext context, PeerDriver driver, Replica replica) {
+    public ServerLineMonitor(
+            Setup setup, MemberContext context, PeerDriver driver, Replica replica, LocalMembership membership) {
         this.setup = setup;
         this.context = context;
         this.driver = driver;
         this.replica = replica;
+        this.membership = membership;
         int id = context.settings().id();
         edits = new ServerLineEdits(id, setup.lines(), setup.record());
         guard = new SeparateTreeGuard(
@@ -111,7 +113,7 @@ public final class ServerLineMonitor {
         }
         TreeUse use = use(latest);
         if (isVoter(latest)) {
-            return new TreeInfo(use, latest.hasAlwaysBeenAlone());
+            return new TreeInfo(use, membership.neverGrew(latest));
         }
         // The learner of a lone member that was stopped must not keep another tree from serving.
         boolean mayServe = !isSingle(latest) || driver.view().leader() != 0;
@@ -163,11 +165,7 @@ public final class ServerLineMonitor {
                 return hasJoined && mayYield(latest) ? State.STRANDED : State.SETTLED;
             }
             // A member that has shrunk to one must not dial the removed members in a file that was left behind.
-            boolean neverGrew =
-                    context.storage().identity().recovered().initialMembers().size() == 1
-                            && latest.highestId()
-                                    == MemberIds.number(context.settings().id());
-            boolean linesAreCurrent = neverGrew || latest.hasAlwaysBeenAlone() || !unapplied.isEmpty();
+            boolean linesAreCurrent = membership.neverGrew(latest) || !unapplied.isEmpty();
             if (!isSingle(latest) || !linesAreCurrent) {
                 return State.SETTLED;
             }

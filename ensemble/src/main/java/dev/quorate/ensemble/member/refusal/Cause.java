@@ -174,8 +174,7 @@ public enum Cause {
     TTL_DISABLED(REFUSED_REQUEST, "TTL znodes are disabled on this member (extendedTypesEnabled)"),
     FEATURE_LEVEL(
             REFUSED_REQUEST,
-            "it needs feature level {}. Once all members are upgraded, raise the level: send {\"level\": {}} to POST"
-                    + " /v1/level of the admin API. The operator does so after levelSettleSeconds"),
+            "it needs feature level {}. 'quorate status' says why the leader has not raised the level"),
     SKIP_ACL(
             REFUSED_CONNECTION,
             "the ensemble has tenants, and this member would let every client use their data. Restart it without"

@@ -157,7 +157,7 @@ class RefusalLogTest extends ClientRig {
         Command check = new Command.CheckNotExists("/a", Command.ANY_VERSION);
         send(connection, new Request.Write(check, Request.ReplyShape.PLAIN));
         assertThat(forwarder.size()).isZero();
-        assertThat(log.lines()).singleElement().asString().contains("needs feature level 2", "POST /v1/level");
+        assertThat(log.lines()).singleElement().asString().contains("needs feature level 2", "quorate status");
     }
 
     @Test

@@ -18,6 +18,7 @@ import dev.quorate.ensemble.zab.ConfigMember;
 import dev.quorate.ensemble.zab.Entry;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -81,6 +82,21 @@ class TreeCapacityTest {
         forwarder.takeUnsent((firstSeq, payloads) ->
                 replica.apply(List.of(new Entry(2, 0, payloads.getFirst())), (entry, txn, outcome) -> {}));
         assertThat(byLevel.limitBytes()).isEqualTo(expectedBytes);
+    }
+
+    @Test
+    void largerCapacityIsAnnouncedAtOnceAfterARaise() {
+        var settings = MemberSettings.builder(1, "a:1", () -> SettingValues.DEFAULTS)
+                .treeBytes(at -> at < FeatureLevel.THREE ? 5000 : 9000)
+                .build();
+        var byLevel = new TreeCapacity(settings, replica, forwarder, (peer, link, message) -> {});
+        bootstrap(FeatureLevel.TWO);
+        byLevel.announceIfChanged(0);
+        var members = Objects.requireNonNull(replica.tree().configuration()).members();
+        var raise = new Command.Final(0, FeatureLevel.THREE, 3, members);
+        replica.tree().apply(2, 0, new Txn(new Origin(0, 0, 0), 0, Caller.ENSEMBLE, raise));
+        byLevel.announceIfChanged(1);
+        assertThat(forwarder.size()).isEqualTo(2);
     }
 
     private void bootstrap(int level) {

@@ -1,7 +1,9 @@
 package dev.quorate.sim.inject;
 
+import dev.quorate.ensemble.member.Status;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.ErrorCode;
+import dev.quorate.ensemble.tree.model.FeatureLevel;
 import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.ensemble.wire.MalformedPacketException;
 import dev.quorate.ensemble.wire.TxnCodec;
@@ -13,18 +15,22 @@ import dev.quorate.sim.check.SessionCheck;
 import dev.quorate.sim.kernel.SimRandom;
 import dev.quorate.sim.member.SimBuilds;
 import dev.quorate.sim.member.SimMember;
+import dev.quorate.sim.member.SimProcess;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
  * Injects upgrades and downgrades between the server builds, and checks that the feature level rises only when all
  * members support it. Members first switch at random between builds that support the next feature level and builds that
- * do not. Later an administrator starts to request that level, and members only upgrade. Once it is committed, the
- * switching begins again.
+ * do not. Later an administrator starts to request that level, and members only upgrade. The leader requests it too,
+ * whenever it sees that all members support it. Once it is committed, the switching begins again.
  */
 public final class UpgradeFaults {
+    /** A partitioned leader needs this long to notice that a member was downgraded. */
     private static final long NOTICED_NS = 5_000_000_000L;
 
     private final List<SimMember> members;
@@ -32,10 +38,17 @@ public final class UpgradeFaults {
     private final Consumer<SimMember> restart;
     private final LongSupplier nowNs;
     private final SimRandom buildRandom;
-    /** While set, no member is downgraded, because a request for the next feature level may be in progress. */
+    /** While set, no member is downgraded, so that a request for the next feature level can succeed. */
     private boolean raising;
 
-    private long downgradedNs;
+    private record Support(int member, int level) {}
+
+    /** When a downgrade last ended a member's support for a feature level. */
+    private final Map<Support, Long> supportEndedNs = new HashMap<>();
+
+    /** When each request for a feature level was committed, by zxid. */
+    private final Map<Long, Long> requestedNs = new HashMap<>();
+
     /** The committed feature level; 0 before bootstrap. */
     private int level;
 
@@ -68,8 +81,7 @@ public final class UpgradeFaults {
         SimMember member = random.pick(members);
         if (!raising) {
             install(member, member.build() < nextLevel() ? newerBuild() : olderBuild());
-            // A partitioned leader needs some time to notice that a member was downgraded.
-            raising = random.chance(0.2) && nowNs.getAsLong() - downgradedNs > NOTICED_NS;
+            raising = random.chance(0.2);
             return true;
         }
         if (random.chance(0.6)) {
@@ -94,7 +106,9 @@ public final class UpgradeFaults {
     }
 
     private void install(SimMember member, int build) {
-        downgradedNs = build < member.build() ? nowNs.getAsLong() : downgradedNs;
+        for (int lost = build + 1; lost <= member.build(); lost++) {
+            supportEndedNs.put(new Support(member.id(), lost), nowNs.getAsLong());
+        }
         member.install(build);
         restart.accept(member);
     }
@@ -105,9 +119,28 @@ public final class UpgradeFaults {
     }
 
     void checkRaise(SimEnsemble ensemble) {
+        if (level < SimBuilds.NEWEST) {
+            ensemble.await(
+                    "the leader to raise the feature level", () -> ensemble.hasConverged() && isLevelFinal(ensemble));
+        }
         if (raising) {
             raiseAndCheck(ensemble);
         }
+    }
+
+    /** Whether the leader has raised the feature level as far as it must. */
+    private boolean isLevelFinal(SimEnsemble ensemble) {
+        SimMember leader = ensemble.leader();
+        SimProcess process = leader == null ? null : leader.process();
+        if (process == null) {
+            return false;
+        }
+        Status status = process.status();
+        Configuration current = status.membership().configuration();
+        return !isSupportedByAll(current, current.level() + 1)
+                || (current.level() == FeatureLevel.ONE && status.tree().size().isFull())
+                || (current.hasAlwaysBeenAlone() && status.identity().id() > 1)
+                || members.stream().anyMatch(SimMember::isExcluded);
     }
 
     /** Requests the next feature level, which must succeed if and only if all members support it. */
@@ -153,23 +186,38 @@ public final class UpgradeFaults {
         return configuration.members().stream().allMatch(member -> build(member) >= wanted);
     }
 
+    /** The leader looks at the members after the request is committed. A member that is downgraded later must exit. */
+    private boolean wasSupportedByAll(Command.Final raise) {
+        Long sinceNs = requestedNs.get(raise.change());
+        return sinceNs != null
+                && raise.members().stream()
+                        .allMatch(member -> build(member) >= raise.level()
+                                || supportEndedNs.getOrDefault(new Support(member.id(), raise.level()), Long.MIN_VALUE)
+                                        >= sinceNs - NOTICED_NS);
+    }
+
     private int build(ConfigMember member) {
         return allMembers.get(member.id() - 1).build();
     }
 
     /** Checks that all members support a committed feature level, and that no transaction needs a higher one. */
     public void onCommit(Entry entry) {
+        Command command;
         try {
-            TxnCodec.decode(entry.payload(), Math.max(SimBuilds.OLDEST, level));
+            command = TxnCodec.decode(entry.payload(), Math.max(SimBuilds.OLDEST, level))
+                    .command();
         } catch (MalformedPacketException tooNew) {
             throw new InvariantViolation(
                     "A committed transaction is above feature level %d: %s".formatted(level, tooNew.getMessage()));
+        }
+        if (command instanceof Command.RaiseLevel) {
+            requestedNs.put(entry.zxid(), nowNs.getAsLong());
         }
         Configuration configuration = TxnCodec.configuration(entry);
         if (configuration != null && configuration.level() != level) {
             InvariantViolation.unless(
                     configuration.level() > level
-                            && (level == 0 || isSupportedByAll(configuration, configuration.level())),
+                            && (level == 0 || (command instanceof Command.Final raise && wasSupportedByAll(raise))),
                     () -> "The feature level changed from %d to %d without support from all members"
                             .formatted(level, configuration.level()));
             raising &= configuration.level() < nextLevel();
