@@ -103,7 +103,8 @@ class DamagedLastWriteTest {
     @Test
     void offlineReaderReportsTheDamage(@TempDir Path folder) throws IOException {
         FakeDisk disk = flipped(written(1, LAST), LAST_BYTES - 1);
-        for (String path : List.of("data/epoch.0", "data/epoch.1", DamageTest.segments(disk).getLast())) {
+        for (String path : List.of(
+                "data/epoch.0", "data/epoch.1", DamageTest.segments(disk).getLast())) {
             Files.createDirectories(folder.resolve(path).getParent());
             Files.write(folder.resolve(path), disk.bytes(path));
         }

@@ -106,7 +106,6 @@ class LastWriteRulesTest {
 
         rig.step(new Event.Recover(new Payload(new byte[1]), 5000));
         assertThat(rig.effects).containsExactly(new Effect.Fill(rig.generation(), List.of()));
-        assertThat(rig.peer.evaluateForcedRecovery(lost, 0))
-                .isInstanceOf(ForcedRecoveryResult.Undecided.class);
+        assertThat(rig.peer.evaluateForcedRecovery(lost, 0)).isInstanceOf(ForcedRecoveryResult.Undecided.class);
     }
 }
