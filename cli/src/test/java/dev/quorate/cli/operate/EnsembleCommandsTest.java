@@ -135,25 +135,31 @@ class EnsembleCommandsTest {
                 ensemble.stop(id);
                 Files.move(ensemble.dataDir(id), folder.resolve("replaced-" + id));
             }
-            Path config = folder.resolve("zoo-1.cfg");
-            String allLines = Files.readString(config);
-            Files.writeString(config, allLines.replaceAll("server\\.[23]=.*", "") + "\nquorate.treeBytesLimit=1\n");
-            new Cli().ok("restore", backup.toString(), "--config=" + config, "--id=1", "--cluster-id=restored");
+            new Cli()
+                    .ok(
+                            "restore",
+                            backup.toString(),
+                            "--data-dir=" + ensemble.dataDir(1),
+                            "--member=" + ensemble.serverLine(1),
+                            "--id=1",
+                            "--cluster-id=restored");
+            ensemble.configure("quorate.treeBytesLimit=1");
             ensemble.start(1);
             ensemble.awaitServing();
 
-            assertThat(ensemble.cli().ok("status").err())
+            assertThat(ensemble.cli().fails(ExitCode.UNHEALTHY, "status"))
                     .contains("The feature level is 1", "90% or more of the 1 that level 2 allows");
             assertExplainsOtherCauses(AdminJson.write(ensemble.status(1)).replace("\"full\":true", "\"full\":false"));
             assertThat(ensemble.cli().fails(ExitCode.USAGE, "level", "--raise", "3"))
                     .contains("first run quorate level --raise 2");
 
             ensemble.stop(1);
-            Files.writeString(config, allLines);
+            ensemble.configure("quorate.treeBytesLimit=10000000");
             ensemble.start(1);
             await().until(() -> ensemble.status(1).level() == 3);
             assertThat(ensemble.cli().ok("status").err()).doesNotContain("feature level");
 
+            assertThat(ensemble.status(1).members().getFirst().address()).isNotEmpty();
             ensemble.start(2);
             ensemble.start(3);
             await().until(() -> ensemble.status(1).voters().equals(List.of(1, 2, 3)));
