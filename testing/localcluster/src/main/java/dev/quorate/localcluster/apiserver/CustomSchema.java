@@ -65,6 +65,7 @@ final class CustomSchema {
             }
             object.properties().stream()
                     .filter(field -> !(top && SERVED_BY_API.contains(field.getKey())))
+                    .filter(field -> !ofField(schema, field.getKey()).isMissingNode()) // A preserved field stays whole.
                     .forEach(field -> completeFields(field.getValue(), ofField(schema, field.getKey()), false));
         } else if (value instanceof ArrayNode list) {
             list.forEach(item -> completeFields(item, schema.path("items"), false));
