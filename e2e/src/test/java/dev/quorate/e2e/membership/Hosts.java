@@ -44,12 +44,11 @@ public final class Hosts implements AutoCloseable {
     private final Path folder;
     private final Path secret;
     private final int clientPort = FreePorts.next();
-    private final int peerPort = FreePorts.next();
     private final int adminPort = FreePorts.next();
     private final Map<Integer, ChildProcess> running = new TreeMap<>();
     private final Map<Integer, Integer> moved = new HashMap<>();
+    private int peerPort = FreePorts.next();
     private List<Integer> listed = List.of();
-    private String classPath = EnsembleProcesses.ownClassPath();
     private boolean dropIn;
     private boolean hasPeerKey = true;
     private boolean ownHostIsWildcard;
@@ -64,8 +63,9 @@ public final class Hosts implements AutoCloseable {
         listed = List.of(ids);
     }
 
-    void runFrom(String serverClassPath) {
-        classPath = serverClassPath;
+    /** Sets the port of later server lines, for data that already has one. */
+    void usePeerPort(int port) {
+        peerPort = port;
     }
 
     /** Later starts are those of the drop-in image with a mounted file, without a peer key or an admin token. */
@@ -140,7 +140,7 @@ public final class Hosts implements AutoCloseable {
                     "-Dquorate.bind=" + address(id),
                     "-Dquorate.dropIn=" + dropIn,
                     "-cp",
-                    classPath,
+                    EnsembleProcesses.ownClassPath(),
                     Tether.class.getName(),
                     ServerKind.QUORATE.mainClass(),
                     dropIn ? "--container" : config.toString()));

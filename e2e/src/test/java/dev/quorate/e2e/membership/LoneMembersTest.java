@@ -6,9 +6,12 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quorate.admin.MemberStatus;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.e2e.release.Fixtures;
 import dev.quorate.testkit.BackgroundLoad;
+import dev.quorate.testkit.Folders;
 import dev.quorate.testkit.NeedsLinux;
 import java.io.IOException;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -179,6 +182,25 @@ class LoneMembersTest {
         assertThat(status.clusterId()).isEqualTo(clusterId);
         assertThat(status.stayOutCode()).isEqualTo("LogUnrepairable");
         assertThat(Files.readString(log, ISO_8859_1).equals(damaged)).isTrue();
+    }
+
+    /** Release 0.2.0 wrote the fixture at feature level 2, as member 2 with its own server line. */
+    @Test
+    @Tag("smoke")
+    void memberAtALowFeatureLevelStillAddsLowerIds() throws Exception {
+        try (var fixture = FileSystems.newFileSystem(Fixtures.FOLDER.resolve("lone-0.2.0.zip"))) {
+            Files.createDirectories(hosts.data(2).resolveSibling(""));
+            Folders.copy(fixture.getPath("data"), hosts.data(2));
+        }
+        hosts.usePeerPort(11_950);
+        hosts.list(2);
+        hosts.start(2);
+        assertThat(hosts.create(2, "/of-2")).isFalse();
+
+        hosts.list(1, 2, 3);
+        hosts.start(1, 2, 3);
+        assertGrows();
+        assertThat(hosts.create(1, "/of-2")).isFalse();
     }
 
     @Test

@@ -25,22 +25,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.zookeeper.ZooKeeper;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests that this build reads the released data and backups of each feature level from 2.
+ * Tests that this build reads the released data and backups of each feature level from 2, and of the last release.
  *
  * <p>A fixture is a single member's data directory after a SIGKILL, and two backups of it. Its snapshot has every record
  * that the feature level adds, and the log after it every command. The writer for level 2 is
- * {@code LevelTwoFixtureWriter} in release 0.2.0, and that for level 3 is {@link DataFixtureWriter}.
+ * {@code LevelTwoFixtureWriter} in release 0.2.0, and that for the others is {@link DataFixtureWriter}.
  */
-@ParameterizedClass(name = "feature level {0}")
-@ValueSource(ints = {2, 3})
+@ParameterizedClass
+@MethodSource("fixtures")
 class DataAndBackupsTest {
     private static final Duration LIMIT = Duration.ofMinutes(1);
     private static final Map<String, String> PATIENT = Map.of("QUORATE_TIMEOUT", "60s");
@@ -49,12 +51,14 @@ class DataAndBackupsTest {
     @TempDir
     Path folder;
 
-    private final int level;
     private final Path zip;
 
-    DataAndBackupsTest(int level) {
-        this.level = level;
-        zip = ReleasedDataTest.FIXTURES.resolve("feature-level-" + level + ".zip");
+    DataAndBackupsTest(String name) {
+        zip = Fixtures.FOLDER.resolve(name);
+    }
+
+    static List<String> fixtures() throws IOException {
+        return Fixtures.named("feature-level-[23].zip|member-.*");
     }
 
     /** Runs the command-line tool, which must succeed. */
@@ -62,14 +66,14 @@ class DataAndBackupsTest {
         CliRun.of(PATIENT, arguments).assertExit(ExitCode.OK);
     }
 
-    /** Runs a release's command-line tool, which must succeed. */
-    static void runOf(Release release, Object... arguments) throws Exception {
+    /** Runs a release's command-line tool, which must succeed, and returns its output. */
+    static String runOf(Release release, Object... arguments) throws Exception {
         var command = Stream.concat(
                 Stream.of(Jvm.JAVA, "-XX:TieredStopAtLevel=1", "-cp", release.classPath("cli"), "dev.quorate.cli.Main"),
                 Stream.of(arguments).map(String::valueOf));
         var builder = new ProcessBuilder(command.toList());
         builder.environment().putAll(PATIENT);
-        Programs.assertExit(0, builder);
+        return Programs.assertExit(0, builder);
     }
 
     private EnsembleProcesses.Options options(String name) throws IOException {
@@ -91,6 +95,7 @@ class DataAndBackupsTest {
                         "10000000"));
     }
 
+    @Tag("smoke")
     @Test
     void dataDirectoryOpensWithAllItsData() throws Exception {
         try (var fixture = FileSystems.newFileSystem(zip);
@@ -111,6 +116,7 @@ class DataAndBackupsTest {
         }
     }
 
+    @Tag("smoke")
     @ParameterizedTest
     @ValueSource(strings = {"plain.qbk", "encrypted.qbk"})
     void backupRestores(String name) throws Exception {
@@ -186,7 +192,7 @@ class DataAndBackupsTest {
     }
 
     private void assertTenants(FileSystem fixture, MemberProcess member) throws Exception {
-        if (level >= 3) {
+        if (Files.exists(fixture.getPath("tenants.txt"))) {
             assertThat(SampleTenants.dump(member)).isEqualTo(Files.readAllLines(fixture.getPath("tenants.txt")));
             SampleTenants.assertEnforced(member, "tenant-in-snapshot");
             SampleTenants.assertEnforced(member, "tenant-in-log");

@@ -9,7 +9,7 @@ import dev.quorate.e2e.process.EnsembleProcesses;
 import dev.quorate.e2e.process.MemberProcess;
 import dev.quorate.testkit.Folders;
 import java.io.IOException;
-import java.nio.file.FileSystems;
+import java.nio.file.FileSystem;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
@@ -18,8 +18,7 @@ import java.util.Map;
 import org.apache.zookeeper.ZooKeeper;
 
 /**
- * Writes a fixture for {@link DataAndBackupsTest} with the server and the tool of a {@link Release}. It runs once for
- * each released feature level; an existing fixture is never written again.
+ * Writes a fixture for {@link DataAndBackupsTest} with the server and the tool of a {@link Release}.
  *
  * <p>What has {@code in-snapshot} in its name is covered by the snapshot, and what has {@code in-log} is only in the log.
  */
@@ -28,13 +27,9 @@ final class DataFixtureWriter {
 
     private DataFixtureWriter() {}
 
-    /** @param args the zip file to write, and the release */
-    public static void main(String[] args) throws Exception {
-        Path work = Files.createTempDirectory("fixture");
-        var release = new Release(args[1]);
+    static void write(Release release, Path work, FileSystem zip) throws Exception {
         var options = DataAndBackupsTest.options(work, "members").runFrom(release.serverClassPath());
-        try (var ensemble = EnsembleProcesses.start(options);
-                var zip = FileSystems.newFileSystem(Path.of(args[0]), Map.of("create", "true"))) {
+        try (var ensemble = EnsembleProcesses.start(options)) {
             MemberProcess member = ensemble.member(1);
             Path data = member.folder().resolve("data");
             ZooKeeper client = SampleData.connect(member.clientAddress());
@@ -61,8 +56,6 @@ final class DataFixtureWriter {
             member.kill();
             assertThat(newestSnapshotZxid(data)).isLessThanOrEqualTo(lastZxidBeforeLog);
             Folders.copy(data, zip.getPath("data"));
-        } finally {
-            Folders.delete(work);
         }
     }
 
