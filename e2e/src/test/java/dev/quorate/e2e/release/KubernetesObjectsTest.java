@@ -48,14 +48,11 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests that this operator takes over what each release stored in Kubernetes. See {@link KubernetesFixtureWriter}. */
 @Tag("smoke")
-@Execution(ExecutionMode.CONCURRENT)
 @ParameterizedClass
 @MethodSource("fixtures")
 class KubernetesObjectsTest {

@@ -36,7 +36,8 @@ final class CelRules {
 
     private record Expression(Variables types, String text) {}
 
-    private final Map<Expression, CelRuntime.Program> programs = new ConcurrentHashMap<>();
+    /** Shared, because compiling is slow and one JVM starts many API servers. */
+    private static final Map<Expression, CelRuntime.Program> PROGRAMS = new ConcurrentHashMap<>();
 
     private static Cel environment(Variables types) {
         return CelFactory.plannerCelBuilder()
@@ -89,9 +90,9 @@ final class CelRules {
         }
     }
 
-    private CelRuntime.Program program(Variables types, String text) {
+    private static CelRuntime.Program program(Variables types, String text) {
         Cel cel = ENVIRONMENTS.computeIfAbsent(types, CelRules::environment);
-        return programs.computeIfAbsent(new Expression(types, text), key -> {
+        return PROGRAMS.computeIfAbsent(new Expression(types, text), key -> {
             try {
                 return cel.createProgram(cel.compile(text).getAst());
             } catch (CelValidationException | CelEvaluationException malformed) {
