@@ -1,6 +1,7 @@
 package dev.quorate.admin;
 
 import com.fasterxml.jackson.annotation.JsonEnumDefaultValue;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 import java.util.SortedMap;
@@ -139,6 +140,7 @@ public record MemberStatus(
      * @param refused the ids of the unlisted servers to which this leader sends no data; null before release 0.9.0
      * @param refusedBy the ids of the members that send no data to this unlisted server; null before release 0.9.0
      */
+    @JsonInclude(JsonInclude.Include.NON_NULL)
     public record ServerLines(
             List<Line> listed,
             List<Integer> unapplied,
