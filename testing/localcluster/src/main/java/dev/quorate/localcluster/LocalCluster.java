@@ -37,6 +37,9 @@ public final class LocalCluster implements Cluster {
     /** fabric8 backs off to 32 times this, and a test's watches must resume soon after an outage of the API server. */
     private static final int WATCH_RECONNECT_MS = 100;
 
+    /** The first write of a kind compiles its CEL rules. On a busy machine, a retry would find its own object. */
+    private static final int REQUEST_TIMEOUT_MS = 120_000;
+
     private static final int OPERATORS_RETRIES = Config.DEFAULT_REQUEST_RETRY_BACKOFFLIMIT;
 
     private final HttpClient http =
@@ -63,7 +66,9 @@ public final class LocalCluster implements Cluster {
      */
     public static LocalCluster start(Path folder) throws IOException {
         var api = ApiServer.start(Files.createDirectories(folder).resolve("objects.json"));
-        var client = newClient(config(api, OWN_RETRIES).withWatchReconnectInterval(WATCH_RECONNECT_MS));
+        var client = newClient(config(api, OWN_RETRIES)
+                .withWatchReconnectInterval(WATCH_RECONNECT_MS)
+                .withRequestTimeout(REQUEST_TIMEOUT_MS));
         for (String definition :
                 List.of(Ensemble.definitionYaml(), EnsembleRollout.definitionYaml(), EnsembleTenant.definitionYaml())) {
             client.resource(Serialization.unmarshal(definition, CustomResourceDefinition.class))
