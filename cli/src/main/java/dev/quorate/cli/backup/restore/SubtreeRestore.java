@@ -76,7 +76,7 @@ public final class SubtreeRestore {
             throws InterruptedException {
         try (var progress = feedback.progress("Checking znodes", Progress.UNKNOWN, Progress.Unit.ITEMS)) {
             RestorePlan plan = RestorePlan.of(tree, client, from, to, overwrite, progress);
-            Rehearsal.run(plan, client);
+            rehearse(plan, client);
             if (!tree.tenants().isEmpty()) { // otherwise no admin port is asked
                 TenantLimits.require(plan, live);
             }
@@ -99,6 +99,21 @@ public final class SubtreeRestore {
             advanceCounters(maxCounterSteps);
         }
         return new Result(created.get(), overwritten.get(), plan.kept + createdByOthers.get(), plan.ephemerals);
+    }
+
+    private static void rehearse(RestorePlan plan, ZooKeeper client) throws KeeperException, InterruptedException {
+        try {
+            Rehearsal.run(plan, client);
+        } catch (KeeperException.NoAuthException denied) {
+            if (plan.creations.stream()
+                    .noneMatch(creation -> creation.znode().path().equals(denied.getPath()))) {
+                throw denied;
+            }
+            throw new CliException(
+                    ExitCode.DENIED,
+                    "Nothing was restored. " + denied.getPath() + " would get its ACL from the backup, which denies"
+                            + " creating its children: log in as a user that this ACL admits, or as the superuser");
+        }
     }
 
     private String tally() {
@@ -208,8 +223,10 @@ public final class SubtreeRestore {
                                 .map(Behind::toString)
                                 .collect(Collectors.joining(", that of "))
                         + (unnamed > 0 ? ", and " + unnamed + " more are behind" : "")
-                        + ". Repeat the restore to advance them, by up to " + Units.count(budget, "step")
-                        + " each time",
+                        + (refusal instanceof KeeperException.NoAuthException
+                                ? ". Repeat the restore as a user that may create children there, or as the superuser"
+                                : ". Repeat the restore to advance them, by up to " + Units.count(budget, "step")
+                                        + " each time"),
                 refusal);
     }
 }

@@ -128,7 +128,7 @@ class SubtreeRestoreTest {
         ZKUtil.deleteRecursive(client, "/u");
 
         assertThat(cli.fails(ExitCode.DENIED, "restore", backup, "--path", "/u"))
-                .contains("Nothing was restored", "An ACL denies this on /u/frozen:");
+                .contains("Nothing was restored", "/u/frozen would get its ACL from the backup");
         assertThat(client.exists("/u", false)).isNull();
     }
 
@@ -244,6 +244,18 @@ class SubtreeRestoreTest {
         assertThat(nextId("/n")).isEqualTo(3);
         assertThat(nextId("/n/app/ids")).isEqualTo(5);
         assertThat(nextId("/n/app/lock")).isEqualTo(1);
+    }
+
+    @Test
+    void counterBehindAnAclNamesWhoCanAdvanceIt() throws Exception {
+        create("/r");
+        useIds("/r", 2);
+        setAcl("/r", "world:anyone:r");
+        String backup = backUp("read-only");
+        client.delete("/r", -1);
+
+        assertThat(cli.fails(ExitCode.DENIED, "restore", backup, "--path", "/r"))
+                .contains("The data is restored", "as a user that may create children there");
     }
 
     @Test
