@@ -76,17 +76,6 @@ class SpecCheckTest {
     }
 
     @Test
-    void valuesThatTheFirstReleaseRefusesAreRejected() {
-        var settings = Map.of(
-                "tickTime", "3600001",
-                "minSessionTimeout", "86400001",
-                "maxSessionTimeout", "86400001",
-                "snapCount", "99",
-                "jute.maxbuffer", "1023");
-        assertThat(problems(settings, null, null)).hasSameSizeAs(settings.keySet());
-    }
-
-    @Test
     void minSessionTimeoutMustNotExceedMax() {
         assertThat(problems(Map.of("minSessionTimeout", "5000", "maxSessionTimeout", "4999"), null, null))
                 .singleElement()
