@@ -59,7 +59,7 @@ class QuickstartTest {
             awaitOutput("Ready");
             Files.writeString(file, example.replace("replicas: 3", "replica: 3"));
             awaitOutput("not applied: " + file + ": spec has no field replica");
-            Files.writeString(file, example.replace("replicas: 3", "replicas: 3\n  config: {snapCount: \"5\"}"));
+            Files.writeString(file, example.replace("replicas: 3", "replicas: 3\n  config: {snapCount: \"1\"}"));
             awaitOutput("Waiting: spec.config: ");
             Files.writeString(file, example.replace("replicas: 3", "replicas: 1"));
             awaitOutput("applied again");
