@@ -143,6 +143,24 @@ class PlacementRulesTest {
         assertOnePerZone(1, 2, 5);
     }
 
+    @Test
+    void newVoterReturnsBesideTheRemovedMemberWithoutAQuorum() {
+        cluster.replace.add(2);
+        for (int round = 0; round < 20 && !cluster.voters.contains(4); round++) {
+            cluster.settle();
+            operator.round();
+        }
+        cluster.pvcDeleted(3);
+        cluster.deletePod(3);
+        cluster.deletePod(4);
+        cluster.settle();
+        assertThat(cluster.pods).containsOnlyKeys(1, 2);
+        assertThat(cluster.quorumRuns()).isFalse();
+
+        operator.rounds();
+        assertThat(cluster.serving()).contains(1, 4);
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void memberWithoutItsPvcIsReplacedWhicheverWasDeletedFirst(boolean podFirst) {

@@ -28,9 +28,11 @@ public final class PlacementRules {
         Stream<Integer> replaced = membership.joining().contains(id)
                 ? Replacements.of(observed, membership).keySet().stream()
                 : intruders(observed, membership, id);
-        // The Pod of a removed member stays on a lost node, and the scheduler still counts it.
+        // The Pod of a removed member stays on a lost node, and the scheduler still counts it. Without a quorum
+        // it stays on any node. Ids are never reused, so an older configuration also proves a removal.
         Stream<Integer> removed = observed.pods().keySet().stream()
-                .filter(other -> membership.known() && !membership.running().contains(other));
+                .filter(other -> membership.known() || other <= membership.highestId())
+                .filter(other -> !membership.running().contains(other));
         return Stream.concat(replaced, removed)
                 .filter(other -> other != id)
                 .distinct()
