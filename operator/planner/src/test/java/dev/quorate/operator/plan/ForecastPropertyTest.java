@@ -165,10 +165,12 @@ class ForecastPropertyTest {
 
         void endHold(Reason reason, String field, Forecast forecast) {
             List<Obstacle> holds = problems(Set.of(reason));
+            // An invalid spec stops the waiting steps too, and a forecast names only holds that delay a step.
+            boolean delaysSteps = problems(Set.of(Reason.InvalidSpec)).isEmpty();
             assertThat(forecast.holds().stream()
                             .filter(hold -> hold.reason().equals(reason.name()))
                             .findFirst())
-                    .isEqualTo(holds.stream().findFirst());
+                    .isEqualTo(holds.stream().filter(hold -> delaysSteps).findFirst());
             if (!holds.isEmpty()) {
                 apply(SpecChange.set(cluster.spec, field, ""));
             }
