@@ -95,7 +95,8 @@ public final class ObservedStateMapper {
                         ClusterIdentity.of(pvc),
                         annotation(pvc, Labels.FOUNDED),
                         inputs,
-                        annotation(pvc, Labels.RESTORE)),
+                        annotation(pvc, Labels.RESTORE),
+                        annotation(pvc, Labels.RESTORED_FROM)),
                 new ObservedPvc.Volume(
                         Objects.toString(
                                 pvc.getSpec().getResources().getRequests().get("storage"), "0"),

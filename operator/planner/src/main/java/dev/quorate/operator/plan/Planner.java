@@ -99,6 +99,7 @@ public final class Planner {
             new Blocker(RuleName.CLAIMS_DISAGREE, Blockers::pvcsDisagree),
             new Blocker(RuleName.DATA_LOST, Blockers::dataLost),
             new Blocker(RuleName.FOREIGN_OBJECT, ForeignObjects::stoppingRepairs),
+            new Blocker(RuleName.RESTORE, RestoreRules::otherData),
             new Blocker(RuleName.RESTORE, RestoreRules::unfinished, ALSO_DURING_RESTORE),
             new Blocker(RuleName.CREDENTIALS_INCOMPLETE, Blockers::credentialsIncomplete, ALSO_WITHOUT_CREDENTIALS),
             new Blocker(RuleName.FOREIGN_OBJECT, ForeignObjects::problem, ALSO_BESIDE_FOREIGN_OBJECT));

@@ -383,6 +383,7 @@ final class ModelActuator {
             pvc.separateLog = wanted.getMetadata().getAnnotations().containsKey(Labels.SEPARATE_LOG);
             pvc.fullMemoryRequest = wanted.getMetadata().getAnnotations().containsKey(Labels.FULL_MEMORY_REQUEST);
             pvc.restore = wanted.getMetadata().getAnnotations().get(Labels.RESTORE);
+            pvc.restoredFrom = wanted.getMetadata().getAnnotations().get(Labels.RESTORED_FROM);
             pvc.bootstrapMark = wanted.getMetadata().getAnnotations().get(Labels.FOUNDED);
             return pvc;
         });

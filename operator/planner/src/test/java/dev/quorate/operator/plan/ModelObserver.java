@@ -98,7 +98,7 @@ final class ModelObserver {
                 new ObservedPvc.Ownership(
                         pvc.foreign ? PvcOwner.ANOTHER : pvc.owned ? PvcOwner.THIS_ENSEMBLE : PvcOwner.NONE,
                         Integer.toString(pvc.version)),
-                new ObservedPvc.Recorded(pvc.identity, pvc.bootstrapMark, inputs, pvc.restore),
+                new ObservedPvc.Recorded(pvc.identity, pvc.bootstrapMark, inputs, pvc.restore, pvc.restoredFrom),
                 new ObservedPvc.Volume(pvc.size, pvc.capacity, pvc.className, pvc.stalledExpansion, pvc.pendingRequest),
                 new ObservedPvc.Host(pvc.node, cluster.nodeState(pvc.node)));
     }

@@ -23,6 +23,9 @@ final class ModelPvc {
     @Nullable
     String restore;
 
+    @Nullable
+    String restoredFrom;
+
     boolean removed;
     boolean toDelete;
     boolean terminating;

@@ -15,6 +15,9 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests how the planner bootstraps an ensemble from a backup: one member is restored and the others join it. The test
@@ -102,6 +105,75 @@ class RestoreRulesTest {
         assertThat(cluster.pvcs).isEmpty();
         assertThat(problem().reason()).isEqualTo(Reason.DataLost);
         assertThat(problem().message()).contains("a.qbk", "found-again").doesNotContain("empty", "recreate");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void newEnsembleDoesNotServeRetainedPvcsInPlaceOfItsBackup(int replicas) {
+        cluster.spec = cluster.spec.toBuilder().replicas(replicas).build();
+        run(null);
+        cluster.ensembleRecreated();
+        run(FROM_BACKUP);
+
+        assertThat(cluster.pods).isEmpty();
+        assertThat(problem().reason()).isEqualTo(Reason.RestoreFailed);
+        assertThat(problem().message())
+                .contains("a.qbk", "from no backup: data-zk-1", "delete these PVCs")
+                .endsWith("'{\"spec\":{\"bootstrap\":null}}'");
+
+        run(null);
+        assertThat(cluster.serving()).hasSize(replicas);
+    }
+
+    @Test
+    void backupIsRestoredOnceTheRetainedPvcsAreDeleted() {
+        run(null);
+        cluster.ensembleRecreated();
+        for (int id : List.of(1, 2, 3)) {
+            run(FROM_BACKUP);
+            assertThat(cluster.pods).isEmpty();
+            cluster.pvcDeleted(id);
+        }
+        run(FROM_BACKUP);
+
+        assertThat(first().restore).isEqualTo(Labels.RESTORE_PENDING);
+    }
+
+    /** A manifest in Git keeps the field. The PVC that the Job filled may be gone by then. */
+    @ParameterizedTest
+    @CsvSource({"a.qbk, 3", "b.qbk, 0", ", 3"})
+    void retainedPvcsOfARestoreServeUnlessTheyAreFromAnotherFile(@Nullable String recorded, int serving) {
+        run(FROM_BACKUP);
+        first().restore = null;
+        first().restoredFrom = recorded;
+        cluster.replace.add(1);
+        run(FROM_BACKUP);
+        assertThat(cluster.voters).hasSize(3).doesNotContain(1);
+
+        cluster.ensembleRecreated();
+        run(FROM_BACKUP);
+
+        assertThat(cluster.serving()).hasSize(serving);
+    }
+
+    @Test
+    void orphanedMembersAreAdoptedDespiteTheField() {
+        run(null);
+        cluster.ensembleOrphaned();
+        run(FROM_BACKUP);
+
+        assertThat(Diagnosis.of(cluster.observe())).isEmpty();
+    }
+
+    @Test
+    void ensembleThatVeleroRestoredStartsDespiteTheField() {
+        run(null);
+        String mark = cluster.bootstrapped;
+        cluster.ensembleRecreated();
+        cluster.bootstrapped = mark;
+        run(FROM_BACKUP);
+
+        assertThat(cluster.serving()).containsExactly(1, 2, 3);
     }
 
     private Problem problem() {

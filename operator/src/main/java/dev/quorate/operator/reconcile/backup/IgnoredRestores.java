@@ -36,7 +36,10 @@ final class IgnoredRestores {
     boolean isNewlyIgnored(Ensemble ensemble, List<PersistentVolumeClaim> pvcs) {
         var current =
                 new Seen(ensemble.getMetadata().getUid(), ensemble.getSpec().backupToRestore());
-        if (current.backup().isPresent() && pvcs.isEmpty()) {
+        // Until the Ensemble has the mark, the planner may still hold its members back for the backup.
+        if (current.backup().isPresent()
+                && (pvcs.isEmpty()
+                        || Labels.annotation(ensemble, Labels.FOUNDED).isEmpty())) {
             return false;
         }
         Seen before = seen.put(
@@ -49,12 +52,16 @@ final class IgnoredRestores {
         }
         if (current.backup().isEmpty()
                 || current.equals(before)
-                || pvcs.stream()
-                        .anyMatch(pvc -> pvc.getMetadata().getAnnotations().containsKey(Labels.RESTORE))) {
+                || pvcs.stream().anyMatch(pvc -> isFor(pvc, current.backup().get()))) {
             return false;
         }
         return (before != null && before.uid().equals(current.uid()))
                 || pvcs.stream().anyMatch(pvc -> wasNotRestored(pvc, ensemble));
+    }
+
+    private static boolean isFor(PersistentVolumeClaim pvc, BackupSource backup) {
+        Map<String, String> annotations = pvc.getMetadata().getAnnotations();
+        return annotations.containsKey(Labels.RESTORE) || backup.file().equals(annotations.get(Labels.RESTORED_FROM));
     }
 
     /** A restore creates its own PVC, for a cluster with one initial member. */

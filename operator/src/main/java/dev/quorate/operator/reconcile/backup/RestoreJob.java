@@ -1,6 +1,7 @@
 package dev.quorate.operator.reconcile.backup;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.quorate.crds.BackupSource;
 import dev.quorate.operator.access.AccessCheck;
 import dev.quorate.operator.act.Actuator;
@@ -22,7 +23,6 @@ import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.time.Instant;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -90,7 +90,7 @@ record RestoreJob(
         } else if (!hash.equals(live.getMetadata().getAnnotations().get(Labels.INPUT_HASH))) {
             delete(live);
         } else {
-            follow(pvc, JobProgress.read(client, live, now));
+            follow(pvc, backup, JobProgress.read(client, live, now));
         }
     }
 
@@ -119,14 +119,19 @@ record RestoreJob(
         mark(pvc, Labels.RESTORE_PENDING);
     }
 
-    private void follow(PersistentVolumeClaim pvc, JobProgress progress) {
+    private void follow(PersistentVolumeClaim pvc, BackupSource backup, JobProgress progress) {
         if (progress.hasSucceeded()) {
-            mark(pvc, null);
+            annotate(
+                    pvc,
+                    JsonNodeFactory.instance
+                            .objectNode()
+                            .putNull(Labels.RESTORE)
+                            .put(Labels.RESTORED_FROM, backup.file()));
             onRestored.accept(progress.result(BackupJobs.RESTORE)
                     .map(result -> result.path("backup"))
-                    .filter(backup -> backup.isObject())
-                    .map(backup -> "Restored " + backup.path("znodes").asLong() + " znodes from "
-                            + backup.path("location").asText())
+                    .filter(summary -> summary.isObject())
+                    .map(summary -> "Restored " + summary.path("znodes").asLong() + " znodes from "
+                            + summary.path("location").asText())
                     .orElse("Restored the backup"));
         } else if (progress.isFinished()) {
             mark(
@@ -145,16 +150,18 @@ record RestoreJob(
         }
     }
 
-    /** The resource version in the patch makes it fail on a PVC that was changed or recreated meanwhile. */
-    private void mark(PersistentVolumeClaim pvc, @Nullable String state) {
-        if (Objects.equals(state, pvc.getMetadata().getAnnotations().get(Labels.RESTORE))) {
-            return;
+    private void mark(PersistentVolumeClaim pvc, String state) {
+        if (!state.equals(pvc.getMetadata().getAnnotations().get(Labels.RESTORE))) {
+            annotate(pvc, JsonNodeFactory.instance.objectNode().put(Labels.RESTORE, state));
         }
+    }
+
+    /** The resource version in the patch makes it fail on a PVC that was changed or recreated meanwhile. */
+    private void annotate(PersistentVolumeClaim pvc, ObjectNode annotations) {
         var patch = JsonNodeFactory.instance.objectNode();
         patch.putObject("metadata")
                 .put("resourceVersion", pvc.getMetadata().getResourceVersion())
-                .putObject("annotations")
-                .put(Labels.RESTORE, state);
+                .set("annotations", annotations);
         client.resource(pvc).patch(PatchContext.of(PatchType.JSON_MERGE), patch.toString());
     }
 

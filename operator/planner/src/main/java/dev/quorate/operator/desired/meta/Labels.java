@@ -117,6 +117,12 @@ public final class Labels {
 
     public static final String RESTORE_PENDING = "pending";
 
+    /**
+     * Annotation on the PVCs of a cluster with one initial member: the file of the backup from which the cluster was
+     * restored, or empty if it started without one. Operators before release 0.9.0 did not write it.
+     */
+    public static final String RESTORED_FROM = "quorate.dev/restored-from";
+
     /** Annotation on the leader's Pod: what {@code kubectl quorate plan} needs from the members, as JSON. */
     public static final String PLAN_HINTS = "quorate.dev/plan-hints";
 

@@ -13,6 +13,7 @@ import dev.quorate.operator.plan.step.MemberContacts;
 import dev.quorate.operator.plan.step.Step;
 import dev.quorate.operator.plan.step.Step.ChangeMembers;
 import dev.quorate.operator.plan.step.Step.Contact;
+import dev.quorate.operator.plan.storage.RestoreRules;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -41,7 +42,8 @@ public final class ScaleRules {
                 : Optional.of(new Step.AddLearners(
                         desired.identity(),
                         newcomers.stream()
-                                .flatMap(id -> desired.withLogPvc(id, desired.learnerPvc(id)))
+                                .flatMap(id -> desired.withLogPvc(
+                                        id, RestoreRules.withOrigin(observed, desired.learnerPvc(id))))
                                 .toList(),
                         isReplacing(observed)));
     }

@@ -40,12 +40,14 @@ public record ObservedPvc(
      * @param inputs the spec fields with which its member was last Ready; null if it never was, or can no longer run
      *     with them
      * @param restore the value of {@code quorate.dev/restore}, or null if the PVC does not wait for a restore
+     * @param restoredFrom the value of {@code quorate.dev/restored-from}
      */
     public record Recorded(
             @Nullable ClusterIdentity identity,
             @Nullable String bootstrapMark,
             @Nullable PodInputs inputs,
-            @Nullable String restore) {}
+            @Nullable String restore,
+            @Nullable String restoredFrom) {}
 
     /**
      * The storage behind the PVC.

@@ -1,9 +1,13 @@
 package dev.quorate.operator.plan.storage;
 
+import dev.quorate.crds.BackupSource;
 import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.backup.BackupJobs;
+import dev.quorate.operator.desired.meta.ClusterIdentity;
 import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.plan.state.Explanation;
+import dev.quorate.operator.plan.state.IdentityResolver;
+import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedPvc;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem;
@@ -11,6 +15,8 @@ import dev.quorate.operator.plan.state.Problem.Reason;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Holds back a new ensemble until the backup in {@code spec.bootstrap.fromBackup} is restored. The PVC of the only
@@ -22,15 +28,65 @@ public final class RestoreRules {
 
     /** Returns the PVC of an initial member, with the mark if the spec asks for a restore. */
     static PersistentVolumeClaim initialPvc(DesiredState desired, int id) {
-        if (desired.spec().backupToRestore().isEmpty()
-                || desired.identity().initialMembers().size() > 1) {
+        if (desired.identity().initialMembers().size() > 1) {
             return desired.pvc(id);
         }
-        return new PersistentVolumeClaimBuilder(desired.pvc(id))
+        return desired.spec().backupToRestore().isPresent()
+                ? annotated(desired.pvc(id), Labels.RESTORE, Labels.RESTORE_PENDING)
+                : annotated(desired.pvc(id), Labels.RESTORED_FROM, "");
+    }
+
+    /** Passes the record of the cluster's backup on to the PVC of a joining member. */
+    public static PersistentVolumeClaim withOrigin(ObservedState observed, PersistentVolumeClaim pvc) {
+        return restoredFrom(observed)
+                .map(file -> annotated(pvc, Labels.RESTORED_FROM, file))
+                .orElse(pvc);
+    }
+
+    private static PersistentVolumeClaim annotated(PersistentVolumeClaim pvc, String key, String value) {
+        return new PersistentVolumeClaimBuilder(pvc)
                 .editMetadata()
-                .addToAnnotations(Labels.RESTORE, Labels.RESTORE_PENDING)
+                .addToAnnotations(key, value)
                 .endMetadata()
                 .build();
+    }
+
+    private static Optional<String> restoredFrom(ObservedState observed) {
+        return observed.memberPvcs().stream()
+                .flatMap(pvc -> Stream.ofNullable(pvc.recorded().restoredFrom()))
+                .findFirst();
+    }
+
+    /** Without this blocker a new Ensemble would serve the data on retained PVCs in place of its backup. */
+    public static Optional<Problem> otherData(ObservedState observed) {
+        BackupSource backup = observed.spec().backupToRestore().orElse(null);
+        ClusterIdentity identity = IdentityResolver.of(observed).orElse(null);
+        if (backup == null || identity == null || !findsRetainedPvcs(observed, identity)) {
+            return Optional.empty();
+        }
+        // A restore has one initial member.
+        Optional<String> origin = identity.initialMembers().size() > 1 ? Optional.of("") : restoredFrom(observed);
+        return origin.filter(file -> !file.equals(backup.file()))
+                .map(file -> new Problem(
+                        Reason.RestoreFailed,
+                        Explanation.of("No member starts, because spec.bootstrap.fromBackup names " + backup.file()
+                                        + ", but the PVCs of an earlier Ensemble hold data from "
+                                        + (file.isEmpty() ? "no backup" : "the backup " + file) + ": "
+                                        + observed.memberPvcs().stream()
+                                                .map(ObservedPvc::name)
+                                                .collect(Collectors.joining(", "))
+                                        + ". To give up their data for the backup, delete these PVCs. To start with"
+                                        + " their data, remove the field from the manifest and from the Ensemble: ")
+                                .thenCommand(observed.names().patchCommand("{\"spec\":{\"bootstrap\":null}}"))));
+    }
+
+    /** An Ensemble that Velero has restored carries the mark. Running or orphaned Pods continue their cluster too. */
+    private static boolean findsRetainedPvcs(ObservedState observed, ClusterIdentity identity) {
+        return observed.ensemble().bootstrappedClusterId() == null
+                && !identity.clusterId().startsWith(observed.owner().uid())
+                && observed.pods().values().stream()
+                        .noneMatch(pod ->
+                                pod.ours() || (pod.flags().contains(ObservedPod.Flag.OWNERLESS) && !pod.terminating()));
     }
 
     /** Without this blocker the member would bootstrap an empty ensemble. */

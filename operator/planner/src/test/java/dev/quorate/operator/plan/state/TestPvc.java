@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** Builds an {@link ObservedPvc}. By default it belongs to the bootstrapped cluster "cr" with the members 1 to 3. */
 public final class TestPvc {
     private final int id;
-    private Recorded recorded = new Recorded(identity("cr"), "cr", null, null);
+    private Recorded recorded = new Recorded(identity("cr"), "cr", null, null, null);
     private Host host = new Host(null, NodeState.READY);
     private String size = "10Gi";
 
@@ -23,7 +23,7 @@ public final class TestPvc {
     }
 
     public TestPvc cluster(String clusterId, @Nullable String bootstrapMark) {
-        recorded = new Recorded(identity(clusterId), bootstrapMark, null, null);
+        recorded = new Recorded(identity(clusterId), bootstrapMark, null, null, null);
         return this;
     }
 
