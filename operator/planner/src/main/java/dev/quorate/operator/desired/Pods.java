@@ -117,7 +117,7 @@ public final class Pods {
                 .withAffinity(affinity(names, template, leaving))
                 .withTolerations(orEmpty(template.tolerations()))
                 .withNodeSelector(Objects.requireNonNullElse(template.nodeSelector(), Map.of()))
-                .withPriorityClassName("".equals(template.priorityClassName()) ? null : template.priorityClassName())
+                .withPriorityClassName(runtime.priorityClassName())
                 .withImagePullSecrets(orEmpty(template.imagePullSecrets()))
                 .withTopologySpreadConstraints(orEmpty(template.topologySpreadConstraints()))
                 .withDnsPolicy("ClusterFirst".equals(template.dnsPolicy()) ? null : template.dnsPolicy())

@@ -202,6 +202,13 @@ class JobStartTest {
     }
 
     @Test
+    void everyJobGetsThePriorityOfTheMembers() {
+        assertThat(startAllJobs("priorityClassName: high"))
+                .hasSize(3)
+                .allMatch(job -> job.contains("\"priorityClassName\":\"high\""));
+    }
+
+    @Test
     void everyJobGetsTheRuntimeOfTheMembers() {
         assertThat(startAllJobs("runtimeClassName: gvisor, schedulerName: volcano, hostUsers: false"))
                 .hasSize(3)

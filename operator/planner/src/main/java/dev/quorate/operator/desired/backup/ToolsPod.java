@@ -228,6 +228,7 @@ final class ToolsPod {
                 .withAutomountServiceAccountToken(false)
                 .withEnableServiceLinks(false)
                 .withSecurityContext(SecurityContexts.ofPod(template))
+                .withPriorityClassName(runtime.priorityClassName())
                 .withRuntimeClassName(runtime.runtimeClassName())
                 .withSchedulerName(runtime.schedulerName())
                 .withHostUsers(runtime.hostUsers())
