@@ -88,12 +88,15 @@ groups:
           summary: Ensemble {{ $labels.namespace }}/{{ $labels.quorate_dev_ensemble }} will lose its quorum if one more voter fails
           description: Only a bare majority of the voters is in sync. Bring back the missing voters before any maintenance.
       - alert: QuorateElectionsRepeat
-        expr: avg by (namespace, quorate_dev_ensemble) (increase(elections{quorate_dev_ensemble!=""}[15m])) > 3
+        # Members of release 0.8.0 have only the count that includes hand-overs.
+        expr: >-
+          avg by (namespace, quorate_dev_ensemble) (increase(unplanned_elections{quorate_dev_ensemble!=""}[15m])
+          or increase(elections{quorate_dev_ensemble!=""}[15m])) > 3
         labels:
           severity: warning
         annotations:
           summary: Ensemble {{ $labels.namespace }}/{{ $labels.quorate_dev_ensemble }} has frequent leader elections
-          description: Check for restarting members, stalled disks and packet loss.
+          description: Check for crashing members, stalled disks and packet loss.
       - alert: QuorateWritesRefused
         expr: max by (namespace, quorate_dev_ensemble) (writes_refused{quorate_dev_ensemble!=""}) == 1
         for: 1m
@@ -304,6 +307,13 @@ groups:
         annotations:
           summary: The {{ $labels.use }} certificate of {{ $labels.namespace }}/{{ $labels.pod }} or its CA expires within 7 days
           description: New connections fail once it has expired. Renew the certificate, or rotate the CA.
+      - alert: QuorateCaOverlap
+        expr: max by (namespace, ensemble) (quorate_ensemble_ca_switch_timestamp_seconds)
+        labels:
+          severity: warning
+        annotations:
+          summary: Clients of Ensemble {{ $labels.namespace }}/{{ $labels.ensemble }} must load a new CA before {{ $value | humanizeTimestamp }}
+          description: A client that has only the old CA cannot connect afterward. Restart the TLS clients, also those of tenants, with the current ca.crt.
       - alert: QuorateCertificateReloadFailed
         expr: max by (namespace, pod, use) (quorate_tls_reload_failed) == 1
         for: 5m

@@ -59,6 +59,34 @@ tests:
             exp_annotations:
               summary: Ensemble a/unknown is not serving clients
               description: There is no quorum, no member Pod is Ready, or no member responds to the operator. Run kubectl describe ens unknown to see which.
+  - name: rolling restarts in one ensemble, and a leader that keeps failing in another
+    interval: 1m
+    input_series:
+      - {series: 'elections{namespace="a", pod="zk-1", quorate_dev_ensemble="zk"}', values: '1x9 2 1 2 1 2 1 2 1x9'}
+      - {series: 'unplanned_elections{namespace="a", pod="zk-1", quorate_dev_ensemble="zk"}', values: '0x26'}
+      - {series: 'elections{namespace="b", pod="zk-1", quorate_dev_ensemble="zk"}', values: '1x9 2+1x3 5x12'}
+      - {series: 'unplanned_elections{namespace="b", pod="zk-1", quorate_dev_ensemble="zk"}', values: '0x9 1+1x3 4x12'}
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: QuorateElectionsRepeat
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: b, quorate_dev_ensemble: zk}
+            exp_annotations:
+              summary: Ensemble b/zk has frequent leader elections
+              description: Check for crashing members, stalled disks and packet loss.
+  - name: a new CA waits for the clients
+    interval: 1m
+    input_series:
+      - {series: 'quorate_ensemble_ca_switch_timestamp_seconds{namespace="a", ensemble="zk"}', values: '604800x9 stale'}
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: QuorateCaOverlap
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: a, ensemble: zk}
+            exp_annotations:
+              summary: Clients of Ensemble a/zk must load a new CA before 1970-01-08 00:00:00 +0000 UTC
+              description: A client that has only the old CA cannot connect afterward. Restart the TLS clients, also those of tenants, with the current ca.crt.
+      - {eval_time: 11m, alertname: QuorateCaOverlap}
   - name: a hibernated ensemble
     interval: 1m
     input_series:
@@ -152,7 +180,7 @@ tests:
           - exp_labels: {severity: warning, namespace: a, quorate_dev_ensemble: zk}
             exp_annotations:
               summary: Ensemble a/zk has frequent leader elections
-              description: Check for restarting members, stalled disks and packet loss.
+              description: Check for crashing members, stalled disks and packet loss.
       - eval_time: 30m
         alertname: QuorateSlowDisk
         exp_alerts:

@@ -45,6 +45,7 @@ import dev.quorate.operator.plan.fleet.RolloutReason;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.step.RuleName;
 import dev.quorate.operator.plan.step.StepReason;
+import dev.quorate.operator.plan.tenant.CaWarning;
 import dev.quorate.operator.plan.tenant.LimitWarning;
 import dev.quorate.operator.plan.tenant.TenantReason;
 import dev.quorate.operator.status.StalledCondition;
@@ -176,6 +177,7 @@ final class DeclaredSurface {
         Arrays.stream(EntryReason.values()).forEach(reason -> add("rollout-ensemble-reason", reason.name()));
         Arrays.stream(TenantReason.values()).forEach(reason -> add("tenant-condition-reason", reason.name()));
         add("tenant-condition-type", LimitWarning.TYPE);
+        add("tenant-condition-type", CaWarning.TYPE);
         add("condition-type", StalledCondition.TYPE);
         constants(Labels.class).forEach(name -> add(name.contains("/") ? "label-or-annotation" : "label-value", name));
         for (String sources :

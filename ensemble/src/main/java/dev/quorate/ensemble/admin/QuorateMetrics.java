@@ -55,6 +55,10 @@ public record QuorateMetrics(
                 "Zxid of the last transaction applied to the tree.",
                 view.status().tree().appliedZxid());
         out.counter("elections", "Number of elections that this process has taken part in.", peer.elections());
+        out.counter(
+                "unplanned_elections",
+                "Number of times that this process lost its leader or its leadership without a hand-over.",
+                peer.unplannedElections());
         out.labeled(
                         view.status().links(),
                         List.of("id"),

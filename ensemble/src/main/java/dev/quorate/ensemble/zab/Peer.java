@@ -19,6 +19,7 @@ public final class Peer {
     private Role role;
     private boolean started;
     private long elections;
+    private long unplannedElections;
     private Announced announced = new Announced(PeerView.RoleName.STOPPED, 0, 0, false, false, -1, null);
     private @Nullable Configuration announcedConfiguration;
     /** The view as of the last step, computed on first use. */
@@ -161,6 +162,7 @@ public final class Peer {
                     context.history().durableZxid(),
                     role.learners(),
                     elections,
+                    unplannedElections,
                     context.configuration(),
                     exclusion());
             cachedView = view;
@@ -304,6 +306,9 @@ public final class Peer {
             case Next.Stay unused -> role;
             case Next.Look look -> {
                 elections++;
+                if (role.isInSync() && !look.handedOver()) {
+                    unplannedElections++;
+                }
                 if (look.failedToLead()) {
                     context.candidacy().onFailedToLead();
                 }

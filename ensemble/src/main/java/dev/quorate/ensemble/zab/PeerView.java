@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param durableZxid the highest zxid that is durable on its own disk
  * @param learners on a leader, its learners that are not silent, ascending by id; otherwise empty
  * @param elections the number of elections since the process started
+ * @param unplannedElections those that began when it lost its leader or its leadership without a hand-over
  * @param configuration the current configuration, committed or not
  * @param exclusion why this member is excluded from the quorum; null if it is not
  */
@@ -33,6 +34,7 @@ public record PeerView(
         long durableZxid,
         List<LearnerView> learners,
         long elections,
+        long unplannedElections,
         Configuration configuration,
         @Nullable Exclusion exclusion) {
 

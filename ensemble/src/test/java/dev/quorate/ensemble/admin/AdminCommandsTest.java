@@ -71,6 +71,7 @@ class AdminCommandsTest {
                 1,
                 List.of(new LearnerView(2, 12, 1, true, voterInSync, true, 1)),
                 1,
+                0,
                 Configuration.initial(List.of(new ConfigMember(1, 0, true, ""), new ConfigMember(2, 12, true, ""))),
                 null);
     }

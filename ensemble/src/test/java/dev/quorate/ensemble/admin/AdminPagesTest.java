@@ -179,6 +179,7 @@ class AdminPagesTest {
                         "request_latency_ms{quantile=\"0.99\",} 2.0",
                         "max_latency 2.0",
                         "elections 13.0",
+                        "unplanned_elections 4.0",
                         "commit_count 102.0");
         assertThat(page).contains("jvm_memory_bytes_used", "process_cpu_seconds_total");
         assertThat(page.lines()
@@ -337,6 +338,7 @@ class AdminPagesTest {
                         0x200000008L,
                         learners,
                         13,
+                        4,
                         Configuration.initial(List.of(new ConfigMember(1, votingIncarnation, true, ""))),
                         exclusion),
                 new Status.MembershipInfo(

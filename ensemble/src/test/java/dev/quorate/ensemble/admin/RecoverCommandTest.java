@@ -98,7 +98,7 @@ class RecoverCommandTest {
     }
 
     private CompletableFuture<String> post(String body, int timeoutMs, long epoch) {
-        var view = new PeerView(RoleName.LOOKING, epoch, 0, 0, false, false, 1, 1, 1, List.of(), 1, CURRENT, null);
+        var view = new PeerView(RoleName.LOOKING, epoch, 0, 0, false, false, 1, 1, 1, List.of(), 1, 0, CURRENT, null);
         var status = new Status(
                 new Status.MemberInfo(1, "c", 1, 1, true, "h:2181", "", 5),
                 view,

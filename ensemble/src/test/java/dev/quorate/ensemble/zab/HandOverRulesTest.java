@@ -188,6 +188,14 @@ class HandOverRulesTest {
     }
 
     @Test
+    void onlyALeaderThatIsLostWithoutAHandOverCountsAsUnplanned() {
+        assertThat(List.of(follower(), requestHandOver(leader()), follower().receive(2, new Message.HandOver(2, 3))))
+                .allMatch(rig -> rig.peer.view().unplannedElections() == 0);
+        assertThat(List.of(follower().linkDown(2), leader().receive(2, Rig.ballot(3, E1, 2))))
+                .allMatch(rig -> rig.peer.view().unplannedElections() == 1);
+    }
+
+    @Test
     void successorStartsDiscoveryOnceItsLogIsFlushed() {
         Rig rig = follower().receive(2, new Message.HandOver(2, 1));
         assertThat(rig.role()).isEqualTo(RoleName.LOOKING);

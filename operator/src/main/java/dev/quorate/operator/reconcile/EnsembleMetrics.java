@@ -4,6 +4,7 @@ import dev.quorate.crds.Condition;
 import dev.quorate.crds.EnsembleStatus;
 import dev.quorate.crds.ProblemStatus;
 import dev.quorate.operator.desired.meta.ResourceNames;
+import dev.quorate.operator.plan.state.CaSwitch;
 import dev.quorate.operator.plan.state.IdentityResolver;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.Membership;
@@ -12,6 +13,7 @@ import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.step.Decision;
 import dev.quorate.operator.plan.step.RuleName;
+import dev.quorate.operator.plan.tls.TlsProgress;
 import dev.quorate.operator.status.ProblemStatuses;
 import io.prometheus.client.Collector;
 import io.prometheus.client.CounterMetricFamily;
@@ -76,6 +78,7 @@ final class EnsembleMetrics extends Collector implements Collector.Describable {
             long sinceMs,
             Map<String, Double> conditions,
             List<String> problems,
+            @Nullable CaSwitch caSwitch,
             @Nullable LastError error) {}
 
     private record Counts(int desired, int members, int ready, int inSync, int voters, int updated) {}
@@ -145,6 +148,7 @@ final class EnsembleMetrics extends Collector implements Collector.Describable {
                             .map(ProblemStatus::code)
                             .distinct()
                             .toList(),
+                    TlsProgress.caSwitch(observed).orElse(null),
                     failure.map(problem -> new LastError(problem.reason().name(), now.toEpochMilli() / MS_PER_SECOND))
                             .orElse(before == null ? null : before.error()));
         }
@@ -226,7 +230,14 @@ final class EnsembleMetrics extends Collector implements Collector.Describable {
                 "last_error_timestamp_seconds",
                 "Time of the last step that failed or was refused, in seconds since the Unix epoch.",
                 "reason");
+        var caSwitch = new GaugeMetricFamily(
+                PREFIX + "ca_switch_timestamp_seconds",
+                "Time by which TLS clients must load a new CA, in seconds since the Unix epoch. Absent unless they must.",
+                LABELS);
         byEnsemble.forEach((names, view) -> {
+            if (view.caSwitch != null && !view.caSwitch.done()) {
+                caSwitch.addMetric(labels(names), (double) view.caSwitch.time().getEpochSecond());
+            }
             changes.addMetric(labels(names), (double) view.leader.changes);
             view.conditions().forEach((type, value) -> conditions.addMetric(labels(names, type), value));
             view.problems().forEach(code -> problems.addMetric(labels(names, code), 1));
@@ -235,7 +246,7 @@ final class EnsembleMetrics extends Collector implements Collector.Describable {
                 error.addMetric(labels(names, view.error.reason), view.error.atSeconds);
             }
         });
-        families.addAll(List.of(changes, conditions, problems, step, error));
+        families.addAll(List.of(changes, conditions, problems, step, error, caSwitch));
         return families;
     }
 

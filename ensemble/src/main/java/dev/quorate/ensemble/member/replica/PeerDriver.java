@@ -34,7 +34,7 @@ public final class PeerDriver implements LogTail {
     /** @param initial the configuration to report until the protocol has started */
     public PeerDriver(Configuration initial, Clock clock, Consumer<Effect> executor) {
         this.viewBeforeStart =
-                new PeerView(RoleName.LOOKING, 0, 0, 0, false, false, 0, 0, 0, List.of(), 0, initial, null);
+                new PeerView(RoleName.LOOKING, 0, 0, 0, false, false, 0, 0, 0, List.of(), 0, 0, initial, null);
         this.clock = clock;
         this.executor = executor;
     }

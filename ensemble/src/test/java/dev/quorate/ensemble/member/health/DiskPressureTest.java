@@ -23,7 +23,7 @@ class DiskPressureTest {
         List<LearnerView> learners = IntStream.of(inSync)
                 .mapToObj(id -> new LearnerView(id, 10 + id, 1, id < 4, true, true, 0))
                 .toList();
-        return new PeerView(RoleName.LEADING, 1, 1, 0, true, true, 0, 0, 0, learners, 1, MEMBERS, null);
+        return new PeerView(RoleName.LEADING, 1, 1, 0, true, true, 0, 0, 0, learners, 1, 0, MEMBERS, null);
     }
 
     private boolean rejectsWith(int... inSync) {

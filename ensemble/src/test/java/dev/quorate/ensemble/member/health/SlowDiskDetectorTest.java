@@ -37,6 +37,7 @@ class SlowDiskDetectorTest {
                 0,
                 both ? List.of(quick, other) : List.of(quick),
                 1,
+                0,
                 MEMBERS,
                 null);
     }

@@ -46,7 +46,7 @@ class ReconfigDriverTest {
     }
 
     private static PeerView view(LearnerView... learners) {
-        return new PeerView(RoleName.LEADING, 1, 1, 0, true, true, 0, 0, 0, List.of(learners), 1, CURRENT, null);
+        return new PeerView(RoleName.LEADING, 1, 1, 0, true, true, 0, 0, 0, List.of(learners), 1, 0, CURRENT, null);
     }
 
     private static Membership pending(ConfigMember... members) {

@@ -10,11 +10,13 @@ import dev.quorate.crds.TlsSpec.ClientMode;
 import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.desired.tls.TlsAnnotations;
 import dev.quorate.operator.desired.tls.TlsModes;
+import dev.quorate.operator.plan.state.CaSwitch;
 import dev.quorate.operator.plan.state.CertificateBundle;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.state.Problem.Reason;
 import dev.quorate.operator.plan.step.Step;
 import dev.quorate.operator.plan.tls.ClientPortGate;
+import dev.quorate.operator.plan.tls.TlsProgress;
 import dev.quorate.testkit.Credential;
 import dev.quorate.testkit.TestCa;
 import io.fabric8.kubernetes.api.model.Secret;
@@ -259,10 +261,38 @@ class TlsRulesTest {
             assertThat(steps).isLessThan(10);
             var observed = cluster.observe();
             assertThat(Diagnosis.of(observed)).extracting(Problem::reason).doesNotContain(Reason.CaOverlap);
+            assertThat(TlsProgress.caSwitch(observed)).isEmpty();
             new ModelActuator(cluster).perform(Planner.plan(observed).step(), observed.owner());
         }
 
         assertThat(problem(after(cluster, Duration.ZERO)).reason()).isEqualTo(Reason.CaOverlap);
+    }
+
+    @Test
+    void clientsGetTheDeadlineOfANewCaAndThenTheTimeOfTheSwitch() {
+        var cluster = running(3, tls("{caOverlapSeconds: 3600}"));
+        assertThat(TlsProgress.caSwitch(cluster.observe())).isEmpty();
+        cluster.annotations.put(TlsAnnotations.ROTATE_CA, "now");
+        cluster.tls.stale.add(2);
+        after(cluster, Duration.ZERO);
+        Instant deadline = cluster.observe().planningInputs().time().plusSeconds(3600);
+        assertThat(TlsProgress.caSwitch(cluster.observe())).contains(new CaSwitch(deadline, false));
+
+        cluster.tls.stale.clear();
+        after(cluster, Duration.ofHours(1));
+        assertThat(TlsProgress.caSwitch(cluster.observe())).contains(new CaSwitch(deadline, true));
+        after(cluster, Duration.ofHours(1));
+        assertThat(TlsProgress.caSwitch(cluster.observe())).isEmpty();
+    }
+
+    @Test
+    void newCaDoesNotConcernPlaintextClients() {
+        var cluster = running(3, tls("{clients: Disabled}"));
+        cluster.annotations.put(TlsAnnotations.ROTATE_CA, "now");
+        after(cluster, Duration.ZERO);
+
+        assertThat(phase(cluster)).isEqualTo("TrustingNewCa");
+        assertThat(TlsProgress.caSwitch(cluster.observe())).isEmpty();
     }
 
     @Test

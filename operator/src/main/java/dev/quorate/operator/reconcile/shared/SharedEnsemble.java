@@ -7,12 +7,14 @@ import dev.quorate.operator.act.TenantCommands;
 import dev.quorate.operator.desired.meta.ResourceNames;
 import dev.quorate.operator.desired.tenant.TenantSecret;
 import dev.quorate.operator.desired.tls.TlsObjects;
+import dev.quorate.operator.plan.state.CaSwitch;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.ObservedHealth;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.ObservedTls;
 import dev.quorate.operator.plan.step.MemberContacts;
 import dev.quorate.operator.plan.tenant.TenantGrants;
+import dev.quorate.operator.plan.tls.TlsProgress;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.time.Duration;
 import java.time.Instant;
@@ -36,7 +38,8 @@ public final class SharedEnsemble {
             String uid,
             TenantGrants grants,
             int level,
-            @Nullable Map<String, String> tls) {}
+            @Nullable Map<String, String> tls,
+            @Nullable CaSwitch caSwitch) {}
 
     /**
      * An ensemble that has a member in sync.
@@ -96,7 +99,11 @@ public final class SharedEnsemble {
                 .max()
                 .orElseThrow();
         var facts = new Facts(
-                ensemble.getMetadata().getUid(), grants, level, tls(observed).orElse(null));
+                ensemble.getMetadata().getUid(),
+                grants,
+                level,
+                tls(observed).orElse(null),
+                TlsProgress.caSwitch(observed).orElse(null));
         Shared before = last;
         boolean all = members.size() == observed.pods().size();
         TenantCommands commands = before != null && before.commands.asks(members, all)

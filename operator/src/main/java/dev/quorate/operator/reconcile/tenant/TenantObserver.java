@@ -96,7 +96,7 @@ final class TenantObserver {
         Optional<TenantListing> listing = facts.level() < TenantState.REQUIRED_LEVEL
                 ? Optional.of(new TenantListing(0, new TreeMap<>()))
                 : Optional.ofNullable(members).map(known -> known.listed().listing());
-        return listing.map(known -> new Served(facts.level(), facts.tls(), known, shared.problems()));
+        return listing.map(known -> new Served(facts.level(), facts.tls(), facts.caSwitch(), known, shared.problems()));
     }
 
     private static TenantGrants grants(Ensemble ensemble) {

@@ -9,7 +9,6 @@ import dev.quorate.operator.act.StaleViewException;
 import dev.quorate.operator.act.StepRefusedException;
 import dev.quorate.operator.act.TenantActuator;
 import dev.quorate.operator.desired.tenant.TenantName;
-import dev.quorate.operator.plan.tenant.LimitWarning;
 import dev.quorate.operator.plan.tenant.TenantPlanner;
 import dev.quorate.operator.plan.tenant.TenantReason;
 import dev.quorate.operator.plan.tenant.TenantState;
@@ -185,7 +184,7 @@ public final class TenantReconciler implements Reconciler<EnsembleTenant> {
             return;
         }
         for (Condition condition : transitions(tenant.getStatus(), status)) {
-            if (condition.status() == Condition.Status.False || condition.type().equals(LimitWarning.TYPE)) {
+            if (condition.status() == Condition.Status.False || !condition.type().equals("Ready")) {
                 events.warn(tenant, condition, now);
             } else {
                 events.inform(tenant, condition, now);

@@ -116,6 +116,7 @@ class RulesTest {
                 disk.lastZxid(),
                 List.of(),
                 0,
+                0,
                 VOTERS,
                 null);
         return new Observation(id, view, isActivated, disk, List.of(), log, log, null, false);

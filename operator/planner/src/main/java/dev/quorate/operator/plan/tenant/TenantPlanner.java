@@ -245,6 +245,8 @@ public final class TenantPlanner {
         if (denial(state).isEmpty()) {
             LimitWarning.of(state, since(before, LimitWarning.TYPE, Condition.Status.True, now))
                     .ifPresent(conditions::add);
+            CaWarning.of(state, since(before, CaWarning.TYPE, Condition.Status.True, now))
+                    .ifPresent(conditions::add);
         }
         Optional<Entry> entry = state.entry().filter(found -> denial(state).isEmpty());
         return new EnsembleTenantStatus(

@@ -6,6 +6,7 @@ import dev.quorate.crds.EnsembleTenantSpec;
 import dev.quorate.operator.desired.meta.ResourceNames;
 import dev.quorate.operator.desired.tenant.TenantName;
 import dev.quorate.operator.desired.tenant.TenantSecret;
+import dev.quorate.operator.plan.state.CaSwitch;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import java.time.Duration;
 import java.util.List;
@@ -36,10 +37,16 @@ public record TenantState(
      * What a running ensemble reports.
      *
      * @param tls the {@link TenantSecret#TLS_KEYS} of its binding Secret, or null if they are not known
+     * @param caSwitch null unless the CA is being rotated
      * @param listing empty below {@link #REQUIRED_LEVEL}
      * @param problems those of all tenants, the most urgent first
      */
-    public record Served(int level, @Nullable Map<String, String> tls, TenantListing listing, List<Problem> problems) {
+    public record Served(
+            int level,
+            @Nullable Map<String, String> tls,
+            @Nullable CaSwitch caSwitch,
+            TenantListing listing,
+            List<Problem> problems) {
         /** Returns the ensemble's record of a tenant. */
         public Optional<TenantListing.Entry> entry(TenantName name) {
             return Optional.ofNullable(listing.tenants().get(name.user()));

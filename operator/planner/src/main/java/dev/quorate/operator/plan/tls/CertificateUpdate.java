@@ -143,7 +143,7 @@ public final class CertificateUpdate {
                 .orElse(Instant.EPOCH);
     }
 
-    private static Optional<Instant> overlapStart(Secret mounted) {
+    static Optional<Instant> overlapStart(Secret mounted) {
         return Optional.ofNullable(ObservedTls.annotation(mounted, TlsAnnotations.OVERLAP_SINCE))
                 .flatMap(CertificateUpdate::instant);
     }

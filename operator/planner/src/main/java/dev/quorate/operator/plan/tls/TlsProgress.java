@@ -4,6 +4,7 @@ import dev.quorate.crds.TlsSpec.ClientMode;
 import dev.quorate.crds.TlsStatus;
 import dev.quorate.operator.desired.tls.TlsAnnotations;
 import dev.quorate.operator.desired.tls.TlsModes;
+import dev.quorate.operator.plan.state.CaSwitch;
 import dev.quorate.operator.plan.state.CertificateBundle;
 import dev.quorate.operator.plan.state.Explanation;
 import dev.quorate.operator.plan.state.MaintenanceWindows;
@@ -166,6 +167,27 @@ public final class TlsProgress {
                                 + observed.names().binding()
                         : "Members use a certificate from the new CA, and trust the old CA until "
                                 + CertificateUpdate.overlapEnd(observed, mounted)));
+    }
+
+    /** Returns the switch that concerns clients, from the publication of a new CA until the old one is removed. */
+    public static Optional<CaSwitch> caSwitch(ObservedState observed) {
+        if (!ObservedTls.needsCertificate(observed)
+                || ObservedTls.modes(observed).stream().allMatch(modes -> modes.clients() == ClientMode.Disabled)) {
+            return Optional.empty();
+        }
+        CertificateBundle current = current(observed).orElse(null);
+        // The usual case of one CA needs no check of the source's key.
+        if (current == null || current.authorities().size() == 1 || !isNewCaPublished(observed, current)) {
+            return Optional.empty();
+        }
+        CertificateBundle source = CertificateSource.usable(observed).orElse(current);
+        Secret mounted = ObservedTls.mounted(observed).orElseThrow();
+        if (!source.issuer().equals(current.issuer())) {
+            return Optional.of(new CaSwitch(CertificateUpdate.switchTime(observed, mounted, current), false));
+        }
+        return CertificateUpdate.overlapStart(mounted)
+                .filter(start -> !source.authorities().containsAll(current.authorities()))
+                .map(start -> new CaSwitch(start, true));
     }
 
     private static boolean isNewCaPublished(ObservedState observed, CertificateBundle current) {

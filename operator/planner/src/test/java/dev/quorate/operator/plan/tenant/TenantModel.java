@@ -11,6 +11,7 @@ import dev.quorate.operator.desired.config.Credentials;
 import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.tenant.TenantName;
 import dev.quorate.operator.desired.tenant.TenantSecret;
+import dev.quorate.operator.plan.state.CaSwitch;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import java.time.Duration;
@@ -52,6 +53,9 @@ final class TenantModel {
     Map<String, String> tls = Map.of();
 
     @Nullable
+    CaSwitch caSwitch;
+
+    @Nullable
     Duration previousPasswordUnused;
 
     private int passwords;
@@ -81,7 +85,7 @@ final class TenantModel {
                                 new ObjectMetaBuilder()
                                         .withAnnotations(annotations)
                                         .build()),
-                serving ? new TenantState.Served(level, tls, new TenantListing(1, entries), problems) : null,
+                serving ? new TenantState.Served(level, tls, caSwitch, new TenantListing(1, entries), problems) : null,
                 previousPasswordUnused);
     }
 

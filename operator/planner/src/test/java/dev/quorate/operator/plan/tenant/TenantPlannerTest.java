@@ -13,6 +13,7 @@ import dev.quorate.crds.TenantsSpec;
 import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.network.BindingSecret;
 import dev.quorate.operator.desired.tenant.TenantSecret;
+import dev.quorate.operator.plan.state.CaSwitch;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import java.time.Duration;
 import java.time.Instant;
@@ -114,6 +115,29 @@ class TenantPlannerTest {
                                 1));
         assertThat(TenantPlanner.status(model.state(), model.settle(), warned, begin.plusSeconds(30)))
                 .isEqualTo(warned);
+
+        model.allowed = TenantsSpec.of(List.of());
+        assertThat(model.status().conditions()).extracting(Condition::reason).containsExactly("NamespaceNotAllowed");
+    }
+
+    @Test
+    void tenantIsToldOfANewCaOnceItsSecretHasIt() {
+        model.tls = Map.of("ca.crt", BindingSecret.encode("old"));
+        TenantStep.Report active = model.settle();
+        Instant deadline = Instant.parse("2030-01-08T10:00:00Z");
+        model.tls = Map.of("ca.crt", BindingSecret.encode("old and new"));
+        model.caSwitch = new CaSwitch(deadline, false);
+        assertThat(TenantPlanner.status(model.state(), active, null, Instant.EPOCH)
+                        .conditions())
+                .hasSize(1);
+
+        List<Condition> conditions = model.status().conditions();
+        assertThat(conditions).extracting(Condition::type).containsExactly("Ready", "CaOverlap");
+        assertThat(conditions).extracting(Condition::reason).containsExactly("Active", "TrustingNewCa");
+        assertThat(conditions.getLast().message()).contains(deadline.toString(), "ca.crt from Secret kafka-tenant");
+
+        model.caSwitch = new CaSwitch(deadline, true);
+        assertThat(model.status().conditions()).extracting(Condition::reason).containsExactly("Active", "RetiringOldCa");
 
         model.allowed = TenantsSpec.of(List.of());
         assertThat(model.status().conditions()).extracting(Condition::reason).containsExactly("NamespaceNotAllowed");
