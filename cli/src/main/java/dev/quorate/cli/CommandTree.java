@@ -8,6 +8,7 @@ import dev.quorate.cli.command.FileArgument;
 import dev.quorate.cli.command.InPlugin;
 import dev.quorate.cli.connect.DirectTarget;
 import dev.quorate.cli.connect.Target;
+import dev.quorate.cli.kube.EnsembleStatusCommand;
 import dev.quorate.cli.kube.KubeTarget;
 import dev.quorate.cli.terminal.Terminal;
 import java.net.URI;
@@ -155,6 +156,11 @@ public final class CommandTree {
         own.forEach(spec::remove);
         for (Object mixin : target.ensembleOptions()) {
             spec.addMixin(mixin.getClass().getSimpleName(), CommandSpec.forAnnotatedObject(mixin));
+        }
+        if (command instanceof EnsembleStatusCommand) {
+            PositionalParamSpec name = spec.positionalParameters().getFirst();
+            spec.remove(name)
+                    .addPositional(name.toBuilder().arity("0..1").required(false).build());
         }
         for (PositionalParamSpec parameter : own) {
             spec.addPositional(parameter.toBuilder()

@@ -12,26 +12,36 @@ import dev.quorate.cli.operate.StatusCommand;
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Table;
+import dev.quorate.cli.terminal.Units;
 import dev.quorate.crds.Condition;
 import dev.quorate.crds.Ensemble;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
-/** {@code kubectl quorate status}: shows an Ensemble's conditions, members and next step. */
+/** {@code kubectl quorate status}: shows an Ensemble's conditions, members and next step, or a {@link FleetReport}. */
 @Command(
         name = "status",
         description = {
-            "Show the conditions, the members and the next step.",
-            "It exits with 8 unless the Ensemble is Ready and its members report no problem."
+            "Show the conditions, the members and the next step, or a line for each Ensemble.",
+            "It exits with 8 unless the Ensemble is Ready and its members report no problem.",
+            "Without ENSEMBLE, it lists those of the namespace, the worst first. It then exits with 8 if one is"
+                    + " Critical, Unknown, Degraded or NotReady, and with 4 if there is none."
         })
 @Connects(Connects.Port.ADMIN)
-@Examples({"quorate status", "quorate status -n prod --watch"})
+@Examples({"quorate status", "quorate status -n prod --watch", "kubectl quorate status -A"})
 public final class EnsembleStatusCommand extends KubeCommand {
+    @Option(
+            names = {"-A", "--all-namespaces"},
+            description = "List the Ensembles of all namespaces.")
+    private boolean allNamespaces;
+
     @Mixin
     private WatchOptions watch = new WatchOptions();
 
@@ -53,12 +63,39 @@ public final class EnsembleStatusCommand extends KubeCommand {
 
     @Override
     protected void run() throws InterruptedException {
+        if (allNamespaces && kube().isNamed()) {
+            throw CliException.usage("Give either ENSEMBLE or --all-namespaces");
+        }
         watch.repeat(terminal(), output, StatusCommand.INTERVAL, () -> {
+            if (!kube().isNamed()) {
+                FleetReport fleet = FleetReport.fetch(kube().client(), allNamespaces);
+                return () -> print(fleet);
+            }
             Ensemble ensemble = kube().ensemble();
             EnsembleReport members = askMembers();
             String absence = OperatorLease.absence(kube().client(), ensemble);
             return () -> print(ensemble, members, absence);
         });
+    }
+
+    private void print(FleetReport fleet) {
+        int count = fleet.ensembles().size();
+        if (output.isJson()) {
+            terminal().printJson(fleet);
+        } else if (count > 0) {
+            terminal().print(fleet.table(Instant.now()));
+        }
+        if (count == 0) {
+            throw new CliException(
+                    ExitCode.NOT_FOUND,
+                    allNamespaces
+                            ? "No namespace has an Ensemble"
+                            : "The namespace " + kube().client().getNamespace() + " has no Ensemble: use -n or -A");
+        }
+        if (fleet.failing() > 0) {
+            throw new CliException(
+                    ExitCode.UNHEALTHY, "Not healthy: " + fleet.failing() + " of " + Units.count(count, "Ensemble"));
+        }
     }
 
     /** The conditions matter most when the members cannot be asked, so that is a problem and not a failure. */

@@ -65,7 +65,8 @@ public final class KubeTarget implements Target {
 
     static final class EnsembleName {
         @Parameters(index = "0", paramLabel = "ENSEMBLE", description = "The name of the Ensemble.")
-        String name = "";
+        @Nullable
+        String name;
     }
 
     public KubeTarget(Terminal terminal) {
@@ -84,10 +85,16 @@ public final class KubeTarget implements Target {
 
     /** Returns the Ensemble's name. */
     public String name() {
-        if (!ensemble.name.matches("[a-z0-9]([-.a-z0-9]*[a-z0-9])?")) {
-            throw CliException.usage("'" + ensemble.name + "' is not the name of an Ensemble, which must come first");
+        String name = Objects.requireNonNullElse(ensemble.name, "");
+        if (!name.matches("[a-z0-9]([-.a-z0-9]*[a-z0-9])?")) {
+            throw CliException.usage("'" + name + "' is not the name of an Ensemble, which must come first");
         }
-        return ensemble.name;
+        return name;
+    }
+
+    /** Only {@code status} runs without a name. */
+    boolean isNamed() {
+        return ensemble.name != null;
     }
 
     @Override
