@@ -29,6 +29,11 @@ public record TenantSecret(Secret secret) {
     /** Exists from the start of a rotation until no connection uses the value. */
     public static final String PREVIOUS_PASSWORD = "previous-password";
 
+    private static final String JAAS = "jaas.conf";
+
+    /** ZooKeeper's Java client takes a trust store's format from its extension, and does not know {@code .crt}. */
+    private static final String CA_FOR_JAVA = "ca.pem";
+
     /** The keys that are copied from the Ensemble's binding Secret. */
     public static final List<String> TLS_KEYS = List.of(TlsObjects.CA, TlsObjects.SECURE_PORT);
 
@@ -99,8 +104,9 @@ public record TenantSecret(Secret secret) {
         if (tls != null) {
             TLS_KEYS.forEach(data::remove);
             data.putAll(tls);
+            data.compute(CA_FOR_JAVA, (key, old) -> tls.get(TlsObjects.CA));
         }
-        return new TenantSecret(BindingSecret.notInBackups(with(data).secret));
+        return new TenantSecret(BindingSecret.notInBackups(with(data).secret)).withJaas();
     }
 
     /** Keeps the present password, if there is one, as the previous one. */
@@ -114,7 +120,29 @@ public record TenantSecret(Secret secret) {
                     .addToAnnotations(Credentials.ROTATE, rotation)
                     .endMetadata();
         }
-        return new TenantSecret(changed.build());
+        return new TenantSecret(changed.build()).withJaas();
+    }
+
+    private TenantSecret withJaas() {
+        Map<String, String> data = data();
+        value("username")
+                .flatMap(user -> value(PASSWORD).map(password -> """
+                        Client {
+                          org.apache.zookeeper.server.auth.DigestLoginModule required
+                          username="%s"
+                          password="%s";
+                        };
+                        """.formatted(user, escaped(password))))
+                .ifPresent(jaas -> data.put(JAAS, BindingSecret.encode(jaas)));
+        return with(data);
+    }
+
+    /** A team may have put its own password into the Secret. */
+    private static String escaped(String password) {
+        return password.replace("\\", "\\\\")
+                .replace("\"", "\\\"")
+                .replace("\n", "\\n")
+                .replace("\r", "\\r");
     }
 
     public TenantSecret withoutPreviousPassword() {

@@ -15,6 +15,9 @@ import dev.quorate.operator.desired.network.BindingSecret;
 import dev.quorate.operator.desired.tenant.TenantSecret;
 import dev.quorate.operator.plan.state.CaSwitch;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.URIParameter;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -22,7 +25,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import javax.security.auth.login.Configuration;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -118,6 +123,35 @@ class TenantPlannerTest {
 
         model.allowed = TenantsSpec.of(List.of());
         assertThat(model.status().conditions()).extracting(Condition::reason).containsExactly("NamespaceNotAllowed");
+    }
+
+    @Test
+    void filesForJavaClientsFollowThePasswordAndTheCa(@TempDir Path folder) throws Exception {
+        model.tls = Map.of("ca.crt", BindingSecret.encode("old"));
+        assertSettlesAs(TenantReason.Active);
+        assertThat(jaasLogin(folder)).isEqualTo(Map.of("username", "shop.kafka", "password", model.password()));
+
+        model.tls = Map.of("ca.crt", BindingSecret.encode("new"));
+        model.requestRotation("1");
+        model.secret = ((TenantStep.IssuePassword) model.plan()).secret();
+        assertThat(jaasLogin(folder)).containsEntry("password", model.password());
+        assertThat(model.value("ca.pem")).isEqualTo("new");
+
+        String own = "a\"; b\\n ü\r\n";
+        model.secret = new TenantSecret(new SecretBuilder(model.secret.secret())
+                .addToData("password", BindingSecret.encode(own))
+                .build());
+        model.tls = Map.of();
+        model.settle();
+        assertThat(jaasLogin(folder)).containsEntry("password", own);
+        assertThat(Objects.requireNonNull(model.secret).data()).doesNotContainKey("ca.pem");
+    }
+
+    private Map<String, Object> jaasLogin(Path folder) throws Exception {
+        Path file = Files.writeString(folder.resolve("jaas.conf"), model.value("jaas.conf"));
+        return Map.copyOf(Configuration.getInstance("JavaLoginConfig", new URIParameter(file.toUri()))
+                .getAppConfigurationEntry("Client")[0]
+                .getOptions());
     }
 
     @Test
