@@ -74,6 +74,7 @@ networkPolicy:
   apiServerPorts: [443, 6443]
   metricsFrom: []
 metrics:
+  alertLabels: []
   podMonitor:
     enabled: false
     labels: {}
@@ -94,6 +95,7 @@ metrics:
     enabled: false
     labels: {}
     docsUrl: ""
+    alerts: {}
   dashboard:
     enabled: false
     labels:

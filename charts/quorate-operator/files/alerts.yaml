@@ -1,3 +1,4 @@
+# The chart adds metrics.alertLabels to each grouping whose first label is namespace.
 groups:
   - name: quorate
     rules:

@@ -62,6 +62,10 @@ spec:
               value: {{ include "operator.otherImage" (list . "tools" .Values.toolsImage) | quote }}
             - name: QUORATE_RESTRICTIONS
               value: {{ include "operator.restrictions" . | quote }}
+            {{- with .Values.metrics.alertLabels }}
+            - name: QUORATE_ALERT_LABELS
+              value: {{ join "," . | quote }}
+            {{- end }}
             {{- /* The defaults apply to helm upgrade --reuse-values from a chart without these values. */}}
             - name: QUORATE_LOG_LEVEL
               value: {{ .Values.logLevel | default "INFO" | upper | quote }}

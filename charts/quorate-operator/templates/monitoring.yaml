@@ -1,5 +1,11 @@
 {{- $name := include "operator.fullname" . }}
 {{- $labels := include "operator.labels" . }}
+{{- $alertLabels := default list .Values.metrics.alertLabels }}
+{{- range $alertLabels }}
+{{- if has . (splitList " " "area code condition container endpoint ensemble id instance job kind le limit namespace pod quantile reason role rule severity tenant use zone") }}
+{{- fail (printf "metrics.alertLabels: the metrics or alerts already have a label %s: use another key, such as example.com/%s" . .) }}
+{{- end }}
+{{- end }}
 {{- with .Values.metrics.podMonitor }}
 {{- if .enabled }}
 ---
@@ -80,7 +86,7 @@ spec:
     matchLabels:
       app.kubernetes.io/name: quorate
       app.kubernetes.io/component: member
-  podTargetLabels: [quorate.dev/ensemble, quorate.dev/member-id]
+  podTargetLabels: {{ concat (list "quorate.dev/ensemble" "quorate.dev/member-id") $alertLabels | toJson }}
   podMetricsEndpoints:
     - port: admin
       path: /metrics
@@ -109,7 +115,7 @@ spec:
     matchLabels:
       app.kubernetes.io/name: quorate
       app.kubernetes.io/component: member
-  podTargetLabels: [quorate.dev/ensemble, quorate.dev/member-id]
+  podTargetLabels: {{ concat (list "quorate.dev/ensemble" "quorate.dev/member-id") $alertLabels | toJson }}
   endpoints:
     - port: metrics
       path: /metrics
@@ -127,18 +133,37 @@ metadata:
   labels:
     {{- merge (dict) (default dict .labels) (fromYaml $labels) | toYaml | nindent 4 }}
 spec:
-  {{- with .docsUrl }}
-  {{- $spec := $.Files.Get "files/alerts.yaml" | fromYaml }}
-  {{- $runbooks := printf "%s/operate/runbooks.md" (trimSuffix "/" .) }}
-  {{- range $spec.groups }}
-  {{- range .rules }}
-  {{- $_ := set .annotations "runbook_url" (printf "%s#%s" $runbooks (lower .alert)) }}
+  {{- $grouping := "by (namespace, " }}
+  {{- range $alertLabels }}
+  {{- $grouping = printf "%s%s, " $grouping (regexReplaceAll "\\W" . "_") }}
   {{- end }}
+  {{- $docsUrl := .docsUrl }}
+  {{- $changes := deepCopy (default dict .alerts) }}
+  {{- $spec := $.Files.Get "files/alerts.yaml" | replace "by (namespace, " $grouping | fromYaml }}
+  {{- range $group := $spec.groups }}
+  {{- $rules := list }}
+  {{- range $rule := $group.rules }}
+  {{- $change := default dict (get $changes $rule.alert) }}
+  {{- $_ := unset $changes $rule.alert }}
+  {{- with $change.severity }}
+  {{- $_ := set $rule.labels "severity" . }}
+  {{- end }}
+  {{- with $change.for }}
+  {{- $_ := set $rule "for" . }}
+  {{- end }}
+  {{- with $docsUrl }}
+  {{- $_ := set $rule.annotations "runbook_url" (printf "%s/operate/runbooks.md#%s" (trimSuffix "/" .) (lower $rule.alert)) }}
+  {{- end }}
+  {{- if dig "enabled" true $change }}
+  {{- $rules = append $rules $rule }}
+  {{- end }}
+  {{- end }}
+  {{- $_ := set $group "rules" $rules }}
+  {{- end }}
+  {{- with keys $changes }}
+  {{- fail (printf "metrics.prometheusRule.alerts: there is no alert %s" (sortAlpha . | join ", ")) }}
   {{- end }}
   {{- toYaml $spec | nindent 2 }}
-  {{- else }}
-  {{- $.Files.Get "files/alerts.yaml" | nindent 2 }}
-  {{- end }}
 {{- end }}
 {{- end }}
 {{- with .Values.metrics.dashboard }}

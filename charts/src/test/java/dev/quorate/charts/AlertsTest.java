@@ -2,6 +2,7 @@ package dev.quorate.charts;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
@@ -38,14 +40,64 @@ class AlertsTest {
 
     @Test
     void alertRulesPassPromtoolTests(@TempDir Path folder) throws IOException, InterruptedException {
+        runPromtool(folder, Chart.file("files/alerts.yaml"), Files.readString(TESTS));
+    }
+
+    /** Each series about an Ensemble gets the label, and so must each expected alert. */
+    @Test
+    void alertsAboutAnEnsembleKeepItsChosenLabel(@TempDir Path folder) throws IOException, InterruptedException {
+        var alerts = alerts("metrics.alertLabels[0]=example.com/team");
+        String tests = Files.readString(TESTS)
+                .replaceAll("(\\{namespace=\"[ab]\")", "$1, example_com_team=\"shop\"")
+                .replaceAll("( namespace: [ab])\\b", "$1, example_com_team: shop");
+        assertThat(tests).contains("example_com_team: shop");
+        var groups = Map.of("groups", List.of(Map.of("name", "quorate", "rules", alerts)));
+        runPromtool(folder, new ObjectMapper().writeValueAsString(groups), tests);
+
+        assertThat(alerts)
+                .filteredOn(alert -> !alert.get("alert").asText().equals("QuorateRolloutHalted"))
+                .noneMatch(alert -> alert.get("expr").asText().matches(".* by \\((?![^)]*example_com_team).*"));
+    }
+
+    @Test
+    void valuesDisableAnAlertOrChangeItsSeverityAndDuration() {
+        String prefix = "metrics.prometheusRule.alerts.";
+        var changed = alerts(
+                prefix + "QuorateSlowDisk.enabled=false",
+                prefix + "QuorateDegraded.severity=page",
+                prefix + "QuorateDegraded.for=1h30m");
+
+        assertThat(alerts())
+                .filteredOn(alert -> !changed.contains(alert))
+                .extracting(alert -> alert.get("alert").asText())
+                .containsExactly("QuorateDegraded", "QuorateSlowDisk");
+        var original = alerts();
+        assertThat(changed)
+                .filteredOn(alert -> !original.contains(alert))
+                .extracting(alert -> alert.at("/labels/severity").asText() + " "
+                        + alert.get("for").asText())
+                .containsExactly("page 1h30m");
+    }
+
+    @Test
+    void unknownAlertBadDurationAndTakenLabelAreRefused() {
+        assertThatThrownBy(() -> alerts("metrics.prometheusRule.alerts.SlowDisk.enabled=false"))
+                .hasMessageContaining("there is no alert SlowDisk");
+        assertThatThrownBy(() -> alerts("metrics.prometheusRule.alerts.QuorateSlowDisk.for=5min"))
+                .hasMessageContaining("QuorateSlowDisk");
+        assertThatThrownBy(() -> alerts("metrics.alertLabels[0]=tenant"))
+                .hasMessageContaining("already have a label tenant");
+    }
+
+    private static void runPromtool(Path folder, String rules, String tests) throws IOException, InterruptedException {
         var requirement = "promtool (Debian's package prometheus) is on the PATH";
         if (Boolean.getBoolean("quorate.test.requireTools")) {
             assertThat(onPath("promtool")).as(requirement).isTrue();
         } else {
             assumeThat(onPath("promtool")).as(requirement).isTrue();
         }
-        Files.copy(Chart.FOLDER.resolve("files").resolve("alerts.yaml"), folder.resolve("alerts.yaml"));
-        Files.copy(TESTS, folder.resolve("alerts_test.yaml"));
+        Files.writeString(folder.resolve("alerts.yaml"), rules);
+        Files.writeString(folder.resolve("alerts_test.yaml"), tests);
         var promtool = new ProcessBuilder("promtool", "test", "rules", "alerts_test.yaml")
                 .directory(folder.toFile())
                 .redirectErrorStream(true)
@@ -97,7 +149,12 @@ class AlertsTest {
     }
 
     private static List<JsonNode> renderedAlerts(String docsUrl) {
-        var rendered = Chart.render("metrics.prometheusRule.enabled=true", "metrics.prometheusRule.docsUrl=" + docsUrl);
+        return alerts("metrics.prometheusRule.docsUrl=" + docsUrl);
+    }
+
+    private static List<JsonNode> alerts(String... values) {
+        var rendered = Chart.render(Stream.concat(Stream.of("metrics.prometheusRule.enabled=true"), Stream.of(values))
+                .toArray(String[]::new));
         var rule = Chart.objects(rendered).stream()
                 .filter(object -> object.getKind().equals("PrometheusRule"))
                 .findFirst()

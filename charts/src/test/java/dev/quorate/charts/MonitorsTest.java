@@ -56,9 +56,21 @@ class MonitorsTest {
                 .containsExactly("zk-metrics");
     }
 
+    @Test
+    void alertLabelsReachBothMonitorsAndTheOperator() {
+        for (String kind : List.of("PodMonitor", "ServiceMonitor")) {
+            assertThat(members(kind).<List<String>>get("spec", "podTargetLabels"))
+                    .containsExactly("quorate.dev/ensemble", "quorate.dev/member-id", "team");
+        }
+        assertThat(Chart.render("metrics.alertLabels[0]=team", "metrics.alertLabels[1]=tier"))
+                .containsPattern("name: QUORATE_ALERT_LABELS\\s+value: \"team,tier\"");
+    }
+
     private static GenericKubernetesResource members(String kind) {
         return Chart.objects(Chart.render(
-                        "metrics.memberPodMonitor.enabled=true", "metrics.memberServiceMonitor.enabled=true"))
+                        "metrics.memberPodMonitor.enabled=true",
+                        "metrics.memberServiceMonitor.enabled=true",
+                        "metrics.alertLabels[0]=team"))
                 .stream()
                 .filter(object -> object.getKind().equals(kind))
                 .findFirst()

@@ -160,7 +160,8 @@ public final class CommandTree {
         if (command instanceof EnsembleStatusCommand) {
             PositionalParamSpec name = spec.positionalParameters().getFirst();
             spec.remove(name)
-                    .addPositional(name.toBuilder().arity("0..1").required(false).build());
+                    .addPositional(
+                            name.toBuilder().arity("0..1").required(false).build());
         }
         for (PositionalParamSpec parameter : own) {
             spec.addPositional(parameter.toBuilder()

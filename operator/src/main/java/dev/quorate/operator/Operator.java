@@ -9,6 +9,7 @@ import dev.quorate.operator.cache.CacheMonitor;
 import dev.quorate.operator.cache.Discrepancies;
 import dev.quorate.operator.client.ApiGuard;
 import dev.quorate.operator.reconcile.Caches;
+import dev.quorate.operator.reconcile.CommonLabelMetrics;
 import dev.quorate.operator.reconcile.EnsembleReconciler;
 import dev.quorate.operator.reconcile.OperatorMetrics;
 import dev.quorate.operator.reconcile.backup.BackupReconciler;
@@ -148,13 +149,15 @@ public final class Operator implements AutoCloseable {
         }
         var caches = new CacheMonitor(
                 framework, informers, client, discrepancies, OperatorMetrics::onStaleCache, onRestartNeeded);
+        var exported = new CollectorRegistry();
+        exported.register(new CommonLabelMetrics(registry, settings.alertLabels(), reconciler.states()::commonLabels));
         Optional<OperatorHttp> http = Optional.empty();
         try {
             http = settings.http()
-                    .map(address -> OperatorHttp.start(address, () -> registry, () -> isWatching(framework)));
+                    .map(address -> OperatorHttp.start(address, () -> exported, () -> isWatching(framework)));
             framework.start();
             keepSchedulerThread(framework);
-            return new Operator(framework, registry, http, monitor.start(), caches.start(), election);
+            return new Operator(framework, exported, http, monitor.start(), caches.start(), election);
         } catch (RuntimeException e) {
             monitor.close();
             caches.close();

@@ -6,6 +6,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -24,6 +25,7 @@ import java.util.stream.Stream;
  * @param serverImage the image of new ensembles whose spec names none, or empty if there is no default
  * @param toolsImage the image of backup and restore Jobs, or empty to run none
  * @param access what Ensembles and EnsembleBackups may not use
+ * @param alertLabels the keys of the {@code spec.commonLabels} that the metrics of an Ensemble get
  */
 public record Settings(
         Set<String> namespaces,
@@ -33,7 +35,8 @@ public record Settings(
         Duration settledPoll,
         String serverImage,
         String toolsImage,
-        AccessPolicy access) {
+        AccessPolicy access,
+        List<String> alertLabels) {
     private static final int HTTP_PORT = 8081;
 
     /** The shortest renew deadline, and the shortest time from it to the expiry of the Lease. */
@@ -61,17 +64,25 @@ public record Settings(
             Optional<InetSocketAddress> http,
             Duration busyPoll,
             Duration settledPoll) {
-        this(namespaces, lease, http, busyPoll, settledPoll, "", "", AccessPolicy.NONE);
+        this(namespaces, lease, http, busyPoll, settledPoll, "", "", AccessPolicy.NONE, List.of());
     }
 
     /** Returns a copy with a default image for new ensembles. */
     public Settings withServerImage(String image) {
-        return new Settings(namespaces, lease, http, busyPoll, settledPoll, image, toolsImage, access);
+        return new Settings(namespaces, lease, http, busyPoll, settledPoll, image, toolsImage, access, alertLabels);
     }
 
     Settings withoutHttp() {
         return new Settings(
-                namespaces, lease, Optional.empty(), busyPoll, settledPoll, serverImage, toolsImage, access);
+                namespaces,
+                lease,
+                Optional.empty(),
+                busyPoll,
+                settledPoll,
+                serverImage,
+                toolsImage,
+                access,
+                alertLabels);
     }
 
     /** Returns the settings of a single operator for these namespaces, without an HTTP port. */
@@ -92,6 +103,7 @@ public record Settings(
      * <li>{@code QUORATE_SERVER_IMAGE}: the image of new ensembles whose spec names none; default: none
      * <li>{@code QUORATE_TOOLS_IMAGE}: the image of backup and restore Jobs; default: none
      * <li>{@code QUORATE_RESTRICTIONS}: the {@link AccessPolicy} as JSON; default: none
+     * <li>{@code QUORATE_ALERT_LABELS}: comma-separated keys of {@code spec.commonLabels}; default: none
      * </ul>
      *
      * @param ownNamespace the namespace that the operator runs in
@@ -126,7 +138,20 @@ public record Settings(
                 millis(environment, "QUORATE_SETTLED_POLL_MS", 5000),
                 environment.getOrDefault("QUORATE_SERVER_IMAGE", "").strip(),
                 environment.getOrDefault("QUORATE_TOOLS_IMAGE", "").strip(),
-                AccessPolicy.fromEnvironment(environment, ownNamespace));
+                AccessPolicy.fromEnvironment(environment, ownNamespace),
+                alertLabels(environment.getOrDefault("QUORATE_ALERT_LABELS", "")));
+    }
+
+    private static List<String> alertLabels(String text) {
+        List<String> keys = Stream.of(text.split(","))
+                .map(String::strip)
+                .filter(key -> !key.isEmpty())
+                .toList();
+        if (!keys.stream().allMatch(key -> key.matches("[A-Za-z][-./\\w]*"))) {
+            throw new IllegalArgumentException("QUORATE_ALERT_LABELS is '" + text
+                    + "': write comma-separated keys of labels that start with a letter");
+        }
+        return keys;
     }
 
     private static LeaseTimes leaseTimes(Map<String, String> environment) {

@@ -56,7 +56,8 @@ record FleetReport(List<Row> ensembles) {
                         .map(ensemble -> row(
                                 ensemble,
                                 absenceByLease.computeIfAbsent(
-                                        Optional.ofNullable(ensemble.getStatus()).map(EnsembleStatus::operatorLease),
+                                        Optional.ofNullable(ensemble.getStatus())
+                                                .map(EnsembleStatus::operatorLease),
                                         lease -> Optional.ofNullable(OperatorLease.absence(client, ensemble)))))
                         .sorted(Comparator.comparing(Row::health)
                                 .thenComparing(Row::namespace)
@@ -103,7 +104,8 @@ record FleetReport(List<Row> ensembles) {
     }
 
     Table table(Instant now) {
-        var table = new Table("NAMESPACE", "NAME", "HEALTH", "VERSION", "TOLERATES", "BACKUP", "CERTIFICATE", "PROBLEM");
+        var table =
+                new Table("NAMESPACE", "NAME", "HEALTH", "VERSION", "TOLERATES", "BACKUP", "CERTIFICATE", "PROBLEM");
         for (Row row : ensembles) {
             table.row(
                     row.namespace(),

@@ -33,9 +33,11 @@ class FleetStatusTest {
 
     @Test
     void worstEnsemblesComeFirst() throws IOException {
-        String details = ", version: 0.9.0, tolerance: {members: 1}, backup: {lastSuccessTime: '%s'}, tls: {notAfter: '%s'}"
-                .formatted(
-                        Instant.now().minus(Duration.ofHours(5)), Instant.now().plus(Duration.ofHours(30 * 24 + 1)));
+        String details =
+                ", version: 0.9.0, tolerance: {members: 1}, backup: {lastSuccessTime: '%s'}, tls: {notAfter: '%s'}"
+                        .formatted(
+                                Instant.now().minus(Duration.ofHours(5)),
+                                Instant.now().plus(Duration.ofHours(30 * 24 + 1)));
         Cli.Run run = status(
                         List.of(
                                 ensemble("good", READY + details),
@@ -43,7 +45,9 @@ class FleetStatusTest {
                                 WARNED,
                                 ensemble("unreadable", "conditions: 7"),
                                 ensemble("rolling", "conditions: [" + condition("Ready", "False", "Rolling") + "]"),
-                                ensemble("failed", "conditions: [" + condition("Degraded", "True", "BackupFailed") + "]"),
+                                ensemble(
+                                        "failed",
+                                        "conditions: [" + condition("Degraded", "True", "BackupFailed") + "]"),
                                 ensemble("orphan-1", READY + ", operatorLease: ops/gone"),
                                 ensemble("orphan-2", READY + ", operatorLease: ops/gone"),
                                 ensemble("down", problem("NoQuorum", "critical"))),
@@ -65,7 +69,8 @@ class FleetStatusTest {
         assertThat(run.err()).contains("6 of 9 Ensembles");
         assertThat(requests)
                 .containsExactly(
-                        "/apis/quorate.dev/v1alpha1/ensembles", "/apis/coordination.k8s.io/v1/namespaces/ops/leases/gone");
+                        "/apis/quorate.dev/v1alpha1/ensembles",
+                        "/apis/coordination.k8s.io/v1/namespaces/ops/leases/gone");
     }
 
     @Test
@@ -117,7 +122,8 @@ class FleetStatusTest {
     }
 
     private static String condition(String type, String status, String reason) {
-        return "{type: %s, status: '%s', reason: %s, message: M, lastTransitionTime: T}".formatted(type, status, reason);
+        return "{type: %s, status: '%s', reason: %s, message: M, lastTransitionTime: T}"
+                .formatted(type, status, reason);
     }
 
     private static String problem(String code, String severity) {

@@ -192,7 +192,8 @@ class KubernetesObjectsTest {
                 defaults.settledPoll(),
                 "quorate/ensemble:newer",
                 "quorate/tools:newer",
-                defaults.access());
+                defaults.access(),
+                defaults.alertLabels());
     }
 
     /** The Pod loses its status, because the kubelet gives it another address. */

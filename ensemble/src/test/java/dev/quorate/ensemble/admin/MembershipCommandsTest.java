@@ -144,8 +144,8 @@ class MembershipCommandsTest {
                         new ConfigMember(2, 1, true, "b:1:2;3"),
                         new ConfigMember(4, 1, false, "d:1:2:observer;3")),
                 null);
-        var view =
-                new PeerView(RoleName.FOLLOWING, 2, 1, 5, inSync, inSync, 1, 1, 1, List.of(), 1, 0, configuration, null);
+        var view = new PeerView(
+                RoleName.FOLLOWING, 2, 1, 5, inSync, inSync, 1, 1, 1, List.of(), 1, 0, configuration, null);
         var status = new Status(
                 new Status.MemberInfo(1, "c", 1, 1, true, "h:2181", "", 5),
                 view,

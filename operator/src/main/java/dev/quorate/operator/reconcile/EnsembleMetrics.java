@@ -3,6 +3,7 @@ package dev.quorate.operator.reconcile;
 import dev.quorate.crds.Condition;
 import dev.quorate.crds.EnsembleStatus;
 import dev.quorate.crds.ProblemStatus;
+import dev.quorate.operator.desired.meta.CommonMetadata;
 import dev.quorate.operator.desired.meta.ResourceNames;
 import dev.quorate.operator.plan.state.CaSwitch;
 import dev.quorate.operator.plan.state.IdentityResolver;
@@ -38,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 final class EnsembleMetrics extends Collector implements Collector.Describable {
     private static final String PREFIX = "quorate_ensemble_";
     private static final double MS_PER_SECOND = 1000;
-    private static final List<String> LABELS = List.of("namespace", "ensemble");
+    static final List<String> LABELS = List.of("namespace", "ensemble");
 
     /** A gauge with one value per ensemble. */
     private record Gauge(String name, String help, ToDoubleFunction<View> value) {}
@@ -108,6 +109,13 @@ final class EnsembleMetrics extends Collector implements Collector.Describable {
     static final class Series {
         private volatile @Nullable View view;
 
+        /** They outlast {@link #clear}, as the metrics of backups do. */
+        private volatile Map<String, String> commonLabels = Map.of();
+
+        Map<String, String> commonLabels() {
+            return commonLabels;
+        }
+
         /** Exports nothing until the next report. */
         void clear() {
             view = null;
@@ -124,6 +132,7 @@ final class EnsembleMetrics extends Collector implements Collector.Describable {
                 EnsembleStatus status,
                 Optional<Problem> failure,
                 Instant now) {
+            commonLabels = CommonMetadata.of(observed.spec()).labels();
             View before = view;
             boolean sameRule = before != null && before.rule() == decision.rule();
             var counts = new Counts(

@@ -83,6 +83,11 @@ public final class EnsembleStates {
         return byName.values().stream().map(EnsembleState::metrics);
     }
 
+    /** Returns the {@code spec.commonLabels} of the last reconciliation. */
+    public Map<String, String> commonLabels(ResourceNames names) {
+        return named(names).map(state -> state.metrics().commonLabels()).orElse(Map.of());
+    }
+
     /** Frees the name too, which a predecessor may hold. If a successor does, its next reconciliation takes it again. */
     void onDeleted(Ensemble ensemble) {
         EnsembleState state = of(ensemble);

@@ -99,6 +99,23 @@ class EnsembleMetricsTest {
                 .isEqualTo((double) NOON.getEpochSecond());
     }
 
+    @Test
+    void chosenCommonLabelsAreAddedUnlessTheSeriesHasTheName() {
+        report(1, RuleName.DONE, Optional.empty());
+        var labels = Map.of("example.com/team", "shop", "condition", "new", "other", "x");
+        var exported = new CollectorRegistry();
+        exported.register(new CommonLabelMetrics(
+                registry,
+                List.of("example.com/team", "absent", "condition"),
+                names -> names.equals(NAMES) ? labels : Map.of()));
+
+        assertThat(exported.getSampleValue(
+                        "quorate_ensemble_condition",
+                        new String[] {"namespace", "ensemble", "condition", "example_com_team"},
+                        new String[] {"ns", "zk", "Available", "shop"}))
+                .isEqualTo(1);
+    }
+
     private void report(int leader, RuleName rule, Optional<Problem> failure) {
         ObservedState observed = observed(leader);
         var decision = new Decision(rule, new Step.Done());

@@ -275,14 +275,19 @@ class TlsRulesTest {
         cluster.annotations.put(TlsAnnotations.ROTATE_CA, "now");
         cluster.tls.stale.add(2);
         after(cluster, Duration.ZERO);
-        Instant deadline = cluster.observe().planningInputs().time().plusSeconds(3600);
+        Instant deadline = overlapStart(cluster).plusSeconds(3600);
         assertThat(TlsProgress.caSwitch(cluster.observe())).contains(new CaSwitch(deadline, false));
 
         cluster.tls.stale.clear();
         after(cluster, Duration.ofHours(1));
-        assertThat(TlsProgress.caSwitch(cluster.observe())).contains(new CaSwitch(deadline, true));
+        assertThat(TlsProgress.caSwitch(cluster.observe())).contains(new CaSwitch(overlapStart(cluster), true));
         after(cluster, Duration.ofHours(1));
         assertThat(TlsProgress.caSwitch(cluster.observe())).isEmpty();
+    }
+
+    private static Instant overlapStart(ClusterModel cluster) {
+        var mounted = Objects.requireNonNull(cluster.tls.secret(NAMES.memberCertificates()));
+        return Instant.parse(mounted.getMetadata().getAnnotations().get(TlsAnnotations.OVERLAP_SINCE));
     }
 
     @Test

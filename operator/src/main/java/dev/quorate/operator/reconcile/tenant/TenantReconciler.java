@@ -184,7 +184,8 @@ public final class TenantReconciler implements Reconciler<EnsembleTenant> {
             return;
         }
         for (Condition condition : transitions(tenant.getStatus(), status)) {
-            if (condition.status() == Condition.Status.False || !condition.type().equals("Ready")) {
+            if (condition.status() == Condition.Status.False
+                    || !condition.type().equals("Ready")) {
                 events.warn(tenant, condition, now);
             } else {
                 events.inform(tenant, condition, now);

@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  */
 record Fingerprint(long high, long low) {
     /** A cache and a counter for monitoring. The protocol decides nothing by them. */
-    private static final Set<String> IGNORED_FIELDS = Set.of("Peer.cachedView", "Peer.elections", "Peer.unplannedElections");
+    private static final Set<String> IGNORED_FIELDS =
+            Set.of("Peer.cachedView", "Peer.elections", "Peer.unplannedElections");
 
     /**
      * The number of a role. The protocol only compares two of them for equality, so each counts as its distance from the

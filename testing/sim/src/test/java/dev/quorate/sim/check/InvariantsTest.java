@@ -106,7 +106,8 @@ class InvariantsTest {
         store(invariants, 1, entry(Zxid.of(2, 1), new Command.Recover(1, 3, voters(1))));
         recovery.afterBatch(
                 1,
-                new PeerView(PeerView.RoleName.LOOKING, 1, 0, 0, false, false, 0, 0, 0, List.of(), 1, 0, INITIAL, null));
+                new PeerView(
+                        PeerView.RoleName.LOOKING, 1, 0, 0, false, false, 0, 0, 0, List.of(), 1, 0, INITIAL, null));
 
         invariants.onSyncReply(2, staleZxid, WRITE.zxid());
         assertThatThrownBy(() -> invariants.onSyncReply(1, staleZxid, WRITE.zxid()))

@@ -171,7 +171,9 @@ class TenantPlannerTest {
         assertThat(conditions.getLast().message()).contains(deadline.toString(), "ca.crt from Secret kafka-tenant");
 
         model.caSwitch = new CaSwitch(deadline, true);
-        assertThat(model.status().conditions()).extracting(Condition::reason).containsExactly("Active", "RetiringOldCa");
+        assertThat(model.status().conditions())
+                .extracting(Condition::reason)
+                .containsExactly("Active", "RetiringOldCa");
 
         model.allowed = TenantsSpec.of(List.of());
         assertThat(model.status().conditions()).extracting(Condition::reason).containsExactly("NamespaceNotAllowed");
