@@ -195,7 +195,7 @@ spec:
                         matchLabels:
                           additionalProperties:
                             type: "string"
-                          description: "The labels that an Ensemble must have."
+                          description: "The labels that a selected object must have."
                           type: "object"
                       type: "object"
                     soakSeconds:

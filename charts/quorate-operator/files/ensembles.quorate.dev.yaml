@@ -2036,6 +2036,55 @@ spec:
                     x-kubernetes-validations:
                     - message: "tenants.maxPerNamespace must be from 1 to 1000"
                       rule: "self >= 1 && self <= 1000"
+                  namespaceSelector:
+                    description: "Selects further namespaces by their labels. They\
+                      \ count as listed while they match. It needs the chart value\
+                      \ watch.allNamespaces."
+                    properties:
+                      matchExpressions:
+                        description: "The requirements that its labels must meet."
+                        items:
+                          properties:
+                            key:
+                              description: "The key of the label."
+                              type: "string"
+                            operator:
+                              description: "How the label relates to the values."
+                              enum:
+                              - "In"
+                              - "NotIn"
+                              - "Exists"
+                              - "DoesNotExist"
+                              maxLength: 12
+                              type: "string"
+                            values:
+                              description: "The values for In and NotIn."
+                              items:
+                                type: "string"
+                              type: "array"
+                          required:
+                          - "key"
+                          - "operator"
+                          type: "object"
+                          x-kubernetes-validations:
+                          - message: "values must be set for In and NotIn, and empty\
+                              \ for Exists and DoesNotExist"
+                            rule: "(self.operator in ['In', 'NotIn']) == (has(self.values)\
+                              \ && self.values.size() > 0)"
+                        maxItems: 32
+                        type: "array"
+                      matchLabels:
+                        additionalProperties:
+                          type: "string"
+                        description: "The labels that a selected object must have."
+                        type: "object"
+                    type: "object"
+                    x-kubernetes-validations:
+                    - message: "tenants.namespaceSelector must not be empty, which\
+                        \ would select every namespace"
+                      rule: "(has(self.matchLabels) && self.matchLabels.size() > 0)\
+                        \ || (has(self.matchExpressions) && self.matchExpressions.size()\
+                        \ > 0)"
                   namespaces:
                     description: "The namespaces that may have tenants. Removing one\
                       \ revokes the access of its tenants, and keeps their data. If\
@@ -2050,9 +2099,11 @@ spec:
                     - message: "tenants.namespaces must list names of namespaces,\
                         \ without wildcards"
                       rule: "self.all(name, name.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$'))"
-                required:
-                - "namespaces"
                 type: "object"
+                x-kubernetes-validations:
+                - message: "spec.tenants.namespaces or spec.tenants.namespaceSelector\
+                    \ must be set"
+                  rule: "has(self.namespaces) || has(self.namespaceSelector)"
               tls:
                 description: "Encrypts the connections of members, clients and the\
                   \ operator. An empty value ({}) requires TLS on every port, with\

@@ -3,6 +3,9 @@
 {{- if not (or .Values.watch.allNamespaces (has $namespace (include "operator.namespaces" . | splitList ","))) }}
 {{- fail (printf "ensemble.namespace is %s, which the operator does not watch: add it to watch.namespaces" $namespace) }}
 {{- end }}
+{{- if and ((.Values.ensemble.spec).tenants).namespaceSelector (not .Values.watch.allNamespaces) }}
+{{- fail "ensemble.spec.tenants.namespaceSelector needs watch.allNamespaces" }}
+{{- end }}
 {{- /*
 Helm cannot install a CRD and one of its objects together, so a hook applies the Ensemble. The release therefore does
 not own it, and uninstalling never deletes it.

@@ -55,6 +55,16 @@ class EnsembleTemplateTest {
                         && "shop".equals(object.getMetadata().getNamespace()));
     }
 
+    @Test
+    void tenantsByLabelNeedAllNamespaces() {
+        String selector = "ensemble.spec.tenants.namespaceSelector.matchLabels.zk=shared";
+
+        assertThat(hookRoles("ensemble.create=true", selector, "watch.allNamespaces=true"))
+                .hasSize(1);
+        assertThatThrownBy(() -> hookRoles("ensemble.create=true", selector))
+                .hasMessageContaining("needs watch.allNamespaces");
+    }
+
     private static List<GenericKubernetesResource> hookRoles(String... values) {
         return Chart.objects(Chart.render(values)).stream()
                 .filter(object -> object.getKind().equals("Role"))

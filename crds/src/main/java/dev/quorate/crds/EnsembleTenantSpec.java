@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 @JsonInclude(JsonInclude.Include.NON_NULL)
 @Builder(factoryMethod = "empty", toBuilder = "from")
 public record EnsembleTenantSpec(
-        @JsonPropertyDescription("The Ensemble, as NAMESPACE/NAME. Its spec.tenants.namespaces must list this "
+        @JsonPropertyDescription("The Ensemble, as NAMESPACE/NAME. Its spec.tenants must list or select this "
                 + "resource's namespace. The field cannot be changed.")
         @Required
         @ValidationRule(

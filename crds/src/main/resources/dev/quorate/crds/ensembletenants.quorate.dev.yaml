@@ -59,8 +59,9 @@ spec:
                 - "Retain"
                 type: "string"
               ensemble:
-                description: "The Ensemble, as NAMESPACE/NAME. Its spec.tenants.namespaces\
-                  \ must list this resource's namespace. The field cannot be changed."
+                description: "The Ensemble, as NAMESPACE/NAME. Its spec.tenants must\
+                  \ list or select this resource's namespace. The field cannot be\
+                  \ changed."
                 maxLength: 104
                 type: "string"
                 x-kubernetes-validations:

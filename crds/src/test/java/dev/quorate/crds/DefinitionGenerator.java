@@ -191,7 +191,7 @@ final class DefinitionGenerator {
 
     /** The API server validates label selectors only in its own kinds. */
     private static void completeSelector(JSONSchemaProps selector) {
-        property(selector, "matchLabels").setDescription("The labels that an Ensemble must have.");
+        property(selector, "matchLabels").setDescription("The labels that a selected object must have.");
         JSONSchemaProps expressions = property(selector, "matchExpressions");
         expressions.setDescription("The requirements that its labels must meet.");
         expressions.setMaxItems(32L);
@@ -282,6 +282,7 @@ final class DefinitionGenerator {
         zones.getItems().getSchema().setPattern("^[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$");
         property(root, "spec", "rolloutName").setMaxLength(63L);
         boundList(property(root, "spec", "tenants", "namespaces"), 1000, 63);
+        completeSelector(property(root, "spec", "tenants", "namespaceSelector"));
         UNTYPED_POD_FIELDS.forEach(name -> keepAsGiven(property(root, "spec", "podTemplate", name)));
         describe("podTemplate", property(root, "spec", "podTemplate"), podApi());
         describe("networkPolicy", property(root, "spec", "networkPolicy"), podApi());

@@ -64,6 +64,7 @@ class ReferencePageTest {
             Map.entry("skip", "fleet-upgrades.md#approve-pause-and-skip"),
             Map.entry("storage.claimPolicy", "storage.md#keep-or-delete-pvcs"),
             Map.entry("storage.log", "storage.md#put-the-log-on-its-own-volume"),
+            Map.entry("tenants.namespaceSelector", "kubernetes-tenants.md#choose-namespaces-by-label"),
             Map.entry("tenants.namespaces", "kubernetes-tenants.md"),
             Map.entry("tls", "kubernetes-tls.md"),
             Map.entry("tls.caOverlapSeconds", "kubernetes-tls.md#renew-the-certificate-or-rotate-the-ca"),

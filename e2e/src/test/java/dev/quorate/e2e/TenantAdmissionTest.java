@@ -41,6 +41,7 @@ class TenantAdmissionTest extends ClusterTestBase {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             {tenants: {}}                                           | spec.tenants.namespaces
+            {tenants: {namespaceSelector: {matchLabels: {}}}}       | would select every namespace
             {tenants: {namespaces: ['*']}}                          | without wildcards
             {tenants: {namespaces: [a], maxPerNamespace: 0}}        | must be from 1 to 1000
             {tenants: {namespaces: [a], maxLimits: {bytes: 0}}}     | spec.tenants.maxLimits.bytes

@@ -14,8 +14,15 @@ import dev.quorate.crds.TlsSpec;
 import dev.quorate.e2e.Clusters;
 import dev.quorate.localcluster.Cluster;
 import dev.quorate.localcluster.LocalCluster;
+import dev.quorate.operator.Operator;
+import dev.quorate.operator.Settings;
+import io.fabric8.kubernetes.client.KubernetesClientBuilder;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import io.fabric8.kubernetes.client.http.BasicBuilder;
+import io.fabric8.kubernetes.client.http.HttpRequest;
+import io.fabric8.kubernetes.client.http.Interceptor;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -25,6 +32,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooDefs;
@@ -285,9 +293,63 @@ class SharedEnsembleTest {
         shop.awaitDeleted();
     }
 
-    /** The admin port requires HTTPS, and the client port also takes plain connections. */
+    @Test
+    @DisabledIfSystemProperty(named = "quorate.cluster", matches = "kubernetes")
+    @Tag("full")
+    void accessFollowsTheNamespacesLabelAndOutlastsAFailedRead() throws Exception {
+        var unreadable = new AtomicBoolean();
+        var failingRead = new Interceptor() {
+            @Override
+            public void before(BasicBuilder builder, HttpRequest request, RequestTags tags) {
+                if (unreadable.get() && request.uri().getPath().endsWith("/namespaces/" + search.namespace())) {
+                    throw new KubernetesClientException("The read fails");
+                }
+            }
+        };
+        try (var connection = new KubernetesClientBuilder()
+                        .withConfig(cluster.client().getConfiguration())
+                        .withHttpClientBuilderConsumer(http -> http.addOrReplaceInterceptor("fault", failingRead))
+                        .build();
+                var _ = Operator.start(connection, Settings.forNamespaces(), lost -> {})) {
+            createEnsemble(1);
+            ensemble.change("{\"tenants\": {\"namespaceSelector\": {\"matchLabels\": {\"zk\": \"shared\"}}}}");
+            for (Team team : List.of(shop, search)) {
+                label(team, "shared");
+                team.createTenant(spec -> spec);
+                team.awaitReason("Active");
+            }
+            ZooKeeper shopClient = connect(shop);
+            ZooKeeper searchClient = connect(search);
+
+            // Tenants are revoked in the order of their names, so search would go first.
+            unreadable.set(true);
+            shop.tenant().delete();
+            awaitRevoked(shopClient);
+            create(searchClient, "/index", CreateMode.PERSISTENT);
+
+            unreadable.set(false);
+            label(search, "own");
+            awaitRevoked(searchClient);
+            search.awaitReason("NamespaceNotAllowed");
+        }
+    }
+
+    private void label(Team team, String value) {
+        cluster.client()
+                .namespaces()
+                .withName(team.namespace())
+                .patch(
+                        PatchContext.of(PatchType.JSON_MERGE),
+                        "{\"metadata\": {\"labels\": {\"zk\": \"%s\"}}}".formatted(value));
+    }
+
     private void start(int replicas) {
         cluster.startOperatorAlsoFor(List.of(shop.namespace(), search.namespace()));
+        createEnsemble(replicas);
+    }
+
+    /** The admin port requires HTTPS, and the client port also takes plain connections. */
+    private void createEnsemble(int replicas) {
         createSecret(cluster.namespace(), "super", "secret-of-super");
         Ensemble resource = Clusters.ensemble(cluster, "zk", replicas);
         resource.setSpec(resource.getSpec().toBuilder()

@@ -24,6 +24,7 @@ import dev.quorate.operator.desired.config.PodInputs;
 import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.desired.meta.ResourceNames;
+import dev.quorate.operator.desired.meta.Selectors;
 import dev.quorate.operator.plan.Diagnosis;
 import dev.quorate.operator.plan.Planner;
 import dev.quorate.operator.plan.state.Explanation;
@@ -186,6 +187,20 @@ class StatusWriterTest {
                 .asString()
                 .contains("namespaces gone, unlisted of spec.tenants");
         assertCondition(status, "Ready", Status.True, "AllMembersServe");
+    }
+
+    @Test
+    void tenantsByLabelAreAProblemUnlessAllNamespacesAreWatched() {
+        var tenants = TenantsSpec.of(List.of()).toBuilder()
+                .namespaceSelector(Selectors.of(Map.of("zk", "shared")))
+                .build();
+        assertThat(new WatchedNamespaces(Set.of(), Set.of()).unreadable(tenants))
+                .isEmpty();
+        ObservedState observed = observed(SPEC, Set.of(1, 2, 3), 0)
+                .withUnreadableNamespaces(new WatchedNamespaces(Set.of("ns"), Set.of("ns")).unreadable(tenants));
+
+        assertThat(status(observed, DONE, null).problems())
+                .anyMatch(problem -> problem.nextStep().contains("watch.allNamespaces"));
     }
 
     @Test

@@ -78,7 +78,9 @@ final class Lockouts {
         NetworkPolicySpec policy = spec.networkPolicy();
         return policy != null
                 && (policy.clients() == null || policy.clients().isEmpty())
-                && (spec.tenants() == null || spec.tenants().namespaces().isEmpty());
+                && (spec.tenants() == null
+                        || (spec.tenants().namespaces().isEmpty()
+                                && spec.tenants().namespaceSelector() == null));
     }
 
     private void networkPolicy(Change<NetworkPolicySpec> policy, boolean admitsNoClient) {
@@ -172,8 +174,14 @@ final class Lockouts {
     }
 
     private void tenants(Change<TenantsSpec> tenants) {
+        Change<LabelSelector> selector = tenants.field(TenantsSpec::namespaceSelector);
+        String unless = selector.after.isPresent() ? ", unless spec.tenants.namespaceSelector selects it" : "";
         removed(tenants.field(TenantsSpec::namespaces))
-                .forEach(name -> found.add("The tenants of namespace " + name + " lose their access"));
+                .forEach(name -> found.add("The tenants of namespace " + name + " lose their access" + unless));
+        addIf(
+                selector.before.isPresent()
+                        && (selector.after.isEmpty() || !selectsAllOf(selector.after.get(), selector.before.get())),
+                "The tenants of each namespace that spec.tenants no longer selects or lists lose their access");
         if (tenants.before.isPresent()) {
             connectionLimit("tenant", tenants.field(TenantsSpec::maxLimits).field(TenantLimits::connections));
         }

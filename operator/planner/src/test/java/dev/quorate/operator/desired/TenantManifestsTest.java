@@ -9,10 +9,13 @@ import dev.quorate.crds.TenantsSpec;
 import dev.quorate.operator.desired.config.InputHash;
 import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.desired.meta.ResourceNames;
+import dev.quorate.operator.desired.meta.Selectors;
 import dev.quorate.operator.desired.network.NetworkPolicies;
 import io.fabric8.kubernetes.api.model.LabelSelectorRequirement;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyIngressRule;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPeer;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -45,6 +48,16 @@ class TenantManifestsTest {
                             .containsExactly(new LabelSelectorRequirement(
                                     "kubernetes.io/metadata.name", "In", List.of("shop", "search")));
                 });
+    }
+
+    @Test
+    void policyAdmitsTheSelectedNamespacesBesidesTheListedOnes() {
+        var selector = Selectors.of(Map.of("zk", "shared"));
+        var expected = ingress(TENANTS);
+        expected.get(1).getFrom().add(new NetworkPolicyPeer(null, selector, null));
+
+        assertThat(ingress(TENANTS.toBuilder().namespaceSelector(selector).build()))
+                .isEqualTo(expected);
     }
 
     @Test

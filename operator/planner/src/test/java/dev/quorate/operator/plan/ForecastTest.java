@@ -70,6 +70,7 @@ class ForecastTest {
             networkPolicy/clients | [{podSelector: {}, namespaceSelector: {}}]   | [{podSelector: {}}]                        | no longer
             networkPolicy/clients | [{podSelector: {}}, {ipBlock: {cidr: "::/0"}}] | [{podSelector: {}}]                        | no longer
             tenants/namespaces    | [a, b]                                       | [a]                                        | namespace b
+            tenants/namespaceSelector | {matchLabels: {a: b}}                    | {matchLabels: {a: b, c: d}}                | no longer selects
             tenants               | {namespaces: [a]}                            | {namespaces: [a], maxLimits: {connections: 5}} | 5 connections
             config/maxClientCnxns | ''                                           | "7"                                        | 7 connections
             config/maxClientCnxns | "0"                                          | ''                                         | 60 connections

@@ -1,6 +1,7 @@
 package dev.quorate.operator.reconcile.shared;
 
 import dev.quorate.crds.TenantsSpec;
+import dev.quorate.operator.plan.state.ObservedHealth;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -48,6 +49,9 @@ public final class WatchedNamespaces {
 
     /** Returns the namespaces of a spec whose tenants the operator cannot see. */
     public List<String> unreadable(@Nullable TenantsSpec tenants) {
+        if (areListed() && tenants != null && tenants.namespaceSelector() != null) {
+            return List.of(ObservedHealth.SELECTED_NAMESPACES);
+        }
         return Stream.ofNullable(tenants)
                 .flatMap(spec -> spec.namespaces().stream())
                 .filter(namespace -> !isWatched(namespace) || hasLostAccess(namespace))

@@ -82,7 +82,8 @@ final class TenantObserver {
                 tenant.getSpec(),
                 namespaceUid,
                 secret == null ? null : new TenantSecret(secret),
-                ensemble.map(TenantObserver::grants).orElse(null),
+                ensemble.map(live -> resources.withLabels(grants(live), name.namespace()))
+                        .orElse(null),
                 served.orElse(null),
                 updateTimers(served, name));
         if (ensemble.isPresent() && state.ownSecret().isPresent()) {

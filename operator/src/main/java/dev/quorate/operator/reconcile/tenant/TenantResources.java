@@ -4,9 +4,11 @@ import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleTenant;
 import dev.quorate.operator.desired.meta.ResourceNames;
 import dev.quorate.operator.desired.tenant.TenantName;
+import dev.quorate.operator.plan.tenant.TenantGrants;
 import dev.quorate.operator.reconcile.EnsembleStates;
 import dev.quorate.operator.reconcile.shared.WatchedNamespaces;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.javaoperatorsdk.operator.api.reconciler.ResourceCache;
@@ -49,6 +51,20 @@ public final class TenantResources {
                 ? read(Ensemble.class, new ResourceID(names.ensemble(), names.namespace()), ensembles)
                         .filter(ensemble -> !ensemble.isMarkedForDeletion())
                 : Optional.empty();
+    }
+
+    /**
+     * Reads a namespace's labels without a cache, if the grants depend on them.
+     *
+     * @throws KubernetesClientException if that fails
+     */
+    TenantGrants withLabels(TenantGrants grants, String namespace) {
+        if (!grants.needsLabels(namespace)) {
+            return grants;
+        }
+        Namespace found = client.namespaces().withName(namespace).get();
+        return grants.withLabels(
+                namespace, found == null ? null : found.getMetadata().getLabels());
     }
 
     /**

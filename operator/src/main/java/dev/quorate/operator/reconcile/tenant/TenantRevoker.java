@@ -6,6 +6,7 @@ import dev.quorate.operator.act.StaleViewException;
 import dev.quorate.operator.act.TenantActuator;
 import dev.quorate.operator.act.TenantCommands;
 import dev.quorate.operator.desired.meta.ResourceNames;
+import dev.quorate.operator.desired.tenant.TenantName;
 import dev.quorate.operator.plan.tenant.TenantGrants;
 import dev.quorate.operator.plan.tenant.TenantListing;
 import dev.quorate.operator.plan.tenant.TenantOwners;
@@ -14,6 +15,7 @@ import dev.quorate.operator.reconcile.EnsembleState;
 import dev.quorate.operator.reconcile.shared.SharedEnsemble;
 import dev.quorate.operator.reconcile.shared.SharedEnsemble.Shared;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.javaoperatorsdk.operator.api.reconciler.ControllerConfiguration;
 import io.javaoperatorsdk.operator.api.reconciler.EventSourceContext;
@@ -84,7 +86,7 @@ public final class TenantRevoker implements Reconciler<Ensemble> {
         if (live == null) {
             return PERIOD;
         }
-        var grants = TenantGrants.of(live.getSpec().tenants(), live.getMetadata());
+        var grants = withLabels(TenantGrants.of(live.getSpec().tenants(), live.getMetadata()), listed.listing());
         try {
             return lockNext(names, grants, shared, listed) || recordNextOwner(live, grants, shared, listed)
                     ? NEXT_TENANT
@@ -95,11 +97,31 @@ public final class TenantRevoker implements Reconciler<Ensemble> {
         }
     }
 
+    /** A namespace that cannot be read keeps its access, and does not hold up the others. */
+    private TenantGrants withLabels(TenantGrants grants, TenantListing listing) {
+        List<String> namespaces = listing.tenants().values().stream()
+                .filter(entry -> !entry.spec().passwordHashes().isEmpty())
+                .flatMap(entry -> TenantName.ofUser(entry.spec().name()).stream())
+                .map(TenantName::namespace)
+                .distinct()
+                .filter(resources.namespaces::isWatched)
+                .toList();
+        TenantGrants known = grants;
+        for (String namespace : namespaces) {
+            try {
+                known = resources.withLabels(known, namespace);
+            } catch (KubernetesClientException e) {
+                LOG.warn("Cannot read namespace {}, so its tenants keep their access: {}", namespace, e.getMessage());
+            }
+        }
+        return known;
+    }
+
     private boolean lockNext(ResourceNames names, TenantGrants grants, Shared shared, TenantCommands.Listed listed) {
         TenantSpec revoked = listed.listing().tenants().values().stream()
                 .map(TenantListing.Entry::spec)
                 .filter(tenant -> grants.resourceOf(tenant)
-                        .filter(name -> !grants.allows(name.namespace()) || resources.isGone(name, names))
+                        .filter(name -> grants.denies(name.namespace()) || resources.isGone(name, names))
                         .isPresent())
                 .findFirst()
                 .orElse(null);

@@ -75,6 +75,9 @@ public final class NetworkPolicies {
                     .endNamespaceSelector()
                     .build());
         }
+        if (tenants != null && tenants.namespaceSelector() != null) {
+            clients.add(new NetworkPolicyPeer(null, tenants.namespaceSelector(), null));
+        }
         return clients;
     }
 

@@ -12,6 +12,9 @@ import java.util.stream.Stream;
 
 /** Applies the diagnosis of {@code kubectl quorate status} and the console to what the operator has observed. */
 public final class ObservedHealth {
+    /** Stands for the unreadable namespaces if they are chosen by label, because the operator cannot name those. */
+    public static final String SELECTED_NAMESPACES = "*";
+
     private ObservedHealth() {}
 
     /** An ensemble has no problems while none of its members is expected to serve. Nothing is concluded either while
@@ -33,6 +36,17 @@ public final class ObservedHealth {
 
     private static Optional<Problem> unreadableNamespaces(ObservedState observed) {
         List<String> namespaces = observed.ensemble().unreadableNamespaces();
+        if (namespaces.contains(SELECTED_NAMESPACES)) {
+            return Optional.of(new Problem(
+                    Problem.Code.TenantNamespaceUnreadable,
+                    null,
+                    null,
+                    null,
+                    "spec.tenants.namespaceSelector needs an operator that watches all namespaces. This one neither"
+                            + " serves nor revokes the tenants outside watch.namespaces",
+                    "Run helm upgrade with watch.allNamespaces, or list the namespaces by name and remove the selector.",
+                    false));
+        }
         return namespaces.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Problem(

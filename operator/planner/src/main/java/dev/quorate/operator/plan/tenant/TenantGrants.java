@@ -3,6 +3,7 @@ package dev.quorate.operator.plan.tenant;
 import dev.quorate.admin.TenantSpec;
 import dev.quorate.crds.TenantsSpec;
 import dev.quorate.operator.desired.meta.Labels;
+import dev.quorate.operator.desired.meta.Selectors;
 import dev.quorate.operator.desired.tenant.TenantName;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import java.util.HashMap;
@@ -22,8 +23,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param namespaceUids by the name of each namespace that has or had a tenant; see {@link Labels#TENANT_NAMESPACE}
  * @param recorded see {@link Labels#TENANT_NAMESPACES}
+ * @param selected whether the selector matches, for each namespace whose labels were read
  */
-public record TenantGrants(TenantsSpec spec, Map<String, String> namespaceUids, Set<String> recorded) {
+public record TenantGrants(
+        TenantsSpec spec, Map<String, String> namespaceUids, Set<String> recorded, Map<String, Boolean> selected) {
     public static TenantGrants of(@Nullable TenantsSpec spec, ObjectMeta ensemble) {
         var uids = new HashMap<String, String>();
         Map<String, String> annotations = Objects.requireNonNullElse(ensemble.getAnnotations(), Map.of());
@@ -36,7 +39,25 @@ public record TenantGrants(TenantsSpec spec, Map<String, String> namespaceUids, 
                         annotations.getOrDefault(Labels.TENANT_NAMESPACES, "").split(","))
                 .filter(name -> !name.isEmpty())
                 .collect(Collectors.toUnmodifiableSet());
-        return new TenantGrants(Objects.requireNonNullElse(spec, TenantsSpec.of(List.of())), uids, recorded);
+        return new TenantGrants(Objects.requireNonNullElse(spec, TenantsSpec.of(List.of())), uids, recorded, Map.of());
+    }
+
+    /** Whether only the namespace's labels can decide, and they have not been read. */
+    public boolean needsLabels(String namespace) {
+        return spec.namespaceSelector() != null
+                && !spec.namespaces().contains(namespace)
+                && !selected.containsKey(namespace);
+    }
+
+    /** @param labels null if the namespace does not exist */
+    public TenantGrants withLabels(String namespace, @Nullable Map<String, String> labels) {
+        var known = new HashMap<>(selected);
+        known.put(
+                namespace,
+                labels != null
+                        && spec.namespaceSelector() != null
+                        && Selectors.matches(spec.namespaceSelector(), labels));
+        return new TenantGrants(spec, namespaceUids, recorded, known);
     }
 
     /** Whether the Ensemble's owner has removed a namespace's annotation, which gives its data to the present one. */
@@ -63,11 +84,16 @@ public record TenantGrants(TenantsSpec spec, Map<String, String> namespaceUids, 
 
     /** Whether the Ensemble allows no EnsembleTenant, and has had none. */
     public boolean isEmpty() {
-        return spec.namespaces().isEmpty() && namespaceUids.isEmpty();
+        return spec.namespaces().isEmpty() && spec.namespaceSelector() == null && namespaceUids.isEmpty();
     }
 
     public boolean allows(String namespace) {
-        return spec.namespaces().contains(namespace);
+        return spec.namespaces().contains(namespace) || selected.getOrDefault(namespace, false);
+    }
+
+    /** Whether the namespace is known not to be allowed. One whose labels could not be read is neither. */
+    public boolean denies(String namespace) {
+        return !allows(namespace) && !needsLabels(namespace);
     }
 
     /**

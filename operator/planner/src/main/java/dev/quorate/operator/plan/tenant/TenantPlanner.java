@@ -106,7 +106,10 @@ public final class TenantPlanner {
             return Optional.of(new Report(
                     TenantReason.NamespaceNotAllowed,
                     ensemble + " does not list namespace " + namespace
-                            + " in spec.tenants.namespaces. "
+                            + " in spec.tenants.namespaces"
+                            + (grants.spec().namespaceSelector() == null
+                                    ? ". "
+                                    : ", and its spec.tenants.namespaceSelector does not match the namespace's labels. ")
                             + (state.metadata().getLabels().containsKey(Labels.RESTORED_BY_VELERO)
                                     ? "This resource was restored, and may still name the original. Create it again with the Ensemble that it should use"
                                     : "Ask its owner to add it")));

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.admin.TenantSpec;
 import dev.quorate.crds.TenantsSpec;
+import dev.quorate.operator.desired.meta.Selectors;
 import dev.quorate.operator.desired.tenant.TenantName;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -42,6 +44,22 @@ class TenantGrantsTest {
 
         assertThat(grants.isEmpty()).isTrue();
         assertThat(grants.allows("default")).isFalse();
+    }
+
+    @Test
+    void selectorDecidesOnlyForNamespacesWhoseLabelsWereRead() {
+        var spec = TenantsSpec.of(List.of("listed")).toBuilder()
+                .namespaceSelector(Selectors.of(Map.of("zk", "shared")))
+                .build();
+        var grants = TenantGrants.of(spec, new ObjectMeta())
+                .withLabels("listed", Map.of())
+                .withLabels("labeled", Map.of("zk", "shared"))
+                .withLabels("other", Map.of("zk", "own"))
+                .withLabels("deleted", null);
+        var namespaces = List.of("listed", "labeled", "other", "deleted", "unread");
+
+        assertThat(namespaces).filteredOn(grants::allows).containsExactly("listed", "labeled");
+        assertThat(namespaces).filteredOn(grants::denies).containsExactly("other", "deleted");
     }
 
     @Test
