@@ -47,6 +47,7 @@ class PluginScriptTest {
                   case $word in
                     -XX:ArchiveClassesAtExit=*) touch "${word#*=}" ;;
                     /missing) exit 4 ;;
+                    -A) exit 8 ;;
                   esac
                 done
                 """);
@@ -69,6 +70,12 @@ class PluginScriptTest {
         Files.writeString(root.resolve("lib/cli/cli.jar"), "the next release");
         assertThat(run(0, "ls", "zk", "/")).contains(WRITES).doesNotContain(USES);
         assertThat(root.resolve("cache/quorate").toFile().list()).hasSize(1);
+    }
+
+    @Test
+    void statusThatShowsAProblemAlsoWritesTheArchive() throws Exception {
+        assertThat(run(8, "status", "-A")).contains(WRITES);
+        assertThat(run(8, "status", "-A")).contains(USES).doesNotContain(WRITES);
     }
 
     @Test
