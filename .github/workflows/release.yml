@@ -57,4 +57,4 @@ jobs:
         run: |
           tar -cf release.tar -C dist/target release
           gh release create "$GITHUB_REF_NAME" --verify-tag --notes "See CHANGELOG.md." \
-            release.tar dist/target/release/{SHA256SUMS*,install.yaml,*.tgz,*.tar.gz,schemas/*}
+            release.tar dist/target/release/{SHA256SUMS*,install.yaml,operator.yaml,*.tgz,*.tar.gz,schemas/*}

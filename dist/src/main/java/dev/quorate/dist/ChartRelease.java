@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Packages the operator's Helm chart for a release, and renders {@code install.yaml} from it. It works on a copy of the
+ * Packages the operator's Helm chart for a release, and renders the manifests for kubectl from it. It works on a copy of the
  * chart whose default images are in a given registry.
  */
 final class ChartRelease {
@@ -47,8 +47,33 @@ final class ChartRelease {
         chart.packageIt().withDestination(folder).call();
     }
 
-    /** Returns the objects of an operator that manages all namespaces, for {@code kubectl apply}. */
+    /** Returns the operator without its Namespace, so that {@code kubectl delete -f} leaves the PVCs there. */
+    String operatorYaml() {
+        return """
+                # Installs Quorate's operator for all namespaces:
+                #   kubectl create namespace %s
+                #   kubectl apply --server-side -f operator.yaml
+                # kubectl delete -f also deletes the CRDs, and with them every Ensemble. Retained PVCs stay.
+                """.formatted(NAMESPACE) + objects();
+    }
+
+    /** Keeps its Namespace, because a GitOps tool would prune one that has left the file, with the PVCs in it. */
     String installYaml() {
+        return """
+                # For installations that already use this file. New ones use operator.yaml, which has no Namespace.
+                # Do not uninstall with kubectl delete -f. That deletes every Ensemble, and the namespace with its PVCs.
+                apiVersion: v1
+                kind: Namespace
+                metadata:
+                  name: %s
+                  annotations:
+                    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+                    kustomize.toolkit.fluxcd.io/prune: disabled
+                """.formatted(NAMESPACE) + objects();
+    }
+
+    /** Returns the objects of an operator that manages all namespaces. */
+    private String objects() {
         String rendered = chart.template()
                 .withName("quorate")
                 .withNamespace(NAMESPACE)
@@ -59,17 +84,9 @@ final class ChartRelease {
                 .set("podSecurityContext.runAsGroup", "null")
                 .set("commonLabels.app\\.kubernetes\\.io/managed-by", "kubectl")
                 .call();
-        String objects = Stream.of(rendered.split("(?m)^---\n"))
+        return Stream.of(rendered.split("(?m)^---\n"))
                 .filter(object -> !object.isBlank() && !object.contains("helm.sh/hook"))
                 .map(object -> "---\n" + object.strip() + "\n")
                 .collect(Collectors.joining());
-        return """
-                # Installs Quorate's operator for all namespaces: kubectl apply --server-side -f install.yaml
-                # Do not uninstall with kubectl delete -f. That deletes the CRDs, and with them every Ensemble.
-                apiVersion: v1
-                kind: Namespace
-                metadata:
-                  name: %s
-                """.formatted(NAMESPACE) + objects;
     }
 }

@@ -12,7 +12,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Collects the images, the charts, {@code install.yaml}, JSON schemas, the tarballs, SBOMs and checksums in one folder. */
+/** Collects the images, the charts, the operator's manifests, JSON schemas, the tarballs, SBOMs and checksums in one folder. */
 public final class Release {
     private static final List<String> IMAGES = List.of("ensemble", "drop-in", "operator", "tools");
 
@@ -60,6 +60,7 @@ public final class Release {
 
     private void addCharts(String registry) throws IOException {
         ChartRelease operator = addChart("quorate-operator", registry);
+        Files.writeString(folder.resolve("operator.yaml"), operator.operatorYaml());
         Files.writeString(folder.resolve("install.yaml"), operator.installYaml());
         addChart("quorate-ensemble", registry);
     }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The packaged chart and {@code install.yaml} each lead from a cluster without our CRDs to a serving ensemble. */
+/** The packaged chart and {@code operator.yaml} each lead from a cluster without our CRDs to a serving ensemble. */
 @Tag("cluster")
 @EnabledIfSystemProperty(named = "quorate.cluster", matches = "kubernetes")
 class ReleaseInstallTest {
@@ -100,9 +100,11 @@ class ReleaseInstallTest {
     }
 
     @Test
-    void installYamlGivesAnOperatorForAllNamespaces() throws Exception {
+    void operatorYamlGivesAnOperatorForAllNamespacesAndItsDeletionKeepsTheNamespace() throws Exception {
         String namespace = "from-manifest";
-        var objects = client.resourceList(Files.readString(copyOf("install.yaml")));
+        var objects = client.resourceList(Files.readString(copyOf("operator.yaml")));
+        var home = client.resource("{\"apiVersion\": \"v1\", \"kind\": \"Namespace\", \"metadata\": {\"name\": \"quorate-system\"}}");
+        home.create();
         try (var ports = new PodPorts(client, namespace, nodes.address())) {
             objects.resources().forEach(Resource::serverSideApply);
             client.apps()
@@ -125,8 +127,11 @@ class ReleaseInstallTest {
                 zookeeper.create().forPath("/kept", DATA);
                 assertThat(zookeeper.getData().forPath("/kept")).isEqualTo(DATA);
             }
+            objects.delete();
+            assertThat(home.get().isMarkedForDeletion()).isFalse();
         } finally {
             objects.delete();
+            home.delete();
         }
     }
 
