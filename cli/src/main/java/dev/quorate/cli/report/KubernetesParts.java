@@ -1,6 +1,7 @@
 package dev.quorate.cli.report;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.quorate.admin.DiagnosticsResponse;
 import dev.quorate.cli.kube.KubeTarget;
 import dev.quorate.cli.terminal.CliException;
@@ -11,6 +12,7 @@ import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -22,6 +24,7 @@ import java.util.stream.Stream;
 final class KubernetesParts {
     private static final int LOG_LINES = 5000;
     private static final int LOG_BYTES = 4 << 20;
+    private static final int TERMINATION_LOG_TAIL_BYTES = 2048;
     private static final int MAX_LISTED_EVENTS = 5000;
     private static final int MAX_OPERATOR_PODS = 10;
     private static final String OPERATOR_LABELS =
@@ -56,7 +59,7 @@ final class KubernetesParts {
                 .collect(Collectors.joining(","));
         parts.start("the Pods and their logs", () -> {
             for (JsonNode pod : putList("pods", inNamespace(namespace, "pods") + selecting(members))) {
-                startLogs("kubernetes/logs/", pod, EnsembleNames.MEMBER_CONTAINER);
+                startLogs("kubernetes/logs/", pod, EnsembleNames.MEMBER_CONTAINER, UnaryOperator.identity());
             }
         });
         parts.start(
@@ -66,7 +69,7 @@ final class KubernetesParts {
                         inNamespace(namespace, "persistentvolumeclaims")
                                 + selecting("quorate.dev/ensemble=" + kube.name())));
         parts.start("the Events", this::putEvents);
-        parts.start("the operator's Pods and logs", this::putOperator);
+        parts.start("the operator's Pods and logs", () -> putOperator(ensemble.at("/status/operatorLease").asText()));
     }
 
     /** Conditions, Events and the JVM quote a value that they reject. */
@@ -83,37 +86,49 @@ final class KubernetesParts {
                 .forEach(setting -> redactor.hide(setting.getValue().asText()));
     }
 
-    private void putOperator() throws IOException {
+    /** @param lease as NAMESPACE/NAME, or empty. Other namespaces may have the operators of other teams */
+    private void putOperator(String lease) throws IOException {
+        String home = lease.matches("[a-z0-9-]+/.+") ? lease.substring(0, lease.indexOf('/')) : namespace;
         List<JsonNode> pods =
-                putList("operator-pods", "/api/v1/pods" + selecting(OPERATOR_LABELS) + "&limit=" + MAX_OPERATOR_PODS);
+                putList("operator-pods", inNamespace(home, "pods") + selecting(OPERATOR_LABELS) + "&limit=" + MAX_OPERATOR_PODS);
         if (pods.isEmpty()) {
-            parts.miss("the operator's logs", "no Pod has the labels " + OPERATOR_LABELS);
+            parts.miss("the operator's logs", "no Pod in the namespace " + home + " has the labels " + OPERATOR_LABELS);
         }
-        pods.forEach(pod -> startLogs(
-                "kubernetes/operator-logs/" + pod.at("/metadata/namespace").asText() + "_", pod, "operator"));
+        var log = new OperatorLog(namespace, kube.name());
+        pods.forEach(pod -> startLogs("kubernetes/operator-logs/" + home + "_", pod, "operator", log::select));
     }
 
     private List<JsonNode> putList(String name, String path) throws IOException {
         List<JsonNode> items =
                 Redactor.JSON.readTree(get(path)).path("items").valueStream().toList();
+        items.forEach(item -> item.path("status").findValues("terminated").forEach(KubernetesParts::dropCutLine));
         parts.put(
                 "kubernetes/" + name + ".json",
                 Json.write(items.stream().map(ObjectFilter::filter).toList()));
         return items;
     }
 
-    private void startLogs(String folder, JsonNode pod, String container) {
+    /** The kubelet may have cut the start of a secret from the first line, and the redactor would miss the rest. */
+    private static void dropCutLine(JsonNode terminated) {
+        String message = terminated.path("message").asText();
+        if (terminated instanceof ObjectNode object
+                && message.getBytes(StandardCharsets.UTF_8).length >= TERMINATION_LOG_TAIL_BYTES) {
+            object.put("message", message.lines().skip(1).collect(Collectors.joining("\n")));
+        }
+    }
+
+    private void startLogs(String folder, JsonNode pod, String container, UnaryOperator<String> select) {
         String name = pod.at("/metadata/name").asText();
         String path = inNamespace(pod.at("/metadata/namespace").asText(), "pods/" + name + "/log") + "?container="
                 + container + "&tailLines=" + LOG_LINES + "&limitBytes=" + LOG_BYTES;
-        parts.start("the log of Pod " + name, () -> parts.put(folder + name + ".log", get(path)));
+        parts.start("the log of Pod " + name, () -> parts.put(folder + name + ".log", select.apply(get(path))));
         if (pod.at("/status/containerStatuses")
                 .valueStream()
                 .anyMatch(status -> status.path("name").asText().equals(container)
                         && status.path("restartCount").asInt() > 0)) {
             parts.start(
                     "the previous log of Pod " + name,
-                    () -> parts.put(folder + name + ".previous.log", get(path + "&previous=true")));
+                    () -> parts.put(folder + name + ".previous.log", select.apply(get(path + "&previous=true"))));
         }
     }
 

@@ -41,6 +41,7 @@ class PluginReportTest {
                 env: [{name: VAULT, value: PLANTED-variable}]
                 sidecars: [{name: agent, args: [PLANTED], command: [PLANTED]}]
             status:
+              operatorLease: ops/quorate
               conditions: [{reason: InvalidSpec, message: "'PLANTED-no-option' is not a JVM option; PLANTED-in-config"}]
             """,
             SHOP + "pods",
@@ -54,17 +55,20 @@ class PluginReportTest {
                 - name: member
                   restartCount: 2
                   lastState: {terminated: {message: "Picked up JAVA_TOOL_OPTIONS: -Xx PLANTED\\nout of memory"}}
-            """,
+                  state: {terminated: {message: "PLANTED%s\\nafter a cut line"}}
+            """.formatted("x".repeat(2048)),
             SHOP + "events",
             """
             items:
             - {involvedObject: {kind: Pod, name: zk-7}, reason: Evicted, message: "see https://a:PLANTED@host/x"}
             - {involvedObject: {kind: Pod, name: other-zk-1}, reason: Foreign}
             """,
-            "/api/v1/pods",
-            "items: [{metadata: {name: op, namespace: shop}}]");
+            "/api/v1/namespaces/ops/pods",
+            "items: [{metadata: {name: op, namespace: ops}}]");
 
     private static final String LOG = """
+            2026-01-01T12:00:00.000Z INFO  StepRunner - bank/zk: Restarting zk-1
+            2026-01-01T12:00:01.000Z WARN  StepRunner - shop/zk: A step has failed
             Picked up JAVA_TOOL_OPTIONS: -Xmx1g '-Dx=two PLANTED'
             Cannot resolve PLANTED-variable
             Another Ensemble has -Dkey=PLANTED and digest:user:PLANTED=
@@ -98,12 +102,13 @@ class PluginReportTest {
         assertThat(files.get("kubernetes/ensemble.json"))
                 .contains("zk:1", "\"5000\"", "-Xmx1g", "-Dvault.role=(omitted)", "VAULT", "is not a JVM option")
                 .doesNotContain("907856");
-        assertThat(files.get("kubernetes/pods.json")).contains("out of memory");
+        assertThat(files.get("kubernetes/pods.json")).contains("out of memory", "after a cut line");
         assertThat(files.get("kubernetes/events.txt"))
                 .contains("Pod/zk-7 Evicted")
                 .doesNotContain("Foreign");
-        assertThat(List.of("logs/zk-1.log", "logs/zk-1.previous.log", "operator-logs/shop_op.log"))
+        assertThat(List.of("logs/zk-1.log", "logs/zk-1.previous.log", "operator-logs/ops_op.log"))
                 .allSatisfy(name -> assertThat(files.get("kubernetes/" + name)).contains("The last line"));
+        assertThat(files.get("kubernetes/operator-logs/ops_op.log")).doesNotContain("bank");
         assertThat(files.get("README.txt")).contains("the PVCs: Kubernetes responded", "the members' statuses");
     }
 
