@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.RequestConfigBuilder;
 import io.fabric8.kubernetes.client.http.HttpClient;
 import io.fabric8.kubernetes.client.http.HttpResponse;
 import io.fabric8.kubernetes.client.utils.URLUtils;
@@ -72,7 +73,13 @@ record MetadataReader(KubernetesClient client) {
     }
 
     private JsonNode list(String pathAndQuery) throws IOException, InterruptedException {
-        HttpClient http = client.getHttpClient();
+        // The library's retries ignore Retry-After, and the monitor's next round follows anyway.
+        HttpClient http = client.getHttpClient()
+                .newBuilder()
+                .tag(new RequestConfigBuilder(client.getConfiguration().getRequestConfig())
+                        .withRequestRetryBackoffLimit(0)
+                        .build())
+                .build();
         var request = http.newHttpRequestBuilder()
                 .uri(URLUtils.pathJoin(client.getMasterUrl().toString(), pathAndQuery))
                 .header("Accept", METADATA_LIST)

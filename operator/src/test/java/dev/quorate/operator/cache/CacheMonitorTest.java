@@ -55,6 +55,7 @@ class CacheMonitorTest {
     }
 
     private final AtomicLong nowMs = new AtomicLong();
+    private final AtomicLong throttled = new AtomicLong();
     private final List<String> lists = new CopyOnWriteArrayList<>();
     private final List<String> stale = new CopyOnWriteArrayList<>();
     private final List<Throwable> restarts = new CopyOnWriteArrayList<>();
@@ -83,7 +84,6 @@ class CacheMonitorTest {
                         .withAutoConfigure(false)
                         .withMasterUrl("http://127.0.0.1:" + server.getAddress().getPort())
                         .withOnlyHttpWatches(true)
-                        .withRequestRetryBackoffLimit(0)
                         .build())
                 .build();
         var discrepancies = new Discrepancies(nowMs::get);
@@ -115,6 +115,7 @@ class CacheMonitorTest {
             exchange.getResponseBody().flush();
             watches.put(namespace, exchange.getResponseBody());
         } else if (overloaded) {
+            throttled.incrementAndGet();
             send(exchange, 429, "{}");
         } else if (path.endsWith("/one")) {
             send(exchange, stored == 0 ? 404 : 200, stored == 0 ? "{}" : configMap(stored));
@@ -256,6 +257,13 @@ class CacheMonitorTest {
         pass(600);
         assertThat(stale).isEmpty();
         assertThat(restarts).isEmpty();
+    }
+
+    @Test
+    void throttledCheckWaitsForTheNextRound() {
+        overloaded = true;
+        monitor.checkRevisions();
+        assertThat(throttled).hasValue(1);
     }
 
     @Test
