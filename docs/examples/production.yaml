@@ -6,7 +6,7 @@ metadata:
   name: zk
   namespace: quorate-system
 spec:
-  # Three members tolerate one failure. Five tolerate a failure during maintenance.
+  # Three members tolerate one failure. Five tolerate a failure during maintenance, and need five nodes.
   replicas: 3
 
   # Enough for about 700 MiB of znodes. Keep the memory request equal to its limit, and set no CPU limit.
@@ -30,9 +30,9 @@ spec:
     affinity:
       podAntiAffinity:
         requiredDuringSchedulingIgnoredDuringExecution:
-          # One member in each zone. With fewer zones than members, or no zone labels, use kubernetes.io/hostname.
-          - topologyKey: topology.kubernetes.io/zone
-            labelSelector: {matchLabels: {quorate.dev/ensemble: zk}}
+          # Each member needs a node of its own, and prefers the zone with the fewest members.
+          - topologyKey: kubernetes.io/hostname
+            labelSelector: {matchLabels: {quorate.dev/ensemble: zk}} # CHANGE: this Ensemble's name
 
   # The operator replaces a member whose node or volume has been lost for 30 minutes. Omit this to decide yourself.
   heal:
@@ -55,7 +55,7 @@ spec:
 
   # Takes, encrypts and verifies a backup every six hours, and keeps those of a week.
   backup:
-    schedule: "0 */6 * * *" # in UTC
+    schedule: "0 */6 * * *" # CHANGE: the minute, so that your Ensembles do not all start at once. In UTC
     keep: 28
     maxAgeHours: 13 # an alert fires if the last good backup is older
     destination:
@@ -63,7 +63,7 @@ spec:
       s3:
         bucket: backups # CHANGE
         region: eu-central-1 # CHANGE
-        prefix: zk
+        prefix: zk # CHANGE: a folder for this Ensemble alone
         credentialsSecretName: s3
         # For another server than Amazon's:
         # endpoint: https://s3.example.com
@@ -76,4 +76,4 @@ metadata:
   name: app
   namespace: shop # CHANGE: your application's namespace
 spec:
-  ensemble: quorate-system/zk
+  ensemble: quorate-system/zk # CHANGE: the Ensemble's namespace and name

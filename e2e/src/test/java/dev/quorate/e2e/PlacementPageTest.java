@@ -12,10 +12,12 @@ import dev.quorate.operator.desired.pod.AntiAffinity;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Toleration;
 import io.fabric8.kubernetes.client.utils.Serialization;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -91,16 +93,29 @@ class PlacementPageTest {
         assertThat(schedule("Dedicated nodes", 4)).containsExactlyInAnyOrder("a3", "b3", "c3", PENDING);
     }
 
+    @Test
+    void productionExampleGrowsToFiveMembersInThreeZones() throws Exception {
+        var example = Serialization.unmarshal(
+                Files.readString(Path.of("../docs/examples/production.yaml")).split("\n---\n", -1)[0], Ensemble.class);
+        String affinity = Serialization.asJson(Objects.requireNonNull(example.getSpec().podTemplate()).affinity());
+        List<String> nodes = scheduleSpec("spec: {podTemplate: {affinity: " + affinity + "}}", 5);
+        assertThat(nodes).doesNotHaveDuplicates().doesNotContain(PENDING);
+        assertThat(zones(nodes.subList(0, 3))).containsExactly('a', 'b', 'c');
+    }
+
     private static List<Character> zones(List<String> nodes) {
         return nodes.stream().map(node -> node.charAt(0)).sorted().toList();
     }
 
     /** Returns the node of each member, or {@link #PENDING}. */
     private List<String> schedule(String heading, int members) throws Exception {
+        return scheduleSpec(ManualPage.blocks(PAGE, heading, "yaml").getFirst(), members);
+    }
+
+    private List<String> scheduleSpec(String yaml, int members) throws Exception {
         String admitted = cluster.apply(
                 "--dry-run=server -o yaml",
-                "apiVersion: quorate.dev/v1alpha1\nkind: Ensemble\nmetadata: {name: zk}\n"
-                        + ManualPage.blocks(PAGE, heading, "yaml").getFirst());
+                "apiVersion: quorate.dev/v1alpha1\nkind: Ensemble\nmetadata: {name: zk}\n" + yaml);
         var spec = Serialization.unmarshal(admitted, Ensemble.class).getSpec().toBuilder()
                 .image("none")
                 .build();

@@ -8,6 +8,7 @@ import dev.quorate.crds.StorageSpec.ClaimPolicy;
 import dev.quorate.operator.desired.MemorySettings;
 import dev.quorate.operator.desired.SpecCheck;
 import dev.quorate.operator.forecast.Forecast.Obstacle;
+import dev.quorate.operator.plan.Diagnosis;
 import dev.quorate.operator.plan.state.MaintenanceWindows;
 import dev.quorate.operator.plan.state.Problem.Reason;
 import dev.quorate.operator.plan.step.Effect;
@@ -93,7 +94,7 @@ public final class Forecaster {
                 whole.finalTolerance,
                 whole.unavailable,
                 stored == null ? List.of() : Lockouts.between(stored, applied),
-                warnings(stored, applied.getSpec()),
+                warnings(stored, applied.getSpec(), whole),
                 whole.irreversible,
                 List.copyOf(whole.refusals.keySet()),
                 List.copyOf(whole.holds),
@@ -102,13 +103,18 @@ public final class Forecaster {
                 stored == null && whole.refusals.isEmpty() ? Footprint.of(whole.observed) : null);
     }
 
-    private static List<String> warnings(@Nullable Ensemble stored, EnsembleSpec spec) {
+    private static List<String> warnings(@Nullable Ensemble stored, EnsembleSpec spec, Rehearsal whole) {
         var warnings = new ArrayList<String>();
         if (deletesPvcs(spec) && (stored == null || !deletesPvcs(stored.getSpec()))) {
             warnings.add("With claimPolicy Delete, deleting or pruning the Ensemble also deletes its data");
         }
         if (stored == null && Lockouts.admitsNoClient(spec)) {
             warnings.add(Lockouts.NO_CLIENT);
+        }
+        if (whole.refusals.isEmpty()) {
+            Diagnosis.advice(whole.observed).stream()
+                    .filter(advice -> advice.reason() == Reason.SelectorMatchesNoMember)
+                    .forEach(advice -> warnings.add(advice.message()));
         }
         return warnings;
     }

@@ -8,6 +8,7 @@ import dev.quorate.operator.forecast.Forecast;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.status.StatusWriter;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -70,6 +71,19 @@ class AdviceTest {
 
         apply(pointer, terms.replace("TERMS", other + ", " + other.replace("other", "zk")));
         assertReported(false, "affinity.podAntiAffinity");
+    }
+
+    @Test
+    void forecastWarnsOfTheSelectorOfACopiedManifest() {
+        String terms = """
+                {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [
+                  {topologyKey: a, labelSelector: {matchLabels: {quorate.dev/ensemble: NAME}}}]}}""";
+        for (ClusterModel target : List.of(cluster, new ClusterModel(3, cluster.owner))) {
+            var stale = SpecChange.set(target.spec, "podTemplate/affinity", terms.replace("NAME", "other"));
+            var own = SpecChange.set(target.spec, "podTemplate/affinity", terms.replace("NAME", "zk"));
+            assertThat(ModelExport.forecast(target, stale).warnings()).anyMatch(text -> text.contains("labelSelector"));
+            assertThat(ModelExport.forecast(target, own).warnings()).noneMatch(text -> text.contains("labelSelector"));
+        }
     }
 
     private void assertReported(boolean expected, String field) {
