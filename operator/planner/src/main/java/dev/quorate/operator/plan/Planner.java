@@ -204,6 +204,7 @@ public final class Planner {
     private static final List<Rule<Rule.Input>> HOUSEKEEPING = List.of(
             rule(RuleName.ROTATE_CREDENTIALS, CredentialRotation::next, DISPENSABLE),
             rule(RuleName.PRUNE_CONFIG, ObjectRules::pruneConfig, DISPENSABLE),
+            rule(RuleName.PRUNE_PVCS, UnboundPvcRules::prune, DISPENSABLE),
             rule(RuleName.METADATA, MetadataRules::update, DISPENSABLE, ALSO_IN_HIBERNATION),
             rule(RuleName.GROW_VOLUMES, VolumeRules::grow));
 

@@ -61,6 +61,28 @@ class UnboundPvcRulesTest {
         assertThat(cluster.serving()).hasSize(3).doesNotContain(1, 2, 3);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            className: missing                                       | false
+            className: missing, log: {size: 1Gi, className: missing} | false
+            log: {size: 1Gi, className: missing}                     | true
+            """)
+    void revertedScaleUpKeepsOnlyPvcsWithAVolume(String storage, boolean dataIsBound) {
+        apply("className: fast");
+        var before = cluster.spec;
+        cluster.spec = before.toBuilder().replicas(5).build();
+        apply(storage);
+        assertThat(cluster.pvcs).hasSizeGreaterThanOrEqualTo(5);
+        int created = cluster.pvcs.size();
+
+        cluster.spec = before;
+        assertThat(cluster.reconcile().getLast()).isInstanceOf(Step.Done.class);
+
+        assertThat(cluster.serving()).containsExactly(1, 2, 3);
+        assertThat(cluster.pvcs).hasSize(dataIsBound ? created : 3);
+        assertThat(cluster.logPvcs).isEmpty();
+    }
+
     @Test
     void restoreGetsACorrectedPvcAndStillHoldsTheMemberBack() {
         cluster.spec =

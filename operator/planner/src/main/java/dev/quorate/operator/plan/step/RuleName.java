@@ -58,6 +58,7 @@ public enum RuleName {
     REMOUNT_VOLUME,
     ROTATE_CREDENTIALS,
     PRUNE_CONFIG,
+    PRUNE_PVCS,
     METADATA,
     GROW_VOLUMES,
     MOVE_LEADER,

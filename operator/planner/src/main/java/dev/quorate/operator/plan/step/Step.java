@@ -631,8 +631,7 @@ public sealed interface Step {
 
         @Override
         public String summary() {
-            return "Deleting " + String.join(", ", uidsByPvc.keySet())
-                    + ", which never had a volume, to apply spec.storage";
+            return "Deleting " + String.join(", ", uidsByPvc.keySet()) + ", which never had a volume";
         }
     }
 

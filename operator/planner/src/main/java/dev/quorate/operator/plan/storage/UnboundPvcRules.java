@@ -19,8 +19,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Applies a corrected {@code spec.storage} to PVCs that never got a volume, and explains what they wait for. The spec
- * of such a PVC cannot be changed. A PVC that has or had a volume is never deleted here.
+ * Applies a corrected {@code spec.storage} to PVCs that never got a volume, deletes those of removed members, and explains
+ * what the others wait for. The spec of such a PVC cannot be changed. A PVC that has or had a volume is never deleted here.
  */
 public final class UnboundPvcRules {
     /** Kubernetes sets this annotation when it asks a provisioner for a volume. */
@@ -52,6 +52,22 @@ public final class UnboundPvcRules {
                         observed.spec().storage()))
                 .toList();
         return logs.isEmpty() ? Optional.empty() : Optional.of(new Step.Bootstrap(desired.identity(), logs));
+    }
+
+    /** Deletes the PVCs of removed members that never had a volume. They hold nothing to retain, and use up quota. */
+    public static Optional<Step> prune(ObservedState observed, DesiredState desired, Membership membership) {
+        if (!membership.known() || membership.changing() || observed.spec().paused()) {
+            return Optional.empty();
+        }
+        var uidsByPvc = new TreeMap<String, String>();
+        Stream.of(observed.pvcs(), observed.planningInputs().logPvcs())
+                .flatMap(pvcs -> pvcs.values().stream())
+                .filter(pvc -> pvc.removed()
+                        && isUnbound(pvc)
+                        && !membership.running().contains(pvc.id())
+                        && !observed.pods().containsKey(pvc.id()))
+                .forEach(pvc -> uidsByPvc.put(pvc.name(), pvc.uid()));
+        return uidsByPvc.isEmpty() ? Optional.empty() : Optional.of(new Step.DeleteUnboundPvcs(uidsByPvc));
     }
 
     /** Whether no Pod of the member is known to have run, and no restore has finished on its volumes. */
@@ -86,10 +102,11 @@ public final class UnboundPvcRules {
     private static Stream<ObservedPvc> unbound(ObservedState observed, int id) {
         return Stream.of(observed.pvcs(), observed.planningInputs().logPvcs())
                 .flatMap(pvcs -> Stream.ofNullable(pvcs.get(id)))
-                .filter(pvc -> pvc.volume().pendingRequest() != null
-                        && !pvc.terminating()
-                        && !pvc.removed()
-                        && pvc.ownership().owner() != PvcOwner.ANOTHER);
+                .filter(pvc -> isUnbound(pvc) && !pvc.removed());
+    }
+
+    private static boolean isUnbound(ObservedPvc pvc) {
+        return pvc.volume().pendingRequest() != null && !pvc.terminating() && pvc.ownership().owner() != PvcOwner.ANOTHER;
     }
 
     /** Names the member's PVCs that have no volume, each with its StorageClass. Only the PVC's Events say why. */
